@@ -35,7 +35,12 @@
       <artifactId>pando-recipes</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- These two only order the build: with their dependencies, they are everything that the gate checks. -->
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-rocksdb</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <!-- These two only order the build: with the above and all dependencies, they are what the gate checks. -->
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-lab</artifactId>
@@ -52,19 +57,6 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-spring-boot-starter</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>dev.pando</groupId>
-      <artifactId>pando-rocksdb</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -105,6 +97,17 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution>
+            <id>rocksdb-path</id>
+            <phase>package</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>rocksdbjni</includeArtifactIds>
+              <outputFile>${project.build.directory}/rocksdb-path</outputFile>
+            </configuration>
+          </execution>
           <execution>
             <id>class-path</id>
             <phase>package</phase>

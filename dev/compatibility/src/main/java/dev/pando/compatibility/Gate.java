@@ -4,28 +4,39 @@ import dev.pando.compatibility.api.ApiCheck;
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
 import dev.pando.compatibility.harness.Sandbox;
+import dev.pando.compatibility.hosts.FleetUpgradeCheck;
 import dev.pando.compatibility.hosts.HostDataCheck;
 import dev.pando.compatibility.hosts.HostUpgradeCheck;
 import dev.pando.compatibility.mistakes.MismatchedJoinCheck;
 import dev.pando.compatibility.mistakes.MixedLogCheck;
+import dev.pando.compatibility.storage.FleetDataCheck;
 import dev.pando.compatibility.storage.StoredDataCheck;
 import dev.pando.compatibility.surface.SurfaceCheck;
+import dev.pando.compatibility.upgrade.LockUpgradeCheck;
 import dev.pando.compatibility.upgrade.LogWorkload;
 import dev.pando.compatibility.upgrade.MapWorkload;
+import dev.pando.compatibility.upgrade.RocksUpgradeCheck;
 import dev.pando.compatibility.upgrade.UpgradeCheck;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,9 +45,14 @@ import picocli.CommandLine.Parameters;
 /** Runs the checks and reports their results. Started by {@code dev/compatibility/run}, which supplies the builds. */
 @Command(name = "dev/compatibility/run")
 public final class Gate implements Callable<Integer> {
-    private static final int PARALLEL_CHECKS = 2;
+    /** A check often waits for a disk or a timer, so three keep two cores busy. */
+    private static final int PARALLEL_CHECKS = 3;
+
+    /** Ends a check that loops. Each single wait has a shorter timeout. */
+    private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(8);
 
     private final Map<String, Check> checks;
+    private final Duration timeout;
     private final PrintWriter out;
 
     @Option(names = "--current", required = true)
@@ -48,75 +64,145 @@ public final class Gate implements Callable<Integer> {
     @Option(names = "--release", required = true)
     private List<Path> releases = new ArrayList<>();
 
-    @Parameters(paramLabel = "CHECK")
-    private List<String> selected = new ArrayList<>();
+    @Option(names = "--list")
+    private boolean isListing;
 
-    Gate(Map<String, Check> checks, PrintWriter out) {
+    @Parameters(paramLabel = "CHECK[@RELEASE]")
+    private List<String> selectors = new ArrayList<>();
+
+    /** One check against one release. */
+    private record Run(String name, Check check, Build release) {
+        String id() {
+            return name + "@" + release.name();
+        }
+
+        boolean matches(String selector) {
+            return Stream.of(name, check.isQuick() ? "quick" : "slow")
+                    .anyMatch(word -> selector.equals(word) || selector.equals(word + "@" + release.name()));
+        }
+    }
+
+    Gate(Map<String, Check> checks, Duration timeout, PrintWriter out) {
         this.checks = checks;
+        this.timeout = timeout;
         this.out = out;
     }
 
     public static void main(String[] args) {
         Map<String, Check> checks = new LinkedHashMap<>(); // the slowest first
-        checks.put("surface", new SurfaceCheck());
+        checks.put("upgrade-fleet", new FleetUpgradeCheck());
         checks.put("upgrade-hosts", new HostUpgradeCheck());
-        checks.put("upgrade-log", new UpgradeCheck(new LogWorkload()));
         checks.put("upgrade-map", new UpgradeCheck(new MapWorkload()));
+        checks.put("upgrade-log", new UpgradeCheck(new LogWorkload()));
+        checks.put("upgrade-locks", new LockUpgradeCheck());
+        checks.put("fleet-data", new FleetDataCheck());
+        checks.put("surface", new SurfaceCheck());
         checks.put("stored-data", new StoredDataCheck());
         checks.put("host-data", new HostDataCheck());
+        checks.put("upgrade-rocksdb", new RocksUpgradeCheck());
         checks.put("mismatched-join", new MismatchedJoinCheck());
         checks.put("mixed-log", new MixedLogCheck());
         checks.put("api", new ApiCheck());
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
-        System.exit(new CommandLine(new Gate(checks, out)).execute(args));
+        System.exit(new CommandLine(new Gate(checks, CHECK_TIMEOUT, out)).execute(args));
     }
 
     @Override
     public Integer call() throws InterruptedException, ExecutionException {
-        List<String> names = selected.isEmpty() ? List.copyOf(checks.keySet()) : selected;
-        if (names.isEmpty() || !checks.keySet().containsAll(names)) {
-            out.println("Cannot run the checks " + names + "; choose from " + checks.keySet() + ".");
+        List<Run> possible = possibleRuns();
+        List<String> unknown = selectors.stream()
+                .filter(selector -> possible.stream().noneMatch(run -> run.matches(selector)))
+                .toList();
+        if (possible.isEmpty() || !unknown.isEmpty()) {
+            List<String> ids = possible.stream().map(Run::id).toList();
+            out.println("Cannot run the checks " + unknown + "; choose from quick, slow and " + ids + ".");
             return CommandLine.ExitCode.USAGE;
         }
-        List<Callable<Boolean>> runs = new ArrayList<>();
-        for (Path release : releases) {
-            checks.forEach((name, check) -> {
-                if (names.contains(name) && check.appliesTo(new Build(release))) {
-                    runs.add(() -> run(name, check, new Build(release)));
-                }
-            });
+        List<Run> selected = possible.stream()
+                .filter(run -> selectors.isEmpty() || selectors.stream().anyMatch(run::matches))
+                .toList();
+        if (isListing) {
+            selected.forEach(run -> out.println(run.id()));
+            return CommandLine.ExitCode.OK;
         }
+        return runAll(selected);
+    }
+
+    private List<Run> possibleRuns() {
+        List<Run> runs = new ArrayList<>();
+        checks.forEach((name, check) -> releases.stream()
+                .map(Build::new)
+                .filter(check::appliesTo)
+                .forEach(release -> runs.add(new Run(name, check, release))));
+        return runs;
+    }
+
+    private int runAll(List<Run> runs) throws InterruptedException, ExecutionException {
+        long startNanos = System.nanoTime();
+        List<Callable<Boolean>> tasks = new ArrayList<>();
+        runs.forEach(run -> tasks.add(() -> runAndReport(run)));
         ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_CHECKS);
         int passed = 0;
         try {
-            for (Future<Boolean> run : threads.invokeAll(runs)) {
-                passed += run.get() ? 1 : 0;
+            for (Future<Boolean> task : threads.invokeAll(tasks)) {
+                passed += task.get() ? 1 : 0;
             }
         } finally {
             threads.shutdownNow();
         }
-        out.println(passed + " of " + runs.size() + " compatibility checks passed.");
+        out.printf("%d of %d compatibility checks passed in %d s.%n", passed, runs.size(), secondsSince(startNanos));
         return passed == runs.size() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
 
-    private boolean run(String name, Check check, Build release) {
+    private boolean runAndReport(Run run) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
-        Path directory = work.resolve(name + "-" + release.name());
+        Path directory = work.resolve(run.name() + "-" + run.release().name());
         Check.Result result;
         try (Sandbox sandbox = new Sandbox(directory)) {
-            result = check.run(release, new Build(current), sandbox);
-        } catch (Exception e) {
-            result = new Check.Result("did not finish", List.of(e.toString()));
+            result = runWithTimeout(run, sandbox);
+            if (!result.problems().isEmpty()) {
+                sandbox.dumpThreads();
+            }
         }
         boolean passed = result.problems().isEmpty();
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
-        StringBuilder report = new StringBuilder("%s %s against %s (%d s): %s"
-                .formatted(passed ? "PASS" : "FAIL", name, release.name(), seconds, result.summary()));
+        StringBuilder report = new StringBuilder("%s %s (%d s): %s"
+                .formatted(passed ? "PASS" : "FAIL", run.id(), secondsSince(startNanos), result.summary()));
         result.problems().forEach(problem -> report.append("\n  - ").append(problem));
         if (!passed) {
-            report.append("\n  Data and process logs: ").append(directory);
+            report.append("\n  Data, process logs and thread dumps: ").append(directory);
         }
         out.println(report);
         return passed;
+    }
+
+    private Check.Result runWithTimeout(Run run, Sandbox sandbox) throws InterruptedException {
+        FutureTask<Check.Result> task =
+                new FutureTask<>(() -> run.check().run(run.release(), new Build(current), sandbox));
+        Thread thread = new Thread(task, run.id());
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            return task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            return unfinished(cause.toString(), cause.getStackTrace());
+        } catch (TimeoutException e) {
+            return unfinished("timed out after " + timeout.toSeconds() + " s", thread.getStackTrace());
+        } finally {
+            task.cancel(true);
+        }
+    }
+
+    /** The gate's own frames tell which step of the check failed. */
+    private static Check.Result unfinished(String reason, StackTraceElement[] stack) {
+        String frames = Stream.of(stack)
+                .filter(frame -> frame.getClassName().startsWith(Gate.class.getPackageName()))
+                .map(frame -> "\n      at " + frame)
+                .collect(Collectors.joining());
+        return new Check.Result("did not finish", List.of(reason + frames));
+    }
+
+    private static long secondsSince(long startNanos) {
+        return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
     }
 }

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.compatibility.harness.Check;
 import dev.pando.compatibility.hosts.HostDataCheck;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -27,8 +30,7 @@ class GateTest {
     void runsEveryCheckAgainstEveryRelease() {
         assertThat(gate(Map.of("a", PASSES, "b", PASSES), "--release=one", "--release=two"))
                 .isZero();
-        assertThat(output.toString())
-                .contains("PASS a against one", "PASS a against two", "PASS b against one", "PASS b against two");
+        assertThat(output.toString()).contains("PASS a@one", "PASS a@two", "PASS b@one", "PASS b@two");
     }
 
     @Test
@@ -63,10 +65,50 @@ class GateTest {
         assertThat(gate(Map.of("a", PASSES), "--release=one", "misspelled")).isEqualTo(2);
     }
 
+    @Test
+    void runsOneCheckAgainstOneRelease() {
+        assertThat(gate(Map.of("a", PASSES, "b", PASSES), "--release=one", "--release=two", "b@two"))
+                .isZero();
+        assertThat(output.toString()).contains("PASS b@two", "1 of 1");
+    }
+
+    @Test
+    void rejectsAReleaseThatTheCheckDoesNotApplyTo() {
+        assertThat(gate(Map.of("hosts", new HostDataCheck()), "--release=0.1", "--release=0.2", "hosts@0.1"))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void listsTheQuickOrTheSlowChecksWithoutRunningThem() {
+        Map<String, Check> checks = Map.of("a", PASSES, "hosts", new HostDataCheck());
+
+        assertThat(gate(checks, "--release=0.1", "--release=0.2", "--list", "slow"))
+                .isZero();
+        assertThat(gate(checks, "--release=0.1", "--release=0.2", "--list", "quick"))
+                .isZero();
+        assertThat(output.toString().lines()).containsExactly("a@0.1", "a@0.2", "hosts@0.2");
+    }
+
+    @Test
+    void aHungCheckFailsByName() {
+        Check hangs = (release, current, sandbox) -> {
+            new CountDownLatch(1).await();
+            return new Check.Result("woke up", List.of());
+        };
+
+        assertThat(gate(Map.of("a", hangs), Duration.ofMillis(100), "--release=one"))
+                .isEqualTo(1);
+        assertThat(output.toString()).contains("FAIL a@one", "timed out");
+    }
+
     private int gate(Map<String, Check> checks, String... arguments) {
+        return gate(checks, RealClock.TIMEOUT, arguments);
+    }
+
+    private int gate(Map<String, Check> checks, Duration timeout, String... arguments) {
         List<String> all = new ArrayList<>(List.of("--current=current", "--work=" + work));
         all.addAll(List.of(arguments));
         PrintWriter out = new PrintWriter(output, true);
-        return new CommandLine(new Gate(checks, out)).setErr(out).execute(all.toArray(String[]::new));
+        return new CommandLine(new Gate(checks, timeout, out)).setErr(out).execute(all.toArray(String[]::new));
     }
 }

@@ -24,9 +24,14 @@ import java.util.stream.Stream;
 
 /** Runs japicmp on the published jars and reports source and binary incompatibilities in the release's exported API. */
 public final class ApiCheck implements Check {
-    /** The Spring Boot starter's dependencies, RocksDB and Jackson 3, which the CLI's jar does not contain. */
+    /** The Spring Boot starter's dependencies and Jackson 3, which the CLI's jar does not contain. */
     private static final Pattern UNAVAILABLE_CLASSES =
-            Pattern.compile("(org\\.springframework|org\\.rocksdb|net\\.javacrumbs|tools\\.jackson)\\..*");
+            Pattern.compile("(org\\.springframework|net\\.javacrumbs|tools\\.jackson)\\..*");
+
+    @Override
+    public boolean isQuick() {
+        return true;
+    }
 
     @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException {
@@ -38,7 +43,10 @@ public final class ApiCheck implements Check {
         if (exported.isEmpty()) {
             problems.add("the release exports no type");
         }
-        return new Result(exported.size() + " exported types", problems);
+        return new Result(
+                exported.size() + " exported types in "
+                        + release.publishedJars().size() + " jars",
+                problems);
     }
 
     private static List<JApiClass> compare(Build release, Build current) throws IOException {
@@ -53,7 +61,9 @@ public final class ApiCheck implements Check {
     }
 
     private static List<String> classPath(Build build) throws IOException {
-        return Stream.concat(build.publishedJars().stream(), Stream.of(build.cliJar()))
+        return Stream.of(build.publishedJars(), List.of(build.cliJar()), build.rocksDbJars())
+                .flatMap(List::stream)
+                .distinct()
                 .map(Object::toString)
                 .toList();
     }

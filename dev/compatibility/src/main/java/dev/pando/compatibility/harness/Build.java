@@ -6,13 +6,21 @@ import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The jars of one version of Pando: {@code pando.jar}, and the published jars in {@code lib/}. */
+/**
+ * The jars of one version of Pando: {@code pando.jar}, the published jars in {@code lib/}, and from 0.3 on the
+ * {@code rocksdbjni.jar} that it depends on.
+ */
 public record Build(Path directory) {
+    private static final String CURRENT = "current";
+
     /** The version of a release, such as "0.2", or "current". */
     public String name() {
         return directory.getFileName().toString();
@@ -23,7 +31,16 @@ public record Build(Path directory) {
         return name().equals("0.1");
     }
 
-    /** The executable jar of the CLI, which also contains the library and all its dependencies. */
+    /** Whether this is the given release or a later one. The current build is later than every release. */
+    public boolean isAtLeast(String version) {
+        return name().equals(CURRENT) || Arrays.compare(numbers(name()), numbers(version)) >= 0;
+    }
+
+    private static int[] numbers(String version) {
+        return Arrays.stream(version.split("\\.")).mapToInt(Integer::parseInt).toArray();
+    }
+
+    /** The executable jar of the CLI, which also contains the library, the recipes and their dependencies. */
     public Path cliJar() {
         return directory.resolve("pando.jar");
     }
@@ -31,6 +48,20 @@ public record Build(Path directory) {
     public List<Path> publishedJars() throws IOException {
         try (Stream<Path> jars = Files.list(directory.resolve("lib"))) {
             return jars.sorted().toList();
+        }
+    }
+
+    /** Returns {@code pando-rocksdb} and RocksDB with its native library, or nothing if this build has neither. */
+    public List<Path> rocksDbJars() throws IOException {
+        return publishedJars().stream()
+                .filter(jar -> jar.getFileName().toString().startsWith("pando-rocksdb-"))
+                .flatMap(jar -> Stream.of(jar, directory.resolve("rocksdbjni.jar")))
+                .toList();
+    }
+
+    public String mainClass() throws IOException {
+        try (JarFile jar = new JarFile(cliJar().toFile())) {
+            return jar.getManifest().getMainAttributes().getValue(Attributes.Name.MAIN_CLASS);
         }
     }
 

@@ -12,6 +12,11 @@ public interface Check {
         return true;
     }
 
+    /** Whether the check is cheap enough to run for every change. */
+    default boolean isQuick() {
+        return false;
+    }
+
     /**
      * The outcome of a check.
      *

@@ -21,6 +21,7 @@ public final class Child {
     public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final int QUOTED_LOG_LINES = 6;
+    private static final int THREAD_DUMP_TIMEOUT_SECONDS = 15;
 
     private final String name;
     private final Path log;
@@ -57,6 +58,21 @@ public final class Child {
             throw failure("ended early with exit code " + exitCode());
         }
         return line.get();
+    }
+
+    /** Returns the lines before the given one, and consumes that too. */
+    public List<String> linesBefore(String last) throws IOException, InterruptedException {
+        List<String> lines = new ArrayList<>();
+        for (String line = line(); !line.equals(last); line = line()) {
+            lines.add(line);
+        }
+        return lines;
+    }
+
+    /** Writes a line to standard input. */
+    public void send(String line) throws IOException {
+        process.getOutputStream().write((line + "\n").getBytes(UTF_8));
+        process.getOutputStream().flush();
     }
 
     /** Waits until the process ends, and returns its standard error; fails if it prints a line or exits with 0. */
@@ -121,6 +137,20 @@ public final class Child {
             process.toHandle().destroyForcibly();
             descendants.forEach(ProcessHandle::destroyForcibly);
             process.onExit().join();
+        }
+    }
+
+    /** Writes a thread dump beside the log, if the process is alive and the JDK has {@code jcmd}. */
+    void dumpThreads() throws IOException, InterruptedException {
+        Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+        if (process.isAlive() && Files.isExecutable(jcmd)) {
+            Process dump = new ProcessBuilder(jcmd.toString(), Long.toString(process.pid()), "Thread.print")
+                    .redirectErrorStream(true)
+                    .redirectOutput(
+                            log.resolveSibling(log.getFileName() + ".threads").toFile())
+                    .start();
+            dump.waitFor(THREAD_DUMP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            dump.destroyForcibly();
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.pando.compatibility.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.compatibility.programs.StoredData;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -20,8 +21,7 @@ public record RunningMember(Child process, Path data, JsonNode announcement, Htt
     /** The protocol level from which a cluster knows its state machines. */
     public static final int CATALOG_LEVEL = 2;
 
-    /** Long enough that a busy host causes no election. Nothing waits for the timeout to expire. */
-    private static final String ELECTION_TIMEOUT = "5s";
+    private static final String ELECTION_TIMEOUT = StoredData.ELECTION_TIMEOUT.toSeconds() + "s";
 
     /** The smallest size, so that a short log spans many segments and can be compacted. */
     private static final String SEGMENT_SIZE = "8KiB";

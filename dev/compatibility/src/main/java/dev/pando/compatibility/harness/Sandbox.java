@@ -6,13 +6,16 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A check's working directory and child processes. Closing the sandbox, or ending the JVM, kills the processes. */
 public final class Sandbox implements AutoCloseable {
     private final Path directory;
     private final List<Child> children = new CopyOnWriteArrayList<>();
+    private final Map<Build, Cli> clis = new HashMap<>();
     private final Thread shutdownHook = new Thread(() -> children.forEach(Child::kill));
 
     public Sandbox(Path directory) throws IOException {
@@ -24,7 +27,17 @@ public final class Sandbox implements AutoCloseable {
         return directory.resolve(name);
     }
 
-    /** Starts a build's CLI. */
+    /** Returns the runner of a build's short commands, which the first call starts. */
+    public Cli cli(Build build) throws IOException {
+        Cli cli = clis.get(build);
+        if (cli == null) {
+            cli = Cli.start(this, build);
+            clis.put(build, cli);
+        }
+        return cli;
+    }
+
+    /** Starts a build's CLI in a process of its own. */
     public Child pando(Build build, List<String> arguments) throws IOException {
         return java(build, arguments.get(0), List.of("-jar", build.cliJar().toString()), arguments);
     }
@@ -40,6 +53,7 @@ public final class Sandbox implements AutoCloseable {
         overrides.forEach(override -> classPath.add(override.toString()));
         classPath.add(build.cliJar().toString());
         classPath.add(location(main).toString());
+        build.rocksDbJars().forEach(jar -> classPath.add(jar.toString()));
         List<String> launch = List.of("-cp", String.join(File.pathSeparator, classPath), main.getName());
         return java(build, main.getSimpleName(), launch, arguments);
     }
@@ -49,6 +63,7 @@ public final class Sandbox implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC", // these two shorten the start, which is most of a child's life
                 "-XX:TieredStopAtLevel=1",
+                "-XX:-UsePerfData", // a killed JVM would leave this file behind
                 "-Djava.io.tmpdir=" + directory));
         command.addAll(launch);
         command.addAll(arguments);
@@ -64,6 +79,13 @@ public final class Sandbox implements AutoCloseable {
                     type.getProtectionDomain().getCodeSource().getLocation().toURI());
         } catch (URISyntaxException e) {
             throw new IOException("Cannot locate the class " + type.getName(), e);
+        }
+    }
+
+    /** Writes a thread dump of each living child process. */
+    public void dumpThreads() throws IOException, InterruptedException {
+        for (Child child : children) {
+            child.dumpThreads();
         }
     }
 

@@ -3,6 +3,7 @@ package dev.pando.compatibility.hosts;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
+import dev.pando.compatibility.harness.Cli;
 import dev.pando.compatibility.harness.Json;
 import dev.pando.compatibility.harness.RunningHost;
 import dev.pando.compatibility.harness.RunningMember;
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Passes a host's directory from the release to the current build and back, each time after a simulated power loss.
- * A change then forms a fleet, which imports the groups, and whose directory the release must reject.
+ * Both builds then change groups. For a release without fleets, that forms one, which imports the groups, and whose
+ * directory the release must reject. A later release must open it.
  *
  * <p>SIGKILL alone leaves every write in the page cache, so a build that ignored the journal would pass. The check
  * therefore also undoes the last writes to the segments, after which only the journal has them.
@@ -31,6 +33,11 @@ public final class HostDataCheck implements Check {
     /** Few enough to fill neither a segment nor a journal file, either of which would fsync the segments. */
     private static final int JOURNALED_APPENDS = 3;
 
+    /** The journal also takes a checkpoint every few seconds, which may fall between the appends and the kill. */
+    private static final int MAX_CHECKPOINTS = 5;
+
+    private static final String TIMEOUT = "--timeout=1m";
+
     /** Holds each whole log, however a busy machine batches its writes. */
     private static final List<String> ONE_SEGMENT = List.of("--segment", "64KiB");
 
@@ -40,14 +47,19 @@ public final class HostDataCheck implements Check {
     }
 
     @Override
+    public boolean isQuick() {
+        return true;
+    }
+
+    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         RunningHost host =
                 RunningHost.launch(sandbox, release, sandbox.path("host"), RunningMember.ANY_PORT, ONE_SEGMENT);
         String via = "--via=" + host.address();
-        List<String> create = new ArrayList<>(List.of("groups", "create", via, "--replicas=1", "deleted"));
-        create.addAll(GROUPS);
-        sandbox.pando(release, create).finishSuccessfully();
-        sandbox.pando(release, List.of("groups", "delete", via, "deleted")).finishSuccessfully();
+        for (String group : GROUPS) {
+            sandbox.cli(release).runSuccessfully("groups", "create", via, TIMEOUT, "--replicas=1", group);
+        }
+        createAndDelete(sandbox.cli(release), sandbox.cli(release), via);
         List<String> held = new ArrayList<>(ONE_SEGMENT);
         held.add("--max-protocol-level=" + host.protocolLevel(GROUPS.get(0)));
         host.process().terminate(); // the restart empties the journal
@@ -56,44 +68,81 @@ public final class HostDataCheck implements Check {
         Map<String, List<String>> acknowledged = new HashMap<>();
         List<String> problems = new ArrayList<>();
         append(host, acknowledged);
+        Build writer = release;
         for (Build reader : List.of(current, release)) {
-            appendAndLosePower(host, acknowledged);
-            sandbox.pando(reader, List.of("verify", host.data().toString())).finishSuccessfully();
+            appendAndLosePower(sandbox, writer, host, held, acknowledged);
+            sandbox.cli(reader).runSuccessfully("verify", host.data().toString());
             host = RunningHost.launch(sandbox, reader, host.data(), host.address(), held);
             append(host, acknowledged);
             compare(host, acknowledged).forEach(problem -> problems.add("build " + reader.name() + ", " + problem));
+            writer = reader;
         }
 
         host.process().terminate();
         host = RunningHost.launch(sandbox, current, host.data(), host.address(), held);
-        sandbox.pando(current, List.of("groups", "create", via, "--replicas=1", "deleted"))
-                .finishSuccessfully();
-        sandbox.pando(release, List.of("groups", "delete", via, "deleted")).finishSuccessfully();
+        createAndDelete(sandbox.cli(current), sandbox.cli(release), via);
         append(host, acknowledged);
         compare(host, acknowledged).forEach(problem -> problems.add("in a fleet, " + problem));
         host.process().kill();
-        host.expectRejectedStart(sandbox, release, "host-identity.*format");
+        if (release.isAtLeast("0.3")) {
+            host = RunningHost.launch(sandbox, release, host.data(), host.address(), held);
+            compare(host, acknowledged).forEach(problem -> problems.add("after the rollback, " + problem));
+        } else {
+            host.expectRejectedStart(sandbox, release, "host-identity.*format");
+        }
         return new Result(JOURNALED_APPENDS * GROUPS.size() + " appends replayed in each direction", problems);
     }
 
-    private static void appendAndLosePower(RunningHost host, Map<String, List<String>> acknowledged)
+    private static void createAndDelete(Cli creating, Cli deleting, String via)
             throws IOException, InterruptedException {
-        Path mark = host.data().resolve("journal/mark");
-        byte[] checkpoint = Files.readAllBytes(mark);
-        Map<Path, byte[]> segments = new HashMap<>();
-        try (Stream<Path> files = Files.walk(host.data().resolve("replicas"))) {
-            for (Path file :
-                    files.filter(each -> each.toString().endsWith(".log")).toList()) {
-                segments.put(file, Files.readAllBytes(file));
+        creating.runSuccessfully("groups", "create", via, TIMEOUT, "--replicas=1", "deleted");
+        deleting.runSuccessfully("groups", "delete", via, TIMEOUT, "deleted");
+    }
+
+    /** Leaves the host killed, with its last appends only in the journal. */
+    private static void appendAndLosePower(
+            Sandbox sandbox,
+            Build build,
+            RunningHost running,
+            List<String> options,
+            Map<String, List<String>> acknowledged)
+            throws IOException, InterruptedException {
+        RunningHost host = running;
+        Path markFile = host.data().resolve("journal/mark");
+        for (int checkpoints = 0; checkpoints < MAX_CHECKPOINTS; checkpoints++) {
+            byte[] mark = Files.readAllBytes(markFile);
+            Map<Path, byte[]> segments = readSegments(host);
+            for (int i = 0; i < JOURNALED_APPENDS; i++) {
+                append(host, acknowledged);
             }
-        }
-        for (int i = 0; i < JOURNALED_APPENDS; i++) {
+            host.process().kill();
+            if (Arrays.equals(mark, Files.readAllBytes(markFile))) {
+                undoWrites(segments);
+                return;
+            }
+            // The checkpoint has fsynced the segments, so a power loss could not undo these appends.
+            host = RunningHost.launch(sandbox, build, host.data(), host.address(), options);
             append(host, acknowledged);
         }
-        host.process().kill();
-        if (!Arrays.equals(checkpoint, Files.readAllBytes(mark))) {
-            throw new IOException(host.process().describe("took a checkpoint, which leaves nothing to replay"));
+        throw new IOException(host.process().describe("keeps taking checkpoints, which leave nothing to replay"));
+    }
+
+    /** Skips a fleet's metadata group, which writes at times of its own. */
+    private static Map<Path, byte[]> readSegments(RunningHost host) throws IOException {
+        Map<Path, byte[]> segments = new HashMap<>();
+        Path replicas = host.data().resolve("replicas");
+        try (Stream<Path> files = Files.walk(replicas)) {
+            for (Path file : files.toList()) {
+                String replica = replicas.relativize(file).getName(0).toString();
+                if (file.toString().endsWith(".log") && GROUPS.stream().anyMatch(replica::endsWith)) {
+                    segments.put(file, Files.readAllBytes(file));
+                }
+            }
         }
+        return segments;
+    }
+
+    private static void undoWrites(Map<Path, byte[]> segments) throws IOException {
         int undone = 0;
         for (Map.Entry<Path, byte[]> segment : segments.entrySet()) {
             if (!Arrays.equals(segment.getValue(), Files.readAllBytes(segment.getKey()))) {

@@ -9,14 +9,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Upgrades three hosts of the release while clients of both builds write. One host goes first with the protocol level
+ * Upgrades three standalone hosts of the release while clients of both builds write. One host goes first with the protocol level
  * held, exchanges replicas with hosts of the release, and is rolled back. Then all are upgraded and form a fleet,
  * which the release's CLI administers without knowing of fleets.
  */
 public final class HostUpgradeCheck implements Check {
     @Override
     public boolean appliesTo(Build release) {
-        return !release.isFirstRelease();
+        return release.name().equals("0.2"); // later releases have fleets
     }
 
     @Override

@@ -89,6 +89,21 @@ final class LoadedHosts {
         followAndLead(hosts.get(position));
     }
 
+    /** Like {@link #drain}, for an empty host that is joining the fleet. The fleet then forgets the drained host. */
+    void replaceInFleet(int position, Build cli, RunningHost joining) throws IOException, InterruptedException {
+        String drained = hosts.get(position).address();
+        awaitFleet(cli, SIZE + 1);
+        drain(position, cli, joining);
+        pando(cli, "groups", "remove-host", drained);
+        awaitFleet(cli, SIZE);
+    }
+
+    String fleetId(Build cli) throws IOException, InterruptedException {
+        return Json.parse(pando(cli, "groups", "list", "--json"))
+                .requiredAt("/fleet/id")
+                .asText();
+    }
+
     RunningHost launchEmpty(Build build, String... options) throws IOException, InterruptedException {
         return launch(build, newDirectory("host"), RunningMember.ANY_PORT, options);
     }
@@ -102,8 +117,8 @@ final class LoadedHosts {
     }
 
     /** Waits, without requesting a change, until a fleet has enrolled this many hosts. */
-    void awaitFleet(Build current, int size) throws IOException, InterruptedException {
-        sandbox.program(current, AwaitFleet.class, List.of(hosts.get(0).address(), Integer.toString(size)))
+    void awaitFleet(Build client, int size) throws IOException, InterruptedException {
+        sandbox.program(client, AwaitFleet.class, List.of(hosts.get(0).address(), Integer.toString(size)))
                 .finishSuccessfully();
     }
 
@@ -271,7 +286,7 @@ final class LoadedHosts {
 
     private String pando(Build cli, String... command) throws IOException, InterruptedException {
         List<String> all = concat(List.of(command), "--timeout=1m", "--via=" + String.join(",", addresses()));
-        return String.join("\n", sandbox.pando(cli, all).finishSuccessfully());
+        return sandbox.cli(cli).runSuccessfully(all.toArray(String[]::new));
     }
 
     private String[] addresses() {

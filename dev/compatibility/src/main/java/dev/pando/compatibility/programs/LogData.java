@@ -2,19 +2,16 @@ package dev.pando.compatibility.programs;
 
 import static dev.pando.compatibility.programs.StoredData.LISTEN;
 import static dev.pando.compatibility.programs.StoredData.digest;
+import static dev.pando.compatibility.programs.StoredData.options;
 import static dev.pando.compatibility.programs.StoredData.payload;
 
 import dev.pando.Appended;
 import dev.pando.ClientSession;
 import dev.pando.Entry;
 import dev.pando.Member;
-import dev.pando.PandoClient;
-import dev.pando.Raft;
-import dev.pando.RaftOptions;
 import dev.pando.Replay;
 import dev.pando.core.membership.ProtocolLevel;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,23 +56,16 @@ public final class LogData {
         Member member = options(StoredData.dataDirectory(directory)).start(LISTEN);
         appendInSession(member);
         append(member, 1);
-        backUp(member);
+        StoredData.backUp(member, backupFile());
         StoredData.reportAndAwaitKill(content);
     }
 
     private void backUpCompacted() throws IOException {
         try (Member member = options(StoredData.dataDirectory(directory)).start(LISTEN)) {
             member.log().compact(append(member, 1).index(), payloads(1 + BATCH));
-            backUp(member);
+            StoredData.backUp(member, backupFile());
         }
         System.out.println(backupFile());
-    }
-
-    private void backUp(Member member) throws IOException {
-        try (PandoClient client = PandoClient.connect(List.of(member.self().address()));
-                OutputStream out = Files.newOutputStream(backupFile())) {
-            client.backup(out);
-        }
     }
 
     private void writeCompacted(boolean withBackup) throws IOException {
@@ -89,7 +79,7 @@ public final class LogData {
         events.forEach(event -> content.add(eventLine(event)));
         append(member, 1 + 2 * BATCH);
         if (withBackup) {
-            backUp(member);
+            StoredData.backUp(member, backupFile());
         }
         StoredData.reportAndAwaitKill(content);
     }
@@ -173,10 +163,6 @@ public final class LogData {
 
     private static String entryLine(long index, long term, byte[] payload) {
         return "entry " + index + " of term " + term + ": " + digest(payload);
-    }
-
-    private static RaftOptions options(Path data) {
-        return Raft.options().dataDir(data).segmentBytes(StoredData.SEGMENT_BYTES);
     }
 
     private Path sessionFile() {

@@ -4,49 +4,73 @@ import static dev.pando.compatibility.programs.StoredData.LISTEN;
 
 import dev.pando.Member;
 import dev.pando.MemberEvent;
-import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Writes or reads the state of every recipe, and prints the state. Arguments: {@code write} or {@code read}, and the
- * scenario's directory. The writer leaves a snapshot, a compacted log, and commands of every recipe after the snapshot.
- * With the suffix {@code -level-2}, an action covers the state that needs protocol level 2 instead.
+ * Writes or reads the state of a set of state machines, and prints the state. Arguments: the action, the set, and the
+ * scenario's directory.
+ *
+ * <p>{@code write} leaves a snapshot, a compacted log, and commands of every state machine after the snapshot. For the
+ * sets that need protocol level 3, it also leaves a backup. {@code write-log-only} takes no snapshot. {@code read}
+ * resumes the data directory; {@code restore} starts a new cluster from the backup.
  */
 public final class RecipeData {
     /** A snapshot follows each round but the last. Only the second snapshot lets the member compact its log. */
     private static final int ROUNDS = 3;
 
+    private static final Set<String> SETS_WITH_BACKUP = Set.of("level-3", "on-disk");
+
     private RecipeData() {}
 
     public static void main(String[] args) throws IOException, InterruptedException {
-        Path directory = Path.of(args[1]);
-        List<RecipeSample> samples = args[0].endsWith("-level-2")
-                ? List.of(new MapHistorySample(), new DeadLetterSample())
-                : List.of(
+        String action = args[0];
+        Path directory = Path.of(args[2]);
+        Path backup = directory.resolve("backup");
+        List<RecipeSample> samples = samples(args[1], directory);
+        RaftOptions options = StoredData.options(
+                action.equals("restore") ? directory.resolve("restored") : StoredData.dataDirectory(directory));
+        for (RecipeSample sample : samples) {
+            options = sample.register(options);
+        }
+        switch (action) {
+            case "write", "write-log-only" -> {
+                Member member = write(options, samples, /* takesSnapshots= */ action.equals("write"));
+                if (SETS_WITH_BACKUP.contains(args[1])) {
+                    StoredData.backUp(member, backup);
+                }
+                StoredData.reportAndAwaitKill(samples.stream()
+                        .flatMap(sample -> sample.acknowledged().stream())
+                        .toList());
+            }
+            case "read" -> printAndClose(options.resume(LISTEN), samples);
+            case "restore" -> printAndClose(options.restore(LISTEN, backup), samples);
+            default -> throw new IllegalArgumentException("Unknown action: " + action);
+        }
+    }
+
+    private static List<RecipeSample> samples(String set, Path directory) {
+        return switch (set) {
+            case "level-1" ->
+                List.of(
                         new MapSample(),
                         new CounterSample(),
                         new LockSample(),
                         new ElectionSample(),
                         new QueueSample(directory.resolve("leases")));
-        RaftOptions options =
-                Raft.options().dataDir(StoredData.dataDirectory(directory)).segmentBytes(StoredData.SEGMENT_BYTES);
-        for (RecipeSample sample : samples) {
-            options = sample.register(options);
-        }
-        switch (args[0]) {
-            case "write", "write-level-2" -> write(options, samples);
-            case "read", "read-level-2" -> read(options, samples);
-            default -> throw new IllegalArgumentException("Unknown action: " + args[0]);
-        }
+            case "level-2" -> List.of(new MapHistorySample(), new DeadLetterSample());
+            case "level-3" -> List.of(new QuotaSample(), new LockSessionSample());
+            case "on-disk" -> List.of(new FilesSample(), new RocksSample());
+            default -> throw new IllegalArgumentException("Unknown set: " + set);
+        };
     }
 
-    private static void write(RaftOptions options, List<RecipeSample> samples)
+    private static Member write(RaftOptions options, List<RecipeSample> samples, boolean takesSnapshots)
             throws IOException, InterruptedException {
         AtomicBoolean snapshotDue = new AtomicBoolean();
         Semaphore snapshotsTaken = new Semaphore(0);
@@ -58,7 +82,7 @@ public final class RecipeData {
             }
         });
         for (int round = 0; round < ROUNDS; round++) {
-            if (round > 0) {
+            if (round > 0 && takesSnapshots) {
                 snapshotDue.set(true);
                 snapshotsTaken.acquire();
             }
@@ -66,13 +90,12 @@ public final class RecipeData {
                 sample.write(member, round);
             }
         }
-        List<String> content = new ArrayList<>();
-        samples.forEach(sample -> content.addAll(sample.acknowledged()));
-        StoredData.reportAndAwaitKill(content);
+        return member;
     }
 
-    private static void read(RaftOptions options, List<RecipeSample> samples) throws IOException {
-        try (Member member = options.resume(LISTEN)) {
+    private static void printAndClose(Member member, List<RecipeSample> samples)
+            throws IOException, InterruptedException {
+        try (member) {
             for (RecipeSample sample : samples) {
                 sample.read(member).forEach(System.out::println);
             }

@@ -5,7 +5,7 @@ import dev.pando.RaftOptions;
 import java.io.IOException;
 import java.util.List;
 
-/** Sample state for one recipe. A writing process and a reading process each use their own instance. */
+/** Sample state for one recipe or other state machine. A writing process and a reading process each use their own instance. */
 interface RecipeSample {
     /** For leases and times to live: nothing expires while the gate runs. */
     long HOUR_MS = 3_600_000;
@@ -19,5 +19,5 @@ interface RecipeSample {
     List<String> acknowledged();
 
     /** The member's state, in the form of {@link #acknowledged}. May change the state. */
-    List<String> read(Member member) throws IOException;
+    List<String> read(Member member) throws IOException, InterruptedException;
 }

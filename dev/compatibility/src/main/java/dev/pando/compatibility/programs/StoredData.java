@@ -1,25 +1,66 @@
 package dev.pando.compatibility.programs;
 
+import dev.pando.Member;
+import dev.pando.PandoClient;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 
-/** What the programs that write and read stored data share: their output protocol and their payloads. */
+/** What the programs that write and read stored data share: their output protocol, options and payloads. */
 public final class StoredData {
     /** A writer's last line. The writer then waits to be killed, with its member still running. */
     public static final String WRITTEN = "written";
+
+    /** Of every member and host that the gate starts. A stall of a few seconds neither deposes nor degrades a leader. */
+    public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
+
+    /** For a client's calls, and for each condition that a program awaits. */
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     static final String LISTEN = "127.0.0.1:0";
 
     /** The smallest segment size, so that a short log spans many segments. */
     static final int SEGMENT_BYTES = 8 << 10;
 
+    private static final long POLL_MS = 20;
+
     private StoredData() {}
+
+    static RaftOptions options(Path data) {
+        return Raft.options().dataDir(data).segmentBytes(SEGMENT_BYTES).electionTimeout(ELECTION_TIMEOUT);
+    }
+
+    static PandoClient connect(Member member) {
+        return PandoClient.connect(List.of(member.self().address()), TIMEOUT);
+    }
+
+    static void backUp(Member member, Path file) throws IOException {
+        try (PandoClient client = connect(member);
+                OutputStream out = Files.newOutputStream(file)) {
+            client.backup(out);
+        }
+    }
+
+    /** Polls a condition for which the library has no event. */
+    static void await(String what, BooleanSupplier condition) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new IllegalStateException("Waited " + TIMEOUT.toSeconds() + " s for " + what + ".");
+            }
+            Thread.sleep(POLL_MS);
+        }
+    }
 
     /** The data directory that the writer's member uses within a scenario's directory. */
     public static Path dataDirectory(Path scenario) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Has the release write data and be killed, then compares what the current build reads with what was acknowledged. Also
@@ -24,47 +25,54 @@ import java.util.regex.Pattern;
  * format, which it must reject unchanged.
  */
 public final class StoredDataCheck implements Check {
-    /** A program, its action that writes, and its action that reads the result. */
-    private record Scenario(String name, Class<?> program, String write, String read) {}
+    /**
+     * Data of one kind.
+     *
+     * @param since the first release that can write it
+     * @param write the arguments of the program that writes, after which comes the scenario's directory
+     * @param reads the same for each way to read the data
+     */
+    private record Scenario(String name, String since, Class<?> program, String write, List<String> reads) {}
 
     private static final List<Scenario> SCENARIOS = List.of(
-            new Scenario("log", LogData.class, "write", "read"),
-            new Scenario("compacted-log", LogData.class, "write-compacted", "read"),
-            new Scenario("backup", LogData.class, "write", "restore"),
-            new Scenario("recipes", RecipeData.class, "write", "read"));
-
-    private static final List<Scenario> AFTER_FIRST_RELEASE = List.of(
-            new Scenario("compacted-backup", LogData.class, "write-compacted-backup", "restore"),
-            new Scenario("level-2-recipes", RecipeData.class, "write-level-2", "read-level-2"));
+            new Scenario("log", "0.1", LogData.class, "write", List.of("read", "restore")),
+            new Scenario("compacted-log", "0.1", LogData.class, "write-compacted", List.of("read")),
+            new Scenario("compacted-backup", "0.2", LogData.class, "write-compacted-backup", List.of("restore")),
+            new Scenario("recipes", "0.1", RecipeData.class, "write level-1", List.of("read level-1")),
+            new Scenario("level-2-recipes", "0.2", RecipeData.class, "write level-2", List.of("read level-2")),
+            new Scenario(
+                    "quotas-and-sessions",
+                    "0.3",
+                    RecipeData.class,
+                    "write level-3",
+                    List.of("read level-3", "restore level-3")),
+            new Scenario(
+                    "checkpoints",
+                    "0.3",
+                    RecipeData.class,
+                    "write on-disk",
+                    List.of("read on-disk", "restore on-disk")),
+            new Scenario(
+                    "live-directories", "0.3", RecipeData.class, "write-log-only on-disk", List.of("read on-disk")));
 
     private static final Pattern BACKUP_REJECTION =
             Pattern.compile("is a backup of format|has format version|protocol level");
 
     @Override
+    public boolean isQuick() {
+        return true;
+    }
+
+    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws InterruptedException {
         List<String> counts = new ArrayList<>();
         List<String> problems = new ArrayList<>();
-        List<Scenario> scenarios = new ArrayList<>(SCENARIOS);
-        if (!release.isFirstRelease()) {
-            scenarios.addAll(AFTER_FIRST_RELEASE);
-        }
-        for (Scenario scenario : scenarios) {
+        for (Scenario scenario : SCENARIOS) {
+            if (!release.isAtLeast(scenario.since())) {
+                continue;
+            }
             try {
-                Path directory = Files.createDirectory(sandbox.path(scenario.name()));
-                List<String> acknowledged = readUntilWrittenAndKill(
-                        sandbox.program(release, scenario.program(), List.of(scenario.write(), directory.toString())));
-                counts.add(scenario.name() + " " + acknowledged.size());
-                sandbox.pando(
-                                current,
-                                List.of(
-                                        "verify",
-                                        StoredData.dataDirectory(directory).toString()))
-                        .finishSuccessfully();
-                List<String> read = sandbox.program(
-                                current, scenario.program(), List.of(scenario.read(), directory.toString()))
-                        .finishSuccessfully();
-                Transcripts.difference(acknowledged, read)
-                        .ifPresent(difference -> problems.add(scenario.name() + ": " + difference));
+                counts.add(scenario.name() + " " + writeAndRead(scenario, release, current, sandbox));
             } catch (IOException e) {
                 problems.add(scenario.name() + ": " + e.getMessage());
             }
@@ -80,6 +88,30 @@ public final class StoredDataCheck implements Check {
             problems.add("newer-log-format: " + e.getMessage());
         }
         return new Result("stored items: " + String.join(", ", counts), problems);
+    }
+
+    /** Returns the number of stored items; fails unless each way to read them yields exactly those. */
+    private static int writeAndRead(Scenario scenario, Build release, Build current, Sandbox sandbox)
+            throws IOException, InterruptedException {
+        Path directory = Files.createDirectory(sandbox.path(scenario.name()));
+        List<String> acknowledged = readUntilWrittenAndKill(
+                sandbox.program(release, scenario.program(), arguments(scenario.write(), directory)));
+        sandbox.cli(current)
+                .runSuccessfully("verify", StoredData.dataDirectory(directory).toString());
+        for (String action : scenario.reads()) {
+            List<String> read = sandbox.program(current, scenario.program(), arguments(action, directory))
+                    .finishSuccessfully();
+            Optional<String> difference = Transcripts.difference(acknowledged, read);
+            if (difference.isPresent()) {
+                throw new IOException(action + ": " + difference.get());
+            }
+        }
+        return acknowledged.size();
+    }
+
+    private static List<String> arguments(String action, Path directory) {
+        return Stream.concat(Stream.of(action.split(" ")), Stream.of(directory.toString()))
+                .toList();
     }
 
     /** Has the current build continue the release's log, which then has segments of both builds' formats. */
@@ -102,7 +134,7 @@ public final class StoredDataCheck implements Check {
                 RunningMember.ANY_PORT,
                 List.of(),
                 "(is of format|has format version) " + format);
-        sandbox.pando(current, List.of("verify", data.toString())).finishSuccessfully();
+        sandbox.cli(current).runSuccessfully("verify", data.toString());
         List<String> read = sandbox.program(current, LogData.class, List.of("read", directory.toString()))
                 .finishSuccessfully();
         Optional<String> difference = Transcripts.difference(acknowledged, read);
@@ -112,9 +144,8 @@ public final class StoredDataCheck implements Check {
     }
 
     private static int logFormat(Build build, Sandbox sandbox) throws IOException, InterruptedException {
-        List<String> printed =
-                sandbox.pando(build, List.of("version", "--json")).finishSuccessfully();
-        return Json.parse(printed.get(0)).required("formats").required("log").asInt();
+        String printed = sandbox.cli(build).runSuccessfully("version", "--json");
+        return Json.parse(printed).requiredAt("/formats/log").asInt();
     }
 
     private static void offerBackupWithSnapshot(Build release, Build current, Sandbox sandbox)
@@ -123,7 +154,7 @@ public final class StoredDataCheck implements Check {
         List<String> printed = sandbox.program(
                         current, LogData.class, List.of("back-up-compacted", directory.toString()))
                 .finishSuccessfully();
-        sandbox.pando(current, List.of("verify", printed.get(0))).finishSuccessfully();
+        sandbox.cli(current).runSuccessfully("verify", printed.get(0));
         Child restore = sandbox.program(release, LogData.class, List.of("restore", directory.toString()));
         restore.finish();
         if (restore.exitCode() != 0
@@ -133,10 +164,7 @@ public final class StoredDataCheck implements Check {
     }
 
     private static List<String> readUntilWrittenAndKill(Child writer) throws IOException, InterruptedException {
-        List<String> acknowledged = new ArrayList<>();
-        for (String line = writer.line(); !line.equals(StoredData.WRITTEN); line = writer.line()) {
-            acknowledged.add(line);
-        }
+        List<String> acknowledged = writer.linesBefore(StoredData.WRITTEN);
         writer.kill();
         return acknowledged;
     }

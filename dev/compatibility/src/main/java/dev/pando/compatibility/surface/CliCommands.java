@@ -1,20 +1,15 @@
 package dev.pando.compatibility.surface;
 
 import dev.pando.compatibility.harness.Build;
+import dev.pando.compatibility.harness.PatchedClasses;
 import dev.pando.compatibility.harness.Sandbox;
 import dev.pando.compatibility.programs.CliModel;
 import dev.pando.compatibility.surface.Surface.Category;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.jar.Attributes;
-import java.util.jar.JarFile;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
-import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.InsnList;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
@@ -29,14 +24,8 @@ final class CliCommands {
     /** Writes the patched picocli class into {@code directory}. The shell is pointed at the member at {@code via}. */
     static void add(Sandbox sandbox, Build build, Path directory, String via, Surface surface)
             throws IOException, InterruptedException {
-        String mainClass;
-        try (JarFile jar = new JarFile(build.cliJar().toFile())) {
-            mainClass = jar.getManifest().getMainAttributes().getValue(Attributes.Name.MAIN_CLASS);
-            Path patched = directory.resolve(COMMAND_LINE + ".class");
-            Files.createDirectories(patched.getParent());
-            Files.write(patched, patch(new ClassReader(jar.getInputStream(jar.getEntry(COMMAND_LINE + ".class")))));
-        }
-        for (String line : sandbox.program(build, List.of(directory), CliModel.class, List.of(mainClass, via))
+        PatchedClasses.write(build, COMMAND_LINE, directory, CliCommands::patch);
+        for (String line : sandbox.program(build, List.of(directory), CliModel.class, List.of(build.mainClass(), via))
                 .finishSuccessfully()) {
             String[] fields = line.split("\t", -1);
             if (fields[0].equals(CliModel.OFFERS)) {
@@ -48,23 +37,13 @@ final class CliCommands {
     }
 
     /** Makes {@code CommandLine.execute} begin with {@code CliModel.print(this)}. */
-    private static byte[] patch(ClassReader original) {
-        ClassNode type = new ClassNode();
-        original.accept(type, 0);
-        for (MethodNode method : type.methods) {
-            if (method.name.equals("execute") && method.desc.equals("([Ljava/lang/String;)I")) {
-                InsnList call = new InsnList();
-                call.add(new VarInsnNode(Opcodes.ALOAD, 0));
-                call.add(new MethodInsnNode(
-                        Opcodes.INVOKESTATIC,
-                        Type.getInternalName(CliModel.class),
-                        "print",
-                        "(L" + COMMAND_LINE + ";)V"));
-                method.instructions.insert(call);
-            }
+    private static void patch(MethodNode method) {
+        if (method.name.equals("execute") && method.desc.equals("([Ljava/lang/String;)I")) {
+            InsnList call = new InsnList();
+            call.add(new VarInsnNode(Opcodes.ALOAD, 0));
+            call.add(new MethodInsnNode(
+                    Opcodes.INVOKESTATIC, Type.getInternalName(CliModel.class), "print", "(L" + COMMAND_LINE + ";)V"));
+            method.instructions.insert(call);
         }
-        ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
-        type.accept(writer);
-        return writer.toByteArray();
     }
 }

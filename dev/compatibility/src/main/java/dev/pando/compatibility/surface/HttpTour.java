@@ -69,7 +69,7 @@ final class HttpTour {
                 surface.addJson(Category.HTTP, "GET /events, type " + type, event);
             }
         }
-        Metrics.add(http.get("/metrics"), surface);
+        visitMetrics();
     }
 
     /** Makes the member {@code self} the leader, and demotes and removes the voter {@code other}. */
@@ -106,11 +106,28 @@ final class HttpTour {
         call(404, "GET /groups/{}", "unknown", "");
         call(200, "GET /groups/{}/keys", group, "");
         call(200, "GET /groups/{}/members", group, "");
+        visitMetrics();
+    }
+
+    /** For a host of a fleet with an ended operation, and a replica of {@code group} whose map has a quota. */
+    void visitFleet(String group) throws IOException, InterruptedException {
+        call(200, "GET /fleet", "", "");
+        call(200, "GET /groups/{}/quota", group, "");
+        visitMetrics();
+    }
+
+    void visitMetrics() throws IOException, InterruptedException {
         Metrics.add(http.get("/metrics"), surface);
     }
 
+    /** Like {@link #call}, with a JSON body. */
+    JsonNode json(int expectedStatus, String route, String parameter, String body)
+            throws IOException, InterruptedException {
+        return call(expectedStatus, route, parameter, body, CONTENT_TYPE, JSON);
+    }
+
     /** Sends a request to a route, with {@code parameter} in place of "{}". Returns the last object of the response. */
-    private JsonNode call(int expectedStatus, String route, String parameter, String body, String... headers)
+    JsonNode call(int expectedStatus, String route, String parameter, String body, String... headers)
             throws IOException, InterruptedException {
         String[] methodAndPath = route.split(" ", 2);
         HttpResponse<String> response =

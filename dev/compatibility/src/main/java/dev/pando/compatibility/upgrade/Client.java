@@ -48,7 +48,7 @@ public record Client(Sandbox sandbox, Build build, RunningMember member) {
     String pando(String command, String... arguments) throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(List.of(command, "--via", member.address(), "--timeout", "1m"));
         all.addAll(List.of(arguments));
-        return String.join("\n", sandbox.pando(build, all).finishSuccessfully());
+        return sandbox.cli(build).runSuccessfully(all.toArray(String[]::new));
     }
 
     /** Runs one of the gate's programs, and returns its output. */

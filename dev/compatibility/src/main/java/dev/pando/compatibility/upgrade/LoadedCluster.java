@@ -54,6 +54,7 @@ final class LoadedCluster {
                     RunningMember.ANY_PORT,
                     concat(command, workload.memberOptions())));
         }
+        workload.prepare(release, members.get(0));
         LoadedCluster cluster = new LoadedCluster(sandbox, release, workload, members);
         cluster.makeLeader(members.get(SIZE - 1));
         return cluster;
@@ -79,7 +80,7 @@ final class LoadedCluster {
         for (int i = 0; i < SIZE; i++) {
             restart(i, build, List.of());
             if (i == 0) {
-                workload.checkMixed(members.get(0));
+                workload.checkMixed(release, members.get(0));
             }
         }
         long deadlineNanos = System.nanoTime() + Child.TIMEOUT.toNanos();
@@ -90,6 +91,10 @@ final class LoadedCluster {
             awaitWritesOnAllMembers();
         }
         awaitWritesOnAllMembers();
+    }
+
+    List<RunningMember> members() {
+        return List.copyOf(members);
     }
 
     int protocolLevel() throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package dev.pando.compatibility.upgrade;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Child;
 import dev.pando.compatibility.harness.Http;
@@ -9,9 +10,20 @@ import dev.pando.compatibility.programs.MapClient;
 import dev.pando.compatibility.programs.MapReader;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Puts into a map that is compacted often, so that each build has to restore snapshots that the other build wrote. */
 public final class MapWorkload implements Workload {
+    /** Far more than the load writes. */
+    private static final long AMPLE_QUOTA_BYTES = 1L << 30;
+
+    private final List<String> moreOptions;
+
+    /** Gives each member these options too. */
+    public MapWorkload(String... moreOptions) {
+        this.moreOptions = List.of(moreOptions);
+    }
+
     @Override
     public String target() {
         return "map";
@@ -19,7 +31,8 @@ public final class MapWorkload implements Workload {
 
     @Override
     public List<String> memberOptions() {
-        return List.of("--map", Load.MAP_NAME, "--compact-after", "8KiB");
+        return Stream.concat(Stream.of("--map", Load.MAP_NAME, "--compact-after", "8KiB"), moreOptions.stream())
+                .toList();
     }
 
     /** A linearizable read returns only once the member has applied everything that was committed before the read. */
@@ -66,15 +79,30 @@ public final class MapWorkload implements Workload {
                 .strip();
     }
 
-    /** The load continues, so it would reveal a quota that took effect or a member that halted. */
     @Override
-    public void checkMixed(RunningMember leader) throws IOException, InterruptedException {
-        setQuota(leader, 409, "protocol level 3");
+    public void prepare(Build release, RunningMember leader) throws IOException, InterruptedException {
+        if (hasQuotas(release)) {
+            setQuota(leader, AMPLE_QUOTA_BYTES, 200, "quotaBytes");
+        }
+    }
+
+    /** The load continues, so it would reveal a member that halted, or a rejected quota that took effect. */
+    @Override
+    public void checkMixed(Build release, RunningMember leader) throws IOException, InterruptedException {
+        if (!hasQuotas(release)) {
+            setQuota(leader, 1, 409, "protocol level 3");
+            return;
+        }
+        JsonNode usage = leader.http().getJson("/quota");
+        if (usage.required("quotaBytes").asLong() != AMPLE_QUOTA_BYTES) {
+            throw new IOException(leader.process().describe("lost the release's quota: " + usage));
+        }
+        setQuota(leader, 2 * AMPLE_QUOTA_BYTES, 200, "quotaBytes");
     }
 
     @Override
     public void checkUpgraded(Client ofRelease) throws IOException, InterruptedException {
-        setQuota(ofRelease.member(), 200, "quotaBytes");
+        setQuota(ofRelease.member(), 1, 200, "quotaBytes");
         if (ofRelease.build().isFirstRelease()) {
             return; // its CLI has no put
         }
@@ -83,14 +111,20 @@ public final class MapWorkload implements Workload {
                 .pando(
                         ofRelease.build(),
                         List.of("put", "--via", ofRelease.member().address(), "another", "value"));
-        if (!put.awaitFailure().contains("quota") || put.exitCode() != 1) {
+        int exitCode = hasQuotas(ofRelease.build()) ? 10 : 1;
+        if (!put.awaitFailure().contains("quota") || put.exitCode() != exitCode) {
             throw new IOException(put.describe("did not report the quota as a definite failure"));
         }
     }
 
-    private static void setQuota(RunningMember member, int status, String text)
+    private static boolean hasQuotas(Build release) {
+        return release.isAtLeast("0.3");
+    }
+
+    private static void setQuota(RunningMember member, long bytes, int status, String text)
             throws IOException, InterruptedException {
-        var response = member.http().send("PUT", "/quota", "{\"quotaBytes\": 1}", "Content-Type", "application/json");
+        String body = "{\"quotaBytes\": " + bytes + "}";
+        var response = member.http().send("PUT", "/quota", body, "Content-Type", "application/json");
         if (response.statusCode() != status || !response.body().contains(text)) {
             throw new IOException("PUT /quota should return " + status + " with '" + text + "', but returned "
                     + response.statusCode() + ": " + response.body());

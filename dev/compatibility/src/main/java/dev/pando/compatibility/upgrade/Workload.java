@@ -37,8 +37,11 @@ public interface Workload {
      */
     String writeAndRead(Client client, List<String> acknowledged) throws IOException, InterruptedException;
 
-    /** Checks that an upgraded leader rejects new features while its followers run the release. */
-    default void checkMixed(RunningMember leader) throws IOException, InterruptedException {}
+    /** Uses the release's own features that raise the protocol level, before any member is upgraded. */
+    default void prepare(Build release, RunningMember leader) throws IOException, InterruptedException {}
+
+    /** Checks that an upgraded leader allows only the release's features while its followers run the release. */
+    default void checkMixed(Build release, RunningMember leader) throws IOException, InterruptedException {}
 
     /** Checks new features after the upgrade, and how they appear to a client of the release. */
     default void checkUpgraded(Client ofRelease) throws IOException, InterruptedException {}

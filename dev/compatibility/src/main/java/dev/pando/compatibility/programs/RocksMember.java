@@ -1,0 +1,69 @@
+package dev.pando.compatibility.programs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pando.Member;
+import dev.pando.RaftOptions;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A member with the state machine of {@link RocksSample}. Arguments: {@code start}, {@code join} or {@code resume}, the
+ * data directory, the address to listen on, and for a join a member's address.
+ *
+ * <p>Prints its address, and then runs one request for each line of standard input. Each response ends with
+ * {@link #DONE}. The member closes when standard input ends.
+ */
+public final class RocksMember {
+    public static final String DONE = "done";
+
+    private RocksMember() {}
+
+    public static void main(String[] args) throws IOException {
+        RocksSample sample = new RocksSample();
+        RaftOptions options = sample.register(StoredData.options(Path.of(args[1])));
+        BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+        try (Member member = open(options, args)) {
+            System.out.println(member.self().address());
+            for (String request = requests.readLine(); request != null; request = requests.readLine()) {
+                respond(request, member, sample).forEach(System.out::println);
+                System.out.println(DONE);
+            }
+        }
+    }
+
+    private static Member open(RaftOptions options, String[] args) {
+        return switch (args[0]) {
+            case "start" -> options.start(args[2]);
+            case "join" -> options.join(args[2], args[3]);
+            case "resume" -> options.resume(args[2]);
+            default -> throw new IllegalArgumentException("Unknown action: " + args[0]);
+        };
+    }
+
+    private static List<String> respond(String request, Member member, RocksSample sample) {
+        return switch (request) {
+            case "write" -> {
+                sample.write(member, 0);
+                yield sample.acknowledged();
+            }
+            case "read" -> sample.read(member);
+            case "compact" -> {
+                member.compactAsync().join();
+                yield List.of();
+            }
+            case "lead" -> {
+                member.transferLeadership(member.self().id());
+                yield List.of();
+            }
+            case "events" ->
+                member.status().events().stream()
+                        .map(event -> event.kind().name())
+                        .toList();
+            default -> throw new IllegalArgumentException("Unknown request: " + request);
+        };
+    }
+}
