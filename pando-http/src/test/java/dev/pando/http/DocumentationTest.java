@@ -35,8 +35,8 @@ class DocumentationTest {
     private static final Pattern SESSION = Pattern.compile("[0-9a-f]{16}-[0-9]+");
 
     /** Matches values that vary between runs. */
-    private static final Pattern VARYING = Pattern.compile(
-            "\"([0-9a-f]{32}|[0-9a-f]{16}-[0-9]+|[^\"]*:[0-9]{4,5}|[0-9-]+T[0-9:.]+Z)\"|@[0-9a-f]{8}|[0-9]+");
+    private static final Pattern VARYING = Pattern.compile("\"([0-9a-f]{32}|[0-9a-f]{16}-[0-9]+|[^\"]*:[0-9]{4,5}"
+            + "|[0-9-]+T[0-9:.]+Z|[0-9]+m?s)\"|@[0-9a-f]{8}|[0-9]+");
 
     @TempDir
     private Path dir;
