@@ -12,9 +12,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-clock")
 class MailRoomTest {
     private final BlockingQueue<String> sent = new LinkedBlockingQueue<>();
     private final AtomicBoolean failed = new AtomicBoolean();
