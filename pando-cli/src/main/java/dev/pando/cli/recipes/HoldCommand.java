@@ -78,7 +78,7 @@ public abstract class HoldCommand extends LockTableCommand {
                     .println(TerminalText.escape(
                             "waiting for '" + name + "', held by '" + holder.owner() + "'; --wait sets a limit")));
         }
-        try (LockSupervisor supervisor = new LockSupervisor(name, ttl)) {
+        try (LockSupervisor supervisor = new LockSupervisor(name, ttl, System::nanoTime)) {
             try (LockHandle lock = supervisor
                     .acquire(() -> locks.acquire(name, owner, ttl, maxWait == null ? NO_TIMEOUT : maxWait))
                     .orElseThrow(() -> new CommandException(
@@ -88,7 +88,7 @@ public abstract class HoldCommand extends LockTableCommand {
                     report(() -> json(name, owner, lock.token()), lock.token());
                     environment.out().flush();
                 }
-                exitCode = supervisor.supervise(lock, command);
+                exitCode = supervisor.supervise(HeldLock.of(lock), command);
             } catch (InterruptedOperationException e) {
                 exitCode = supervisor.signalExitCode();
             }

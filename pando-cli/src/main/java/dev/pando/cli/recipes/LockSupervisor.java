@@ -13,6 +13,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ final class LockSupervisor implements AutoCloseable {
     private static final Map<Event, Integer> STOP_SIGNALS = Map.of(Event.HUP, 1, Event.INT, 2, Event.TERM, 15);
 
     private final String name;
+    private final LongSupplier nanoTime;
 
     /** The time from SIGTERM to SIGKILL: half of the fifth of the lease that remains when a loss is reported. */
     private final Duration lossGrace;
@@ -60,8 +62,9 @@ final class LockSupervisor implements AutoCloseable {
     private @Nullable Thread waiter;
     private int stopSignal;
 
-    LockSupervisor(String name, Duration lease) {
+    LockSupervisor(String name, Duration lease, LongSupplier nanoTime) {
         this.name = name;
+        this.nanoTime = nanoTime;
         this.lossGrace = (lease.compareTo(FIRST_LEASE) < 0 ? lease : FIRST_LEASE).dividedBy(10);
     }
 
@@ -102,7 +105,7 @@ final class LockSupervisor implements AutoCloseable {
      *
      * @throws CommandException if the lock was lost
      */
-    int supervise(LockHandle lock, List<String> command) throws IOException {
+    int supervise(HeldLock lock, List<String> command) throws IOException {
         if (signalExitCode() > SIGNALLED) { // the signal arrived together with the lock
             return signalExitCode();
         }
@@ -129,7 +132,7 @@ final class LockSupervisor implements AutoCloseable {
         }
     }
 
-    private int awaitSignal(LockHandle lock) {
+    private int awaitSignal(HeldLock lock) {
         Event event = null;
         while (lock.isHeld() && (event == null || !STOP_SIGNALS.containsKey(event))) {
             event = next(SCAN_INTERVAL_MS);
@@ -137,7 +140,7 @@ final class LockSupervisor implements AutoCloseable {
         return ExitCode.OK.code();
     }
 
-    private int run(LockHandle lock, List<String> command) throws IOException {
+    private int run(HeldLock lock, List<String> command) throws IOException {
         try (ProcessTree tree = new ProcessTree(command, Map.of("PANDO_LOCK_TOKEN", Long.toString(lock.token())))) {
             Process child = tree.child();
             var unused = child.onExit().thenRun(() -> events.add(Event.ENDED));
@@ -166,11 +169,11 @@ final class LockSupervisor implements AutoCloseable {
     }
 
     /** Gives the processes time to exit. Closing the tree kills those that remain. */
-    private void terminate(ProcessTree tree, LockHandle lock) {
-        long startNanos = System.nanoTime();
+    private void terminate(ProcessTree tree, HeldLock lock) {
+        long startNanos = nanoTime.getAsLong();
         tree.scan();
         tree.signalAll(Event.TERM.name());
-        while (tree.scan() && System.nanoTime() - startNanos < (lock.isHeld() ? STOP_GRACE : lossGrace).toNanos()) {
+        while (tree.scan() && nanoTime.getAsLong() - startNanos < (lock.isHeld() ? STOP_GRACE : lossGrace).toNanos()) {
             var unused = next(EXIT_POLL_MS);
         }
     }
