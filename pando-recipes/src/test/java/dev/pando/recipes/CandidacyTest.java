@@ -123,6 +123,21 @@ final class CandidacyTest {
         assertThat(holder()).isNull();
     }
 
+    @Test
+    void deposedLeaderReleasesTheLockOnlyAfterTheListenerIsNotified() {
+        Deque<Runnable> waiting = new ArrayDeque<>();
+        run(new RecordingListener(), waiting::add);
+        waiting.remove().run();
+        machine.delaysResponses = true; // the renewal extends the lease, but the candidate does not learn that
+        timer.runFor(LEASE_MS);
+        assertThat(holder()).extracting(LockHolder::token).isEqualTo(1L);
+
+        waiting.remove().run();
+
+        assertThat(notifications).containsExactly("elected 1", "deposed");
+        assertThat(holder()).isNull();
+    }
+
     /** The listener is never called, but the candidacy must still renew its lease and release it on close. */
     @Test
     void throwingExecutorDoesNotEndTheCandidacy() {

@@ -17,6 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches and listings of a map whose history has 64 KiB. */
 final class MapHistoryTest {
@@ -73,6 +75,27 @@ final class MapHistoryTest {
 
         assertThatThrownBy(() -> drain(map.watch("a", 0))).isInstanceOf(CompactedException.class);
         assertThat(drain(small.map.watch("a", 0))).containsExactly("1 a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 149, 299, 300})
+    void rangeKeepsItsHistoryForFiveMinutesAfterItWasRead(int readAtSecond) {
+        passUntil(readAtSecond);
+        map.list("user/", 1);
+        long version = direct.put("user/a", "1");
+
+        passUntil(readAtSecond + 299);
+        churn(map);
+
+        assertThat(drain(map.watchPrefix("user/", version - 1))).containsExactly(version + " user/a");
+    }
+
+    /** Advances replicated time, with one write per second. */
+    private void passUntil(int second) {
+        while (direct.timeMs < second * 1_000L) {
+            direct.timeMs += 1_000;
+            direct.put("clock", "");
+        }
     }
 
     @Test
