@@ -43,7 +43,9 @@ final class Catalogue {
                     JournalMutants.ALL,
                     QuiescenceMutants.ALL,
                     HostMutants.ALL,
-                    ControllerMutants.ALL)
+                    ControllerMutants.ALL,
+                    MetadataMutants.ALL,
+                    DelayMutants.ALL)
             .flatMap(List::stream)
             .toList();
 
