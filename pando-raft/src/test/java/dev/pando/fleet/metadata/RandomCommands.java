@@ -96,14 +96,22 @@ final class RandomCommands {
     private Command groupCommand(Metadata own) {
         GroupRecord known = group(own);
         Command.Bind bound = mostly(own.bindings().values(), () -> binding(own));
-        return switch (random.nextInt(12)) {
+        return switch (random.nextInt(14)) {
             case 0, 1, 2 -> binding(own);
             case 3, 4 -> new Command.Activate(roster(bound.name(), bound.cluster()));
             case 5 -> new Command.Abandon(oneIn(2) ? bound.cluster() : known.cluster());
             case 6, 7 -> new Command.Forget(known.name(), known.cluster());
-            case 8 -> new Command.Adopt(known.name(), known.cluster());
+            case 8, 9 -> adoption(own);
             default -> report(own);
         };
+    }
+
+    private Command adoption(Metadata own) {
+        List<GroupRecord> adoptable = own.allGroups()
+                .filter(group -> own.active(group.name()).isEmpty())
+                .toList();
+        GroupRecord group = mostly(adoptable, () -> group(own));
+        return new Command.Adopt(group.name(), group.cluster());
     }
 
     private Command report(Metadata own) {
