@@ -1,0 +1,62 @@
+package dev.pando.testkit.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Fleet;
+import dev.pando.fleet.metadata.Command;
+import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.fleet.metadata.MetadataMachine;
+import dev.pando.runtime.local.LocalMember;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A running fleet receives a command after the situation that caused it has passed. */
+@Tag("slow")
+final class LateCommandsTest {
+    private final FleetScenario fleet = FleetScenario.formed(4, 1);
+
+    @Test
+    void lateReportDoesNotListAHostThatHasLeftTheGroup() {
+        fleet.create("a");
+        GroupRecord before = fleet.state().active("a").get(0);
+        SimulatedHost drained = fleet.voters("a").get(0);
+        fleet.run(FleetScenario.drain(drained));
+        fleet.assertIntact("a");
+
+        commit(new Command.Report(drained.address(), List.of(new Command.Sighting(before, null))));
+
+        assertThat(fleet.state().active("a").get(0).hosts())
+                .containsExactlyInAnyOrderElementsOf(FleetScenario.addresses(fleet.othersThan(drained)));
+    }
+
+    @Test
+    void lateDrainDoesNotKeepReplicasFromAHostThatWasUndrained() {
+        SimulatedHost host = fleet.othersThan(fleet.controller()).get(0);
+        long token = fleet.submit(FleetScenario.drain(host));
+        fleet.awaitDone(token);
+        commit(new Command.Undrain(host.address()));
+
+        commit(new Command.Drain(token));
+
+        fleet.create("a", "b");
+        assertThat(host.runtime().groups()).isNotEmpty();
+    }
+
+    @Test
+    void lateCancellationLeavesACreationDone() {
+        long token = fleet.submit(FleetScenario.creation("a"));
+        fleet.awaitDone(token);
+
+        commit(new Command.Cancel(token));
+
+        assertThat(fleet.state().operation(token).summary().state()).isEqualTo(Fleet.Operation.State.DONE);
+    }
+
+    private void commit(Command command) {
+        LocalMember leader = fleet.controller().runtime().metadataMember().orElseThrow();
+        MetadataMachine.Result result =
+                fleet.await(leader.machine(MetadataMachine.TYPE).submitAsync(command));
+        assertThat(result.message()).isEmpty();
+    }
+}
