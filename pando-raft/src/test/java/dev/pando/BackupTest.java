@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.testsupport.ReservedPorts;
 import dev.pando.testsupport.Sweep;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package dev.pando;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.ReservedPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.pando;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.ReservedPorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;

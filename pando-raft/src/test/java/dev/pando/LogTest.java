@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.pando.testsupport.RealClock;
+import dev.pando.testsupport.ReservedPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.testsupport.ReservedPorts;
 import dev.pando.transport.KeyStoreFile;
 import dev.pando.transport.TlsOptions;
 import java.lang.reflect.Constructor;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.testsupport.RealClock;
+import dev.pando.testsupport.ReservedPorts;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;

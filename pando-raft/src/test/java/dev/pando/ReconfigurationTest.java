@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.testsupport.ReservedPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

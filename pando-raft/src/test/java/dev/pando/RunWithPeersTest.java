@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.testsupport.RealClock;
+import dev.pando.testsupport.ReservedPorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

@@ -2,6 +2,7 @@ package dev.pando;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.ReservedPorts;
 import dev.pando.transport.Address;
 import java.io.IOException;
 import java.util.List;

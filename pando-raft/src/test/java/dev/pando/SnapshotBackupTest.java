@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.testsupport.RealClock;
+import dev.pando.testsupport.ReservedPorts;
 import dev.pando.transport.testing.TestAuthority;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

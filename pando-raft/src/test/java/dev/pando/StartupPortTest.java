@@ -2,6 +2,7 @@ package dev.pando;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.ReservedPorts;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;

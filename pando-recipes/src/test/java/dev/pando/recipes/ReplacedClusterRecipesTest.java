@@ -13,6 +13,7 @@ import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.Replay;
 import dev.pando.UnknownGroupException;
+import dev.pando.testsupport.ReservedPorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The open calls of a client whose real cluster or hosted group is restored from a backup. */
@@ -32,6 +34,9 @@ final class ReplacedClusterRecipesTest {
 
     @TempDir
     Path dir;
+
+    @RegisterExtension
+    private final ReservedPorts ports = new ReservedPorts();
 
     private static RaftOptions withRecipes(RaftOptions options) {
         return ReplicatedQueue.register(ReplicatedLock.register(options.segmentBytes(64 << 10), "locks"), "queue");
@@ -72,7 +77,7 @@ final class ReplacedClusterRecipesTest {
     @Test
     void restoringAClusterAtItsAddressFailsAllCalls() throws IOException {
         RaftOptions options = withRecipes(ReplicatedMap.register(Raft.options(), "map"));
-        Member old = options.dataDir(dir.resolve("old")).start("127.0.0.1:0");
+        Member old = options.dataDir(dir.resolve("old")).start(ports.address());
         String address = old.self().address();
         try (PandoClient client = PandoClient.connect(address);
                 Replay replay = client.listenFromSnapshot()) {

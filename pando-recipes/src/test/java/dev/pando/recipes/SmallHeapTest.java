@@ -8,6 +8,7 @@ import dev.pando.OverloadedException;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.testsupport.RealClock;
+import dev.pando.testsupport.ReservedPorts;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members in a JVM of their own, which has a small heap and exits when it runs out of memory. */
@@ -30,6 +32,9 @@ final class SmallHeapTest {
 
     @TempDir
     Path dir;
+
+    @RegisterExtension
+    private final ReservedPorts ports = new ReservedPorts();
 
     private String run(String heapFlag, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(
@@ -60,7 +65,7 @@ final class SmallHeapTest {
     void aMemberNamesASufficientHeapBeforeItsLogOrSnapshotExhaustsIt() throws Exception {
         String address;
         long stateBytes;
-        try (Member member = MAP.dataDir(dir).start(LOOPBACK)) {
+        try (Member member = MAP.dataDir(dir).start(ports.address())) {
             address = member.self().address();
             ReplicatedMap map = ReplicatedMap.of(member, "m");
             for (int from = 0; from < 250_000; from += 10_000) {

@@ -18,6 +18,7 @@ import java.io.PrintStream;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,11 +44,15 @@ final class GroupsPageTest {
     private static final Pattern STOP = Pattern.compile("kill (.*); wait \\1");
     private static final Pattern PORT = Pattern.compile(":102\\d\\d");
 
+    /** A fleet waits for ten election timeouts each time that it replaces a voter. */
+    private static final Duration SETTLE_TIMEOUT =
+            RealClock.ELECTION_TIMEOUT.multipliedBy(20).plus(RealClock.TIMEOUT);
+
     @TempDir
     private Path folder;
 
-    /** The election timeout is short, because a fleet waits for ten of them each time that it replaces a voter. */
-    private final Map<String, String> variables = new HashMap<>(Map.of("PANDO_ELECTION_TIMEOUT", "500ms"));
+    private final Map<String, String> variables =
+            new HashMap<>(Map.of("PANDO_ELECTION_TIMEOUT", RealClock.ELECTION_TIMEOUT.toMillis() + "ms"));
 
     private final Map<String, String> ports = new HashMap<>();
     private final Map<String, RunningHost> hosts = new HashMap<>();
@@ -61,7 +66,7 @@ final class GroupsPageTest {
     }
 
     @Test
-    @Timeout(300)
+    @Timeout(600)
     void allCommandsWorkFromTopToBottom() {
         List<String> lines = Documentation.PAGES.stream()
                 .filter(page -> page.name().equals("docs/operations/groups.md"))
@@ -99,7 +104,7 @@ final class GroupsPageTest {
         Matcher start = START.matcher(command);
         Matcher stop = STOP.matcher(command);
         if (comment.startsWith("repeat until") || comment.equals("the loss")) {
-            Await.until(() -> "the fleet has settled: " + list(), RealClock.TIMEOUT, () -> isSettled(list()));
+            Await.until(() -> "the fleet has settled: " + list(), SETTLE_TIMEOUT, () -> isSettled(list()));
         }
         if (assignment.matches()) {
             variables.put(assignment.group(1), assignment.group(2));

@@ -1,5 +1,6 @@
 package dev.pando.packages;
 
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -12,7 +13,7 @@ import java.util.stream.IntStream;
 
 /**
  * Runs the commands of containers as local processes. A hosts file gives each container's name a loopback address of its
- * own. Only ports, the wildcard address and paths are changed in the command and the environment.
+ * own. Only ports, the wildcard address, paths and timeouts are changed in the command and the environment.
  */
 final class Containers {
     private final Path dir;
@@ -77,6 +78,7 @@ final class Containers {
         Map<String, String> local = new TreeMap<>();
         environment.forEach((name, value) -> local.put(name, local(number, value)));
         local.put("PANDO_TIMEOUT", "2m"); // for clients on a loaded host
+        local.put("PANDO_ELECTION_TIMEOUT", RealClock.ELECTION_TIMEOUT.toMillis() + "ms");
         local.put(
                 "JDK_JAVA_OPTIONS",
                 "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + dir.resolve("hosts"));

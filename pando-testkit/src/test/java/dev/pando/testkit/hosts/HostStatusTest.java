@@ -7,6 +7,7 @@ import dev.pando.CommandContext;
 import dev.pando.HostStatus;
 import dev.pando.HostStatus.Conditions;
 import dev.pando.HostStatus.Replicas;
+import dev.pando.HostedGroup;
 import dev.pando.MachineType;
 import dev.pando.Raft;
 import dev.pando.StateMachine;
@@ -34,8 +35,17 @@ class HostStatusTest {
         return s;
     }
 
+    /** Reads what the HTTP API's list of groups reads. */
+    private static void listGroups(SimulatedHost host) {
+        List<HostedGroup> groups = host.runtime().groups();
+        assertThat(groups).map(HostedGroup::name).containsExactly("a", "b");
+        assertThat(groups)
+                .allMatch(group ->
+                        HostScenario.member(host, group.name()).status().canCommit());
+    }
+
     @Test
-    void idleGroupsAreCountedWithoutWakingThem() {
+    void idleGroupsAreCountedAndListedWithoutWakingThem() {
         HostScenario s = twoGroups();
         long steps = s.steps("a") + s.steps("b");
 
@@ -46,6 +56,7 @@ class HostStatusTest {
                             new Conditions(2, 2, 0, 0, 0, 0, 0, 0, 0),
                             new Conditions(0, 2, 0, 0, 0, 0, 0, 0, 0),
                             new Conditions(0, 2, 0, 0, 0, 0, 0, 0, 0));
+            s.hosts().forEach(HostStatusTest::listGroups);
             s.runFor(1_000);
         }
 

@@ -11,9 +11,7 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Term;
 import dev.pando.testsupport.RealClock;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.pando.testsupport.ReservedPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members that call each other through relays. */
@@ -34,13 +33,14 @@ final class RelayedMembersTest {
     @TempDir
     private Path folder;
 
-    /** Picks a port for a member that binds it at once. The relay must know the port before the member starts. */
-    private static String freeAddressBehind(FaultProxy proxy) throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            String address = "127.0.0.1:" + socket.getLocalPort();
-            proxy.forwardTo(address);
-            return address;
-        }
+    @RegisterExtension
+    private final ReservedPorts ports = new ReservedPorts();
+
+    /** The relay must know a member's port before the member starts. */
+    private String freeAddressBehind(FaultProxy proxy) {
+        String address = ports.address();
+        proxy.forwardTo(address);
+        return address;
     }
 
     private RaftOptions options(String name, FaultProxy proxy) {

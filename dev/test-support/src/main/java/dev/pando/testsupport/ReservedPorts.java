@@ -1,4 +1,4 @@
-package dev.pando;
+package dev.pando.testsupport;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
