@@ -490,6 +490,27 @@ final class ConsoleStatesTest {
     }
 
     @Test
+    void aLateRejectionOfAnEarlierRequestKeepsTheNewToken() {
+        FakeMember member = threeVoters();
+        member.token("correct horse battery");
+        open(member);
+        assertThat(verdict()).hasText("This member requires a token");
+        List<Route> held = new ArrayList<>();
+        page.route("**/status*", held::add, new Page.RouteOptions().setTimes(1));
+        page.waitForCondition(() -> !held.isEmpty());
+
+        page.keyboard().type("correct horse battery");
+        page.keyboard().press("Enter");
+        page.waitForRequest(
+                request -> request.url().contains("/status"),
+                () -> FakeMember.fulfil(held.get(0), 401, "application/problem+json", "{}"));
+
+        assertThat(page.evaluate("sessionStorage.getItem('pando-token')")).isEqualTo("correct horse battery");
+        assertThat(verdict()).hasText("The cluster is healthy");
+        chromium.discardErrors("401");
+    }
+
+    @Test
     void pageFitsAPhoneAndFollowsTheDarkColourScheme() {
         page.setViewportSize(390, 844);
         page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(ColorScheme.DARK));

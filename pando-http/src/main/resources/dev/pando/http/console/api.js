@@ -73,8 +73,9 @@ async function json(method, path, body) {
 }
 
 async function send(method, path, body, headers = {}) {
-  if (token.get()) {
-    headers.Authorization = `Bearer ${token.get()}`;
+  const sentToken = token.get();
+  if (sentToken) {
+    headers.Authorization = `Bearer ${sentToken}`;
   }
   if (body) {
     headers["Content-Type"] = "application/json";
@@ -96,6 +97,9 @@ async function send(method, path, body, headers = {}) {
     });
   }
   if (response.status === UNAUTHORIZED) {
+    if (token.get() && token.get() !== sentToken) {
+      return send(method, path, body, headers); // the user entered a token while this request was in flight
+    }
     token.set(null); // resending a wrong token every second would make the server throttle this client
   }
   if (response.headers.has("Pando-Access")) {
