@@ -118,6 +118,10 @@ final class LoadGenerator implements AutoCloseable {
                     awaitDue(dueNs);
                 }
                 inFlight.acquire();
+                if (isEnding) {
+                    inFlight.release(); // close() ended the wait, but its interrupt has not arrived yet
+                    return;
+                }
                 begin(number, isOpenLoop() ? dueNs : clockNs.getAsLong());
             }
         } catch (InterruptedException e) {
