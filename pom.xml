@@ -461,10 +461,41 @@
         <pando.excludedTags/>
         <pando.testJvm/>
         <pando.quick>false</pando.quick>
-        <!-- The slow tests use all cores themselves. -->
-        <pando.testForks>1</pando.testForks>
-        <pando.waitingTestForks>1</pando.waitingTestForks>
       </properties>
+    </profile>
+    <!-- With -am, Maven also tests the dependencies of the chosen modules. -Dpando.testOnly='pando-core|dev/fuzz'
+         skips the tests of every module whose directory is not named. -->
+    <profile>
+      <id>test-only</id>
+      <activation>
+        <property>
+          <name>pando.testOnly</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>skip-other-modules</id>
+                <goals>
+                  <goal>regex-property</goal>
+                </goals>
+                <configuration>
+                  <!-- A named module does not match, so skipTests becomes its path, which Surefire reads as false. -->
+                  <name>skipTests</name>
+                  <value>${project.basedir}</value>
+                  <regex>^(?!.*/(${pando.testOnly})$).+</regex>
+                  <replacement>true</replacement>
+                  <failIfNoMatch>false</failIfNoMatch>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Static checks: javac warnings, Error Prone and formatting on sources and tests, NullAway on sources. -->
     <profile>

@@ -1,0 +1,89 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2034 # the scripts that source this file use its variables
+# The checks that both .ci/run and .ci/full run.
+
+# The modules that only the profile "full" builds. None of their tests is tagged slow, and `mvn verify` runs none.
+example_projects=(examples/embedded-map examples/leader-scheduler examples/spring-service examples/sqlite-log-store
+  examples/work-queue)
+spring_boot_projects=(dev/spring-boot-3 dev/spring-boot-4)
+
+# join_by SEPARATOR WORD...
+join_by() {
+  local separator=$1 joined=${2:-} word
+  for word in "${@:3}"; do
+    joined+=$separator$word
+  done
+  echo "$joined"
+}
+
+# bounded COMMAND...: ends a check that hangs outside JUnit, whose timeouts cannot name it.
+bounded() {
+  timeout --foreground --verbose --kill-after=30s 10m "$@"
+}
+
+lint_files() {
+  dev/lint/run
+  dev/lint/workflows
+  dev/lint/alerts
+  dev/lint/compose
+}
+
+lint_java() {
+  # .mvn/jvm.config turns the optimizing compiler off for short builds. This build is long.
+  MAVEN_OPTS="-XX:TieredStopAtLevel=4 ${MAVEN_OPTS:-}" mvn -B -q package -Plint,full -DskipTests
+  # The comparison is a separate build. maven.clean.skip keeps the library's classes, which were linted above.
+  mvn -B -q -f dev/benchmarks/compare -pl :compare-harness,:compare-pando,:compare-store,:compare-etcd -am \
+    test-compile -Plint -Dmaven.clean.skip
+}
+
+# test_modules DIRECTORY...: runs every test of these modules with all its cases, and none of their dependencies' tests.
+test_modules() {
+  mvn -B verify -Pfull -am -pl "$(join_by , "$@")" "-Dpando.testOnly=$(join_by '|' "$@")"
+}
+
+test_comparison_harness() {
+  mvn -B -f dev/benchmarks/compare -pl :compare-harness test
+}
+
+# simulate FILE OPTION...: runs the simulator, and keeps its summary in target/FILE.
+simulate() {
+  mkdir -p target
+  bounded ./pando sim --json "${@:2}" | tee "target/$1"
+}
+
+fingerprint() {
+  grep -o '"fingerprint":"[0-9a-f]*"' "$1"
+}
+
+# check_jdk25 HOME FILE OPTION...: builds a copy of the sources with that JDK, and runs the demo. Then it repeats the
+# simulation whose summary is in target/FILE, which must give the same fingerprint.
+check_jdk25() (
+  copy=$(mktemp -d)
+  trap 'rm -rf "$copy"' EXIT
+  git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$copy"
+  export JAVA_HOME=$1
+  seq 1 2000 | bounded "$copy/pando" demo --json --input -
+  bounded "$copy/pando" sim --json "${@:3}" | tee "$copy/summary.json"
+
+  expected=$(fingerprint "target/$2")
+  actual=$(fingerprint "$copy/summary.json")
+  if [[ $actual != "$expected" ]]; then
+    echo "The simulation gave $actual on JDK 25, but $expected on the default JDK." >&2
+    exit 1
+  fi
+)
+
+# .ci/run simulates one part of these seeds, and .ci/full all parts. SeedsTest has the seeds up to 100.
+seed_parts=8
+cluster_seeds_per_part=16
+fleet_seeds_per_part=2
+
+# cluster_seed_options PART [COUNT]: prints the simulator's options for COUNT parts, from that part on.
+cluster_seed_options() {
+  echo "--seed $((101 + ($1 - 1) * cluster_seeds_per_part)) --seeds $((${2:-1} * cluster_seeds_per_part))"
+}
+
+# fleet_seed_options PART [COUNT]: the same for fleets.
+fleet_seed_options() {
+  echo "--groups 3 --seed $((101 + ($1 - 1) * fleet_seeds_per_part)) --seeds $((${2:-1} * fleet_seeds_per_part))"
+}

@@ -1,0 +1,73 @@
+# shellcheck shell=bash
+# Finds or installs the tools of .ci/run and .ci/full. The scripts in dev/lint and dev/openapi install their own.
+
+# shellcheck source=dev/lint/conda.sh
+source dev/lint/conda.sh
+
+# has_command PACKAGE COMMAND...: succeeds if one of the commands exists. As root, it installs the Debian package first
+# if none does.
+has_command() {
+  local package=$1
+  shift
+  if command -v "$@" >/dev/null; then
+    return 0
+  fi
+  [[ $(id -u) == 0 ]] || return 1
+  command -v apt-get >/dev/null || return 1
+  echo "Installing $package"
+  timeout 120 apt-get -qq update || return 1
+  DEBIAN_FRONTEND=noninteractive timeout 600 apt-get -qq install --no-install-recommends "$package" >/dev/null
+}
+
+# Sets jdk25 to the home of a JDK 25: that in JAVA_HOME_25, an installed one, or one from conda-forge.
+has_jdk25() {
+  if [[ -n ${JAVA_HOME_25:-} ]]; then
+    jdk25=$JAVA_HOME_25
+    [[ -x $jdk25/bin/javac ]]
+    return
+  fi
+  for jdk25 in /usr/lib/jvm/*-25-*; do
+    if [[ -x $jdk25/bin/javac ]]; then
+      return 0
+    fi
+  done
+  jdk25=$(conda_prefix openjdk)/lib/jvm
+  conda_install openjdk 25
+}
+
+has_namespaces() {
+  [[ $(id -u) == 0 ]] && has_command iproute2 ip && unshare --net --mount true
+}
+
+# has_tool TOOL: succeeds if the tool is there or could be installed.
+has_tool() {
+  case $1 in
+    chromium) has_command chromium chromium chromium-browser google-chrome ;;
+    jdk25) has_jdk25 ;;
+    mvn) has_command maven mvn ;;
+    namespaces) has_namespaces ;;
+    *) has_command "$1" "$1" ;;
+  esac
+}
+
+# remedy TOOL: prints how to get a missing tool.
+remedy() {
+  case $1 in
+    chromium) echo "install Chromium or Chrome" ;;
+    jdk25) echo "set JAVA_HOME_25 to the home of a JDK 25" ;;
+    namespaces) echo "run as root on Linux, with unshare and ip" ;;
+    *) echo "install it" ;;
+  esac
+}
+
+# require TOOL...: fails if a tool is missing and cannot be installed.
+require() {
+  local tool status=0
+  for tool in "$@"; do
+    if ! has_tool "$tool"; then
+      echo "A tool is missing: $tool; $(remedy "$tool")." >&2
+      status=1
+    fi
+  done
+  return "$status"
+}
