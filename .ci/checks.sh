@@ -30,9 +30,9 @@ lint_files() {
 
 lint_java() {
   # .mvn/jvm.config turns the optimizing compiler off for short builds. This build is long.
-  MAVEN_OPTS="-XX:TieredStopAtLevel=4 ${MAVEN_OPTS:-}" mvn -B -q package -Plint,full -DskipTests
+  MAVEN_OPTS="-XX:TieredStopAtLevel=4 ${MAVEN_OPTS:-}" mvn -B test-compile -Plint,full
   # The comparison is a separate build. maven.clean.skip keeps the library's classes, which were linted above.
-  mvn -B -q -f dev/benchmarks/compare -pl :compare-harness,:compare-pando,:compare-store,:compare-etcd -am \
+  mvn -B -f dev/benchmarks/compare -pl :compare-harness,:compare-pando,:compare-store,:compare-etcd -am \
     test-compile -Plint -Dmaven.clean.skip
 }
 

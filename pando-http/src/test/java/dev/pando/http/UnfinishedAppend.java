@@ -16,8 +16,15 @@ import javax.net.SocketFactory;
  * not the cause.
  */
 final class UnfinishedAppend implements AutoCloseable {
-    private static final String HEAD = "POST /log HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
-            + "Content-Type: application/octet-stream\r\nContent-Length: 1\r\nExpect: 100-continue\r\n\r\n";
+    private static final String HEAD = """
+            POST /log HTTP/1.1\r
+            Host: localhost\r
+            Connection: close\r
+            Content-Type: application/octet-stream\r
+            Content-Length: 1\r
+            Expect: 100-continue\r
+            \r
+            """;
     private static final String CONTINUE = "HTTP/1.1 100";
 
     private final Socket socket;

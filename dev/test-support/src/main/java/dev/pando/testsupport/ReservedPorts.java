@@ -2,6 +2,7 @@ package dev.pando.testsupport;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
@@ -24,7 +25,7 @@ public final class ReservedPorts implements AfterEachCallback {
             Socket socket = new Socket();
             sockets.add(socket);
             socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress("127.0.0.1", 0));
+            socket.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0));
             String address = "127.0.0.1:" + socket.getLocalPort();
             if (!OS.LINUX.isCurrentOs()) {
                 socket.close();

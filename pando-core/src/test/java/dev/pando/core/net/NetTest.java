@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs the Raft core under random faults. For more seeds, use
- * {@code mvn -pl pando-core test -Dtest=NetTest -Dpando.seeds=20000}. To reproduce one, use
- * {@code -Dpando.firstSeed=N -Dpando.seeds=1}.
+ * {@code mvn test -pl pando-core -am -Dpando.testOnly=pando-core -Dtest=NetTest -Dpando.seeds=20000}. To reproduce one,
+ * use {@code -Dpando.firstSeed=N -Dpando.seeds=1}.
  */
 class NetTest {
     /** 30 election timeouts or so. */
