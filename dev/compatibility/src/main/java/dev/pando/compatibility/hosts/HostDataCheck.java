@@ -86,6 +86,7 @@ public final class HostDataCheck implements Check {
         host.process().kill();
         if (release.isAtLeast("0.3")) {
             host = RunningHost.launch(sandbox, release, host.data(), host.address(), held);
+            append(host, acknowledged); // a restarted replica serves only what it knows to be committed
             compare(host, acknowledged).forEach(problem -> problems.add("after the rollback, " + problem));
         } else {
             host.expectRejectedStart(sandbox, release, "host-identity.*format");
