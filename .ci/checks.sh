@@ -17,8 +17,19 @@ join_by() {
 }
 
 # bounded COMMAND...: ends a check that hangs outside JUnit, whose timeouts cannot name it.
-bounded() {
-  timeout --foreground --verbose --kill-after=30s 10m "$@"
+bounded() (
+  # timeout ends the command's whole process group. That group does not receive the terminal's signals.
+  timeout --verbose --kill-after=30s 10m "$@" <&0 &
+  trap 'kill $!' INT TERM HUP
+  wait $!
+)
+
+# maven ARGUMENT...: runs Maven, and first prints the command, so that a failure can be repeated alone.
+maven() {
+  printf '$ mvn'
+  printf ' %q' "$@"
+  echo
+  mvn -B "$@"
 }
 
 lint_files() {
@@ -29,20 +40,21 @@ lint_files() {
 }
 
 lint_java() {
-  # .mvn/jvm.config turns the optimizing compiler off for short builds. This build is long.
-  MAVEN_OPTS="-XX:TieredStopAtLevel=4 ${MAVEN_OPTS:-}" mvn -B test-compile -Plint,full
+  # Maven loads Error Prone again for each module, so the optimizing compiler, which .mvn/jvm.config turns off, would
+  # cost more than it saves. The phase "package" leaves jars, with which the later steps need not compile again.
+  maven package -Plint,full -DskipTests
   # The comparison is a separate build. maven.clean.skip keeps the library's classes, which were linted above.
-  mvn -B -f dev/benchmarks/compare -pl :compare-harness,:compare-pando,:compare-store,:compare-etcd -am \
+  maven -f dev/benchmarks/compare -pl :compare-harness,:compare-pando,:compare-store,:compare-etcd -am \
     test-compile -Plint -Dmaven.clean.skip
 }
 
 # test_modules DIRECTORY...: runs every test of these modules with all its cases, and none of their dependencies' tests.
 test_modules() {
-  mvn -B verify -Pfull -am -pl "$(join_by , "$@")" "-Dpando.testOnly=$(join_by '|' "$@")"
+  maven verify -Pfull -am -pl "$(join_by , "$@")" "-Dpando.testOnly=$(join_by '|' "$@")"
 }
 
 test_comparison_harness() {
-  mvn -B -f dev/benchmarks/compare -pl :compare-harness test
+  maven -f dev/benchmarks/compare -pl :compare-harness test
 }
 
 # simulate FILE OPTION...: runs the simulator, and keeps its summary in target/FILE.

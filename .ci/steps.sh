@@ -34,10 +34,36 @@ test_class_times() {
     sed 's/.* name="\([^"]*\)".* time="\([^"]*\)".*/\2 \1/'
 }
 
-# Prints the time of each step, the slowest test classes, and the step that failed, if any.
+# on_exit FUNCTION: reports when the script ends, and then calls the function with the outcome: "passed", "interrupted"
+# or "failed", and the title of the step that was running. The script has passed only if it has set has_passed.
+on_exit() {
+  has_passed=false
+  is_interrupted=false
+  conclude=$1
+  trap 'is_interrupted=true; exit 129' HUP
+  trap 'is_interrupted=true; exit 130' INT
+  trap 'is_interrupted=true; exit 143' TERM
+  trap end_script EXIT
+}
+
+end_script() {
+  local status=$? last_step=$running_step
+  report
+  if [[ $has_passed == true ]]; then
+    "$conclude" passed
+    exit 0
+  elif [[ $is_interrupted == true ]]; then
+    "$conclude" interrupted "$last_step"
+  else
+    "$conclude" failed "$last_step"
+  fi
+  exit $((status == 0 ? 1 : status))
+}
+
+# Prints the time of each step and the slowest test classes.
 report() {
-  local failed=$running_step slowest
-  [[ -z $failed ]] || end_step " (FAILED)"
+  local slowest
+  [[ -z $running_step ]] || end_step " (did not pass)"
 
   slowest=$(test_class_times | LC_ALL=C sort -rn | awk 'NR <= 15 { printf "%5d s  %s\n", $1, $2 }') || true
   [[ -z $slowest ]] || printf '\nSlowest test classes:\n%s\n' "$slowest"

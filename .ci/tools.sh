@@ -44,7 +44,9 @@ has_tool() {
   case $1 in
     chromium) has_command chromium chromium chromium-browser google-chrome ;;
     jdk25) has_jdk25 ;;
+    history) [[ $(git rev-parse --is-shallow-repository 2>/dev/null) == false ]] ;;
     mvn) has_command maven mvn ;;
+    systemd-analyze) has_command systemd systemd-analyze ;;
     namespaces) has_namespaces ;;
     *) has_command "$1" "$1" ;;
   esac
@@ -54,6 +56,7 @@ has_tool() {
 remedy() {
   case $1 in
     chromium) echo "install Chromium or Chrome" ;;
+    history) echo "use a git clone, and run 'git fetch --unshallow' if it is shallow" ;;
     jdk25) echo "set JAVA_HOME_25 to the home of a JDK 25" ;;
     namespaces) echo "run as root on Linux, with unshare and ip" ;;
     *) echo "install it" ;;
@@ -65,7 +68,7 @@ require() {
   local tool status=0
   for tool in "$@"; do
     if ! has_tool "$tool"; then
-      echo "A tool is missing: $tool; $(remedy "$tool")." >&2
+      echo "Missing: $tool. To get it, $(remedy "$tool")." >&2
       status=1
     fi
   done

@@ -24,7 +24,9 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/tools
+      # A step that times out fails, so the reports are still uploaded. A job that times out is cancelled.
       - run: .ci/run
+        timeout-minutes: 50
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

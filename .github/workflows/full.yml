@@ -41,6 +41,7 @@ jobs:
       - uses: ./.github/actions/tools
       # The chaos tests need root for their network and mount namespaces.
       - run: sudo --preserve-env env "PATH=$PATH" "MAVEN_OPTS=-Duser.home=$HOME" .ci/full "$SUITE"
+        timeout-minutes: 50
         env:
           SUITE: ${{ matrix.suite }}
       - if: always()

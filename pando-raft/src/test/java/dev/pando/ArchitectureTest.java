@@ -16,7 +16,7 @@ final class ArchitectureTest {
     private static final JavaClasses PANDO = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("test-jar") && !location.contains("-tests.jar"))
-            .withImportOption(location -> !location.contains("test-classes"))
+            .withImportOption(location -> !location.contains("test-classes") && !location.contains("/testsupport/"))
             .importPackages("dev.pando");
 
     @Test

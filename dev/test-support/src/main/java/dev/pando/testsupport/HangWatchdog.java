@@ -102,14 +102,20 @@ public final class HangWatchdog implements TestExecutionListener {
     }
 
     private static void dump(String name, long elapsedMs) {
+        // A test that times out may never reach the code that ends its child processes.
+        Runtime.getRuntime().addShutdownHook(new Thread(HangWatchdog::endChildProcesses));
         STDERR.printf("%s has not ended after %d s. Thread dump:%n%n%s", name, elapsedMs / 1_000, ThreadDump.take());
     }
 
     private static void halt(String name, long elapsedMs) {
         dump(name, elapsedMs);
         STDERR.printf("%s hangs where JUnit cannot end it, so the JVM exits and runs no further tests.%n", name);
-        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+        endChildProcesses();
         Runtime.getRuntime().halt(HUNG_EXIT_CODE);
+    }
+
+    private static void endChildProcesses() {
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
     }
 
     /** Returns the annotation of the test, or else that of its nearest container. */
@@ -127,7 +133,10 @@ public final class HangWatchdog implements TestExecutionListener {
     private static String nameOf(TestIdentifier test) {
         TestSource source = test.getSource().orElse(null);
         if (source instanceof MethodSource method) {
-            return method.getClassName() + "." + method.getMethodName();
+            String name = method.getClassName() + "." + method.getMethodName();
+            // The cases of a parameterized test or a test factory differ only in their display names.
+            boolean isOneCase = !test.getDisplayName().startsWith(method.getMethodName() + "(");
+            return isOneCase ? name + " " + test.getDisplayName() : name;
         }
         return source instanceof ClassSource type ? type.getClassName() : test.getDisplayName();
     }

@@ -15,8 +15,7 @@ public final class Sweep {
 
     private static final boolean IS_SAMPLED = Boolean.getBoolean("pando.quick");
     private static final int STRIDE = IS_SAMPLED ? SAMPLED_STRIDE : 1;
-
-    static final int OFFSET = Integer.getInteger("pando.sampleOffset", 0);
+    private static final int OFFSET = Integer.getInteger("pando.sampleOffset", 0);
 
     private Sweep() {}
 

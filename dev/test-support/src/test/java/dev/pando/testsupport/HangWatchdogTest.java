@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,11 +49,45 @@ final class HangWatchdogTest {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void processOfAHungTestEndsWithTheJvm() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ChildJvm child = ChildJvm.start(
+                        List.of("-Dport=" + server.getLocalPort()), RunTests.class, LeavesAProcess.class.getName());
+                Socket ofTheProcess = server.accept()) {
+            ofTheProcess.setSoTimeout(RealClock.TIMEOUT_MS);
+            assertThat(child.outputThrough("Child process")).contains("Child process");
+
+            assertThat(child.remainingOutput()).contains("failed: neverEnds() timed out");
+
+            assertThat(ofTheProcess.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
     private static void waitForever() {
         new Semaphore(0).acquireUninterruptibly();
     }
 
-    static final class HangsInATest {
+    static final class LeavesAProcess extends HangsInATest {
+        @BeforeAll
+        static void startAProcess() throws IOException {
+            ChildJvm.start(List.of(), HoldsAConnection.class, System.getProperty("port"));
+        }
+    }
+
+    /** Runs until it is killed, or until the test closes the connection. */
+    static final class HoldsAConnection {
+        private HoldsAConnection() {}
+
+        public static void main(String[] args) throws IOException {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(args[0]))) {
+                socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+            }
+        }
+    }
+
+    static class HangsInATest {
         private boolean hasHung;
 
         @Test

@@ -6,9 +6,12 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
@@ -20,36 +23,38 @@ final class SlowTestSampleTest {
     private static final int PARTS = 4;
 
     @Test
-    void successiveOffsetsRunEachSlowClassOnceAndWhole() {
-        assertThat(testsByOffset(SlowClass.class))
+    void thePartsTogetherRunEachSlowClassOnceAndWhole() {
+        assertThat(testsByPart(SlowClass.class))
                 .containsExactlyInAnyOrder(List.of("inner()", "outer()"), List.of(), List.of(), List.of());
     }
 
     @Test
-    void quickTestsRunAtEveryOffset() {
+    void quickTestsRunInEveryPart() {
         List<String> quick = List.of("quick()");
 
-        assertThat(testsByOffset(MixedClass.class))
-                .containsExactlyInAnyOrder(List.of("quick()", "slow()"), quick, quick, quick);
+        assertThat(testsByPart(MixedClass.class))
+                .containsExactlyInAnyOrder(List.of("browser()", "quick()", "slow()"), quick, quick, quick);
     }
 
     @Test
-    void architectureTestsRunAtEveryOffset() {
-        assertThat(IntStream.range(0, PARTS))
-                .allMatch(offset -> new SlowTestSample(PARTS, offset).includes("dev.pando.ArchitectureTest"));
+    void architectureTestsRunInEveryPart() {
+        assertThat(parts()).allMatch(part -> part.includes("dev.pando.ArchitectureTest"));
     }
 
-    @Test
-    void fewerThanOnePartIsRejected() {
+    @ParameterizedTest
+    @ValueSource(strings = {"0/4", "5/4", "1/0", "2", ""})
+    void aPartThatDoesNotExistIsRejected(String part) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new SlowTestSample(0, 0))
-                .withMessage("pando.slowParts must be at least 1, but is 0.");
+                .isThrownBy(() -> new SlowTestSample(part))
+                .withMessage("pando.slowPart must be K/N, with K from 1 to N, but is " + part + ".");
     }
 
-    private static List<List<String>> testsByOffset(Class<?> type) {
-        return IntStream.range(1_000, 1_000 + PARTS)
-                .mapToObj(offset -> discover(type, new SlowTestSample(PARTS, offset)))
-                .toList();
+    private static List<List<String>> testsByPart(Class<?> type) {
+        return parts().map(part -> discover(type, part)).toList();
+    }
+
+    private static Stream<SlowTestSample> parts() {
+        return IntStream.rangeClosed(1, PARTS).mapToObj(part -> new SlowTestSample(part + "/" + PARTS));
     }
 
     private static List<String> discover(Class<?> type, SlowTestSample sample) {
@@ -90,5 +95,9 @@ final class SlowTestSampleTest {
         @Test
         @Tag("slow")
         void slow() {}
+
+        @Test
+        @Tag("browser")
+        void browser() {}
     }
 }
