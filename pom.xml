@@ -88,10 +88,11 @@
 
     <!-- JUnit tags that this build skips. The profile "full" skips none. -->
     <pando.excludedTags>slow</pando.excludedTags>
-    <!-- Quick tests end before the optimizing JIT compiler and G1 pay off, and spend much of their time loading classes.
-         The profile "full" uses the JVM defaults, except in modules whose tests mostly drive other processes. -->
+    <!-- Most tests end before the optimizing JIT compiler and G1 pay off, and spend much of their time loading classes. -->
     <pando.quickJvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</pando.quickJvm>
     <pando.testJvm>${pando.quickJvm}</pando.testJvm>
+    <!-- The flags for modules whose slow tests compute for minutes. The profile "full" gives them the JVM's defaults. -->
+    <pando.longTestJvm>${pando.quickJvm}</pando.longTestJvm>
     <!-- Whether tests try only a sample of their seeds and offsets. -->
     <pando.quick>true</pando.quick>
     <!-- Chooses that sample. CI derives it from the commit. -->
@@ -459,7 +460,7 @@
       </modules>
       <properties>
         <pando.excludedTags/>
-        <pando.testJvm/>
+        <pando.longTestJvm/>
         <pando.quick>false</pando.quick>
       </properties>
     </profile>

@@ -16,7 +16,6 @@
 
   <!-- Not published as a dependency. pando-lab builds the executable jar. -->
   <properties>
-    <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

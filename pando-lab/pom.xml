@@ -16,7 +16,6 @@
 
   <!-- This module and pando-cli form one executable jar, target/pando.jar. Neither is published as a dependency. -->
   <properties>
-    <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

@@ -15,7 +15,6 @@
   <description>Runs a Pando member in a Spring Boot application, with configuration properties, graceful shutdown, and Actuator health and metrics.</description>
 
   <properties>
-    <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <!-- Spring Boot's Micrometer version, to match the other Micrometer modules that it brings. -->
     <micrometer.version>1.15.12</micrometer.version>
     <!-- Spring's classes carry annotations of libraries that an application need not have. -->

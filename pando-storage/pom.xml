@@ -15,6 +15,7 @@
   <description>The log on disk.</description>
 
   <properties>
+    <pando.testJvm>${pando.longTestJvm}</pando.testJvm>
     <pando.testForks>1</pando.testForks>
   </properties>
 

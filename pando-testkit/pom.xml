@@ -15,8 +15,7 @@
   <description>Deterministic simulation of Pando clusters, with fault injection, invariant checks and history checkers.</description>
 
   <properties>
-    <!-- Also in the profile "full": most tests simulate on one thread, in virtual time. -->
-    <pando.testForks>2</pando.testForks>
+    <pando.testJvm>${pando.longTestJvm}</pando.testJvm>
   </properties>
 
   <dependencies>

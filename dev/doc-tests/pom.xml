@@ -16,7 +16,6 @@
   <description>Tests the documentation and generates its reference pages. Not published.</description>
 
   <properties>
-    <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <pando.testForks>1</pando.testForks>

@@ -16,7 +16,6 @@
   <description>Deliberate bugs, put into copies of the sources, that tests and simulation must catch.</description>
 
   <properties>
-    <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <pando.testForks>1</pando.testForks>

@@ -16,7 +16,6 @@
   <description>Checks the published artifacts as an application receives them. Not published.</description>
 
   <properties>
-    <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
 

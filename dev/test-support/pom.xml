@@ -17,7 +17,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <pando.testForks>1</pando.testForks>
   </properties>
 
