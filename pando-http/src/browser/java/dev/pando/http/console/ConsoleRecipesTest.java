@@ -52,6 +52,7 @@ final class ConsoleRecipesTest {
         served.locks.unlock("jobs/backup", token);
         IntStream.range(10, 29).forEach(i -> served.locks.tryLock("z<b>&" + i, "<img>\n", BusyRecipes.LEASE));
         assertCells("#locks tbody tr:first-child td:not(.number)", "worker-3", "worker-2");
+        assertCells("#locks tbody tr:last-child th", "z<b>&27"); // an earlier reload may show only some of the locks
         page.locator("#locks .pager").getByText("Next").click();
         assertCells("#locks tbody tr > :not(.number)", "z<b>&28", "<img>␊", "–");
         page.locator("#lock-prefix").fill("s");
