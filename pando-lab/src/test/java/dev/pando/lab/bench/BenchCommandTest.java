@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs short benchmarks on real members. Checks the reported metrics and the clean-up, but not the speed. */
 @Tag("slow")
 @Tag("real-clock")
+@Timeout(480) // a run starts many JVMs, one after another
 final class BenchCommandTest {
     private static final String ELECTION_TIMEOUT = "--election-timeout=" + RealClock.ELECTION_TIMEOUT.toMillis() + "ms";
 

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * default timeout. A run must survive any number of elections anyway.
  */
 @Tag("real-clock")
+@Timeout(480) // a run starts many JVMs, one after another
 final class ChaosCommandTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
