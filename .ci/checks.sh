@@ -40,17 +40,23 @@ lint_files() {
 }
 
 lint_java() {
-  # Maven loads Error Prone again for each module, so the optimizing compiler, which .mvn/jvm.config turns off, would
-  # cost more than it saves. The phase "package" leaves jars, with which the later steps need not compile again.
-  maven package -Plint,full -DskipTests
+  # .mvn/jvm.config turns the optimizing compiler off for short builds, and this build is long. The phase "package"
+  # leaves jars, with which the later steps need not compile again.
+  MAVEN_OPTS="-XX:TieredStopAtLevel=4 ${MAVEN_OPTS:-}" maven package -Plint,full -DskipTests
   # The comparison is a separate build. maven.clean.skip keeps the library's classes, which were linted above.
   maven -f dev/benchmarks/compare -pl :compare-harness,:compare-pando,:compare-store,:compare-etcd -am \
     test-compile -Plint -Dmaven.clean.skip
 }
 
-# test_modules DIRECTORY...: runs every test of these modules with all its cases, and none of their dependencies' tests.
+# test_modules [-DPROPERTY...] DIRECTORY...: runs the tests of these modules, and none of their dependencies' tests.
+# Without a property, it runs every test with all its cases.
 test_modules() {
-  maven verify -Pfull -am -pl "$(join_by , "$@")" "-Dpando.testOnly=$(join_by '|' "$@")"
+  local command=(verify -Pfull)
+  while [[ $1 == -D* ]]; do
+    command+=("$1")
+    shift
+  done
+  maven "${command[@]}" -am -pl "$(join_by , "$@")" "-Dpando.testOnly=$(join_by '|' "$@")"
 }
 
 test_comparison_harness() {
