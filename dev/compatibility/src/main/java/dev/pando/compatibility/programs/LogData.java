@@ -96,9 +96,10 @@ public final class LogData {
 
     private void extend() {
         try (Member member = options(StoredData.dataDirectory(directory)).resume(LISTEN)) {
-            while (member.status().protocolLevel() < ProtocolLevel.AUTOMATIC) {
+            while (member.committedProtocolLevel() < ProtocolLevel.AUTOMATIC) {
                 append(member, 1);
             }
+            // The log writer learns of the commit with the next batch, and uses the new format from the one after it.
             append(member, 1);
             append(member, 1);
         }
