@@ -4,6 +4,7 @@ import dev.pando.ClosedException;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftOptions;
 import dev.pando.Recovery;
+import dev.pando.Recovery.Recovered;
 import dev.pando.StorageFailedException;
 import dev.pando.core.HardState;
 import dev.pando.core.Ready;
@@ -26,6 +27,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.Admission;
+import dev.pando.storage.directory.Ancestry;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.offline.ReplayedDirectory;
@@ -246,8 +248,36 @@ public final class LocalRecovery implements Recovery {
         return commitIndex;
     }
 
+    /** Returns the addresses of the other members in the latest configuration. */
+    public List<String> otherAddresses() {
+        return servers().stream()
+                .filter(server -> !server.id().equals(member()))
+                .map(Server::address)
+                .toList();
+    }
+
+    /** Returns the address at which the old cluster knows this member. */
+    private String formerAddress() {
+        return servers().stream()
+                .filter(server -> server.id().equals(member()))
+                .map(Server::address)
+                .findFirst()
+                .orElse(identity.advertised());
+    }
+
+    private List<Server> servers() {
+        return configurations.isEmpty()
+                ? List.of()
+                : List.copyOf(configurations.get(configurations.size() - 1).servers());
+    }
+
     @Override
     public Recovered run() {
+        return run(otherAddresses());
+    }
+
+    /** Like {@link #run()}, but declares only the members at these addresses lost. */
+    public Recovered run(List<String> lostAddresses) {
         if (isClosed) {
             throw new ClosedException("The recovery is closed, and nothing was changed. Open it again.");
         }
@@ -264,7 +294,8 @@ public final class LocalRecovery implements Recovery {
                 store = directory.openGroup(NodeConfig.GROUP);
             }
             ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
-            directory.save(identity.withCluster(cluster).withAdmission(Admission.NONE));
+            Ancestry ancestry = identity.ancestry().afterRecoveryOf(identity.cluster(), formerAddress(), lostAddresses);
+            directory.save(identity.withCluster(cluster).withAdmission(Admission.NONE).withAncestry(ancestry));
             store.write(List.of(singleMemberWrite(store)));
             return new Recovered(cluster, aside);
         } catch (IOException e) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param isLoneSeed whether the member is known to have bootstrapped or restored a cluster that never had another voter
  * @param raisedEntryLimit the maximum entry size of the member's latest start, in bytes; 0 unless it was above the default
  * @param wrongSnapshots by state machine id, the index up to which the member's snapshot holds a diverged state
+ * @param ancestry the record of the recovery that created the cluster, or {@link Ancestry#NONE}
  * @hidden Internal.
  * @since 0.1
  */
@@ -34,7 +35,8 @@ public record Identity(
         boolean mayRejoin,
         boolean isLoneSeed,
         int raisedEntryLimit,
-        Map<Integer, Long> wrongSnapshots) {
+        Map<Integer, Long> wrongSnapshots,
+        Ancestry ancestry) {
 
     /**
      * A member's lifecycle state.
@@ -60,6 +62,20 @@ public record Identity(
         checkLine(advertised);
         wrongSnapshots = Collections.unmodifiableMap(new TreeMap<>(wrongSnapshots));
         mayRejoin = mayRejoin && state == State.REMOVED;
+    }
+
+    /** Creates the identity of a member whose cluster was not created by a recovery. */
+    public Identity(
+            MemberId member,
+            ClusterId cluster,
+            State state,
+            String advertised,
+            Admission admission,
+            boolean mayRejoin,
+            boolean isLoneSeed,
+            int raisedEntryLimit,
+            Map<Integer, Long> wrongSnapshots) {
+        this(member, cluster, state, advertised, admission, mayRejoin, isLoneSeed, raisedEntryLimit, wrongSnapshots, Ancestry.NONE);
     }
 
     /** Creates the identity of a member that is not a lone seed, and has no raised entry limit. */
@@ -121,7 +137,7 @@ public record Identity(
                 mayRejoin,
                 isLoneSeed,
                 raisedEntryLimit,
-                wrongSnapshots);
+                wrongSnapshots, ancestry);
     }
 
     /** Returns a copy for a member that has left or was removed. */
@@ -135,7 +151,7 @@ public record Identity(
                 mayJoinAgain,
                 isLoneSeed,
                 raisedEntryLimit,
-                wrongSnapshots);
+                wrongSnapshots, ancestry);
     }
 
     /** Returns a copy with the ID of the cluster that the member is joining. */
@@ -149,19 +165,19 @@ public record Identity(
                 mayRejoin,
                 isLoneSeed,
                 raisedEntryLimit,
-                wrongSnapshots);
+                wrongSnapshots, ancestry);
     }
 
     /** Returns a copy with another advertised address. */
     public Identity withAdvertised(String address) {
         return new Identity(
-                member, cluster, state, address, admission, mayRejoin, isLoneSeed, raisedEntryLimit, wrongSnapshots);
+                member, cluster, state, address, admission, mayRejoin, isLoneSeed, raisedEntryLimit, wrongSnapshots, ancestry);
     }
 
     /** Returns a copy with another admission. */
     public Identity withAdmission(Admission other) {
         return new Identity(
-                member, cluster, state, advertised, other, mayRejoin, isLoneSeed, raisedEntryLimit, wrongSnapshots);
+                member, cluster, state, advertised, other, mayRejoin, isLoneSeed, raisedEntryLimit, wrongSnapshots, ancestry);
     }
 
     /**
@@ -171,7 +187,7 @@ public record Identity(
      */
     public Identity withLoneSeed(boolean isAlone) {
         return new Identity(
-                member, cluster, state, advertised, admission, mayRejoin, isAlone, raisedEntryLimit, wrongSnapshots);
+                member, cluster, state, advertised, admission, mayRejoin, isAlone, raisedEntryLimit, wrongSnapshots, ancestry);
     }
 
     /**
@@ -181,7 +197,7 @@ public record Identity(
      */
     public Identity withRaisedEntryLimit(int bytes) {
         return new Identity(
-                member, cluster, state, advertised, admission, mayRejoin, isLoneSeed, bytes, wrongSnapshots);
+                member, cluster, state, advertised, admission, mayRejoin, isLoneSeed, bytes, wrongSnapshots, ancestry);
     }
 
     /**
@@ -193,7 +209,17 @@ public record Identity(
         Map<Integer, Long> wrong = new TreeMap<>(wrongSnapshots);
         wrong.put(machine, index);
         return new Identity(
-                member, cluster, state, advertised, admission, mayRejoin, isLoneSeed, raisedEntryLimit, wrong);
+                member, cluster, state, advertised, admission, mayRejoin, isLoneSeed, raisedEntryLimit, wrong, ancestry);
+    }
+
+    /**
+     * Returns a copy with another {@link #ancestry}.
+     *
+     * @since 0.4
+     */
+    public Identity withAncestry(Ancestry other) {
+        return new Identity(
+                member, cluster, state, advertised, admission, mayRejoin, isLoneSeed, raisedEntryLimit, wrongSnapshots, other);
     }
 
     static void checkLine(String address) {

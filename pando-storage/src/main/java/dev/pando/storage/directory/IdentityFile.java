@@ -11,6 +11,7 @@ import dev.pando.storage.internal.Remedies;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,9 @@ final class IdentityFile {
     private static final String LONE_SEED = "seed alone";
     private static final String ENTRY_LIMIT = "max-entry";
     private static final String DIVERGED = "diverged";
+    private static final String PREDECESSOR = "predecessor";
+    private static final String FORMER_ADDRESS = "recovered-at";
+    private static final String LOST = "lost";
 
     private IdentityFile() {}
 
@@ -71,7 +75,16 @@ final class IdentityFile {
         }
         identity.wrongSnapshots()
                 .forEach((machine, index) -> text.append(DIVERGED + " " + machine + " " + index + "\n"));
+        appendAncestry(text, identity.ancestry());
         return ChecksummedText.encode(text.toString());
+    }
+
+    private static void appendAncestry(StringBuilder text, Ancestry ancestry) {
+        ancestry.predecessors().forEach(cluster -> text.append(PREDECESSOR + " " + cluster + "\n"));
+        if (!ancestry.formerAddress().isEmpty()) {
+            text.append(FORMER_ADDRESS + " " + ancestry.formerAddress() + "\n");
+        }
+        ancestry.lostAddresses().forEach(address -> text.append(LOST + " " + address + "\n"));
     }
 
     /**
@@ -108,7 +121,15 @@ final class IdentityFile {
                 text.lines().contains(MAY_REJOIN),
                 text.lines().contains(LONE_SEED),
                 entryLimit == null ? 0 : Integer.parseInt(entryLimit),
-                wrongSnapshots(text));
+                wrongSnapshots(text),
+                ancestry(text));
+    }
+
+    private static Ancestry ancestry(ChecksummedText text) {
+        return new Ancestry(
+                text.values(PREDECESSOR).stream().map(ClusterId::parse).toList(),
+                Objects.requireNonNullElse(text.optional(FORMER_ADDRESS), ""),
+                text.values(LOST));
     }
 
     private static Map<Integer, Long> wrongSnapshots(ChecksummedText text) {
