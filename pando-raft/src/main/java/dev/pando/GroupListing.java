@@ -12,13 +12,20 @@ import java.util.Optional;
  *     A name that was started more than once appears once for each cluster
  * @param hosts sorted by address
  * @param fleet empty if the hosts are standalone
+ * @param troubles what is wrong and how to fix it, in the order in which to do so; since 0.4
  * @apiNote Application API.
  * @since 0.2
  */
-public record GroupListing(List<Group> groups, List<HostLoad> hosts, Optional<Fleet> fleet) {
+public record GroupListing(List<Group> groups, List<HostLoad> hosts, Optional<Fleet> fleet, List<Trouble> troubles) {
     public GroupListing {
         groups = List.copyOf(groups);
         hosts = List.copyOf(hosts);
+        troubles = List.copyOf(troubles);
+    }
+
+    /** Creates a listing without troubles. */
+    public GroupListing(List<Group> groups, List<HostLoad> hosts, Optional<Fleet> fleet) {
+        this(groups, hosts, fleet, List.of());
     }
 
     /** Creates a listing of standalone hosts. */

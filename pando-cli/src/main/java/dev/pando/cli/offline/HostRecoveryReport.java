@@ -3,48 +3,85 @@ package dev.pando.cli.offline;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Recovery.Recovered;
-import dev.pando.cli.offline.HostRecovery.Action;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.TextTable;
+import dev.pando.cli.support.ErrorReport;
+import dev.pando.runtime.bootstrap.HostRecovery;
+import dev.pando.runtime.bootstrap.HostRecovery.Action;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Prints what {@code pando recover --lost} has done or would do. */
 final class HostRecoveryReport {
     private HostRecoveryReport() {}
 
-    static void print(HostRecovery host, PrintStream out) {
-        printTable(host, out);
-        host.failures.forEach((group, problem) -> out.println("group " + group + ": " + problem));
-        long recovered = host.count(Action.RECOVER);
-        out.println((host.isConfirmed ? "recovered " : "would recover ") + recovered + " group(s); "
-                + host.count(Action.KEEP) + " have a majority and stay as they are");
-        if (host.count(Action.SHARED) > 0) {
+    static void printPlan(HostRecovery plan, PrintStream out) {
+        printTable(plan, out);
+        if (plan.count(Action.SHARED) > 0) {
             out.println("shared: recover each of these on one survivor only. Either give --group instead of --lost"
                     + " on the one with the highest last term, then last index; or add"
                     + " --include-shared on all of them");
         }
-        if (host.count(Action.ELSEWHERE) > 0) {
+        if (plan.count(Action.ELSEWHERE) > 0) {
             out.println("elsewhere: run the same command on the first of the group's survivors");
         }
-        if (recovered > 0) {
+        if (plan.count(Action.RECOVER) > 0) {
+            out.println("recover: gives up the replicas on " + String.join(", ", plan.request().lost())
+                    + ". Leave out a group with --except if `pando groups list` does not show it as down");
             out.println("entries that the lost hosts committed after a group's last index are lost; each replica's"
                     + " old data is kept in its subdirectory before-recovery until it moves");
         }
-        if (!host.isConfirmed) {
+        out.flush();
+    }
+
+    static void printResult(HostRecovery host, boolean isConfirmed, PrintStream out) {
+        host.failures().forEach((group, failure) -> out.println("group " + group + ": " + ErrorReport.of(failure).message()));
+        long recovered = host.count(Action.RECOVER);
+        out.println((isConfirmed ? "recovered " : "would recover ") + recovered + " group(s); "
+                + host.count(Action.KEEP) + " have a majority and stay as they are");
+        List<String> next = nextCommands(host);
+        if (!isConfirmed) {
             out.println(
                     "nothing was changed" + (recovered > 0 ? "; add --yes if the lost hosts will never return" : ""));
-        } else if (!host.nextCommands().isEmpty()) {
+        } else if (!next.isEmpty()) {
             out.println("start this host, recover the other survivors, and add hosts with --join if too few"
                     + " remain. Then run:");
-            host.nextCommands().forEach(command -> out.println("  " + command));
+            next.forEach(command -> out.println("  " + command));
         }
+    }
+
+    /** Returns the commands that complete the recovery. They name each shard, because a lost one must not be created. */
+    private static List<String> nextCommands(HostRecovery host) {
+        List<String> commands = new ArrayList<>();
+        if (host.isMetadataLost()) {
+            commands.add("rebuild-fleet");
+        }
+        Map<Integer, List<String>> byVoters = new TreeMap<>();
+        host.outcomes().forEach((group, outcome) -> {
+            if (outcome.action() == Action.RECOVER || outcome.action() == Action.DONE) {
+                byVoters.computeIfAbsent(outcome.members().voters().size(), unused -> new ArrayList<>())
+                        .add(group);
+            }
+        });
+        if (commands.isEmpty() && byVoters.isEmpty()) {
+            return List.of();
+        }
+        host.request().lost().forEach(lost -> commands.add("drain " + lost));
+        host.request().lost().forEach(lost -> commands.add("remove-host " + lost));
+        byVoters.forEach((voters, groups) ->
+                commands.add("create " + String.join(" ", groups) + " --replicas " + voters + " --if-not-exists"));
+        return commands.stream()
+                .map(command -> "pando groups " + command + " --via " + host.ownAddress())
+                .toList();
     }
 
     private static void printTable(HostRecovery host, PrintStream out) {
         TextTable table = new TextTable(List.of("GROUP", "ACTION", "LAST TERM", "LAST INDEX", "VOTERS", "SURVIVORS"));
-        host.outcomes.forEach((group, outcome) -> {
+        host.outcomes().forEach((group, outcome) -> {
             if (outcome.action() != Action.KEEP) {
                 table.row(List.of(
                         group,
@@ -52,10 +89,10 @@ final class HostRecoveryReport {
                         TextTable.number(outcome.lastTerm()),
                         TextTable.number(outcome.lastIndex()),
                         TextTable.number(outcome.members().voters().size()),
-                        String.join(", ", host.lost.candidatesIn(outcome.members()))));
+                        String.join(", ", outcome.survivors())));
             }
         });
-        if (host.count(Action.KEEP) < host.outcomes.size()) {
+        if (host.count(Action.KEEP) < host.outcomes().size()) {
             out.print(table);
         }
     }
@@ -63,7 +100,7 @@ final class HostRecoveryReport {
     static ObjectNode json(HostRecovery host) {
         ObjectNode result = Json.object();
         ArrayNode groups = result.putArray("groups");
-        host.outcomes.forEach((group, outcome) -> {
+        host.outcomes().forEach((group, outcome) -> {
             Recovered done = outcome.recovered();
             ArrayNode survivors = groups.addObject()
                     .put("group", group)
@@ -76,12 +113,13 @@ final class HostRecoveryReport {
                     .put("newCluster", done == null ? null : done.cluster().toString())
                     .put("aside", done == null ? null : done.aside().toString())
                     .putArray("survivors");
-            host.lost.candidatesIn(outcome.members()).forEach(survivors::add);
+            outcome.survivors().forEach(survivors::add);
         });
         ArrayNode failed = result.putArray("failed");
-        host.failures.forEach(
-                (group, problem) -> failed.addObject().put("group", group).put("problem", problem));
-        host.nextCommands().forEach(result.putArray("next")::add);
+        host.failures().forEach(
+                (group, failure) -> failed.addObject().put("group", group).put("problem", ErrorReport.of(failure).message()));
+        host.request().lost().forEach(result.putArray("lost")::add);
+        nextCommands(host).forEach(result.putArray("next")::add);
         return result;
     }
 

@@ -10,10 +10,15 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Failures;
+import dev.pando.runtime.bootstrap.HostRecovery;
+import dev.pando.storage.Disk;
+import dev.pando.storage.FileDisk;
 import dev.pando.storage.offline.OfflineHost;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,8 +38,8 @@ import picocli.CommandLine.Option;
                     + " without --yes.",
             "Given a stopped host's directory and --lost, recovers every group that has no majority without those"
                     + " hosts, and prints the commands that follow. Running it again is harmless. With --json: one"
-                    + " object with next (the commands), failed (each with group and problem) and groups, each with"
-                    + " group, action (keep, recover, done, shared or elsewhere), survivors, and the fields above"
+                    + " object with lost, next (the commands), failed (each with group and problem) and groups, each with"
+                    + " group, action (keep, recover, done, shared, elsewhere, excepted or fenced), survivors, and the fields above"
                     + " except member."
         })
 public final class RecoverCommand implements Callable<Integer> {
@@ -64,6 +69,16 @@ public final class RecoverCommand implements Callable<Integer> {
                     + " sorts first among them. Entries that only the others have are lost.")
     private boolean includesShared;
 
+    @Option(
+            names = "--except",
+            split = ",",
+            paramLabel = "GROUP",
+            description = "With --lost, leave these groups as they are.")
+    private List<String> except = List.of();
+
+    @Option(names = "--dry-run", description = "Only print the plan, which is the default without --yes.")
+    private boolean isDryRun;
+
     @Option(names = "--yes", description = "Perform the recovery.")
     private boolean isConfirmed;
 
@@ -76,6 +91,9 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (isDryRun) {
+            isConfirmed = false;
+        }
         boolean isWholeHost = OfflineHost.isHost(data) && replica.group() == null;
         if (isWholeHost && lost.isEmpty()) {
             throw new CommandException(
@@ -83,9 +101,9 @@ public final class RecoverCommand implements Callable<Integer> {
                     data + " is the data directory of a host; name the permanently lost hosts with --lost to recover"
                             + " all groups that need it, or give --group NAME");
         }
-        if (!isWholeHost && (includesShared || !lost.isEmpty())) {
+        if (!isWholeHost && (includesShared || !lost.isEmpty() || !except.isEmpty())) {
             throw new CommandException(
-                    ExitCode.USAGE, "--lost and --include-shared need the data directory of a host, and no --group");
+                    ExitCode.USAGE, "--except, --lost and --include-shared need the data directory of a host, and no --group");
         }
         if (isWholeHost) {
             recoverHost();
@@ -96,29 +114,55 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private void recoverHost() {
-        HostRecovery host = new HostRecovery(new LostHosts(lost), includesShared, isConfirmed);
+        HostRecovery host;
         try {
-            OfflineHost.forEachReplica(data, !isConfirmed, host::visit);
+            host = planAndRun();
         } catch (IOException e) {
             throw new CommandException(ExitCode.FAILED, Failures.messageOf(e), e);
         }
         if (json) {
             environment.println(Json.line(HostRecoveryReport.json(host)));
         } else {
-            HostRecoveryReport.print(host, environment.out());
+            HostRecoveryReport.printResult(host, isConfirmed, environment.out());
         }
         environment.out().flush();
+        long left = host.failures().size() + (isConfirmed ? host.count(HostRecovery.Action.SHARED) : 0);
+        if (left > 0) {
+            throw new CommandException(left + " group(s) are shared or have failed; see the report");
+        }
+    }
+
+    private HostRecovery planAndRun() throws IOException {
+        HostRecovery.Request request = new HostRecovery.Request(lost, Set.copyOf(except), includesShared);
+        Disk disk = new FileDisk();
+        SecureRandom random = new SecureRandom();
+        HostRecovery plan = HostRecovery.plan(disk, random, data, request);
+        checkSpelling(plan);
+        if (!json) {
+            HostRecoveryReport.printPlan(plan, environment.out());
+        }
+        if (!isConfirmed) {
+            return plan;
+        }
+        return HostRecovery.run(disk, random, data, request);
+    }
+
+    /** A misspelled host recovers too few groups, which is harmless. A misspelled group would recover one too many. */
+    private void checkSpelling(HostRecovery plan) {
+        for (String group : except) {
+            if (!plan.outcomes().containsKey(group) && !plan.failures().containsKey(group)) {
+                throw new CommandException(
+                        ExitCode.USAGE,
+                        "--except names " + group + ", but this host has no such group; nothing was changed");
+            }
+        }
         List<String> unknown =
-                lost.stream().filter(each -> !host.knownHosts.contains(each)).toList();
+                lost.stream().filter(each -> !plan.knownHosts().contains(each)).toList();
         if (!unknown.isEmpty()) {
             environment
                     .err()
                     .println("no group here has a member on " + String.join(", ", unknown)
-                            + "; check the spelling of --lost against " + host.knownHosts);
-        }
-        long left = host.failures.size() + (isConfirmed ? host.count(HostRecovery.Action.SHARED) : 0);
-        if (left > 0) {
-            throw new CommandException(left + " group(s) are shared or have failed; see the report");
+                            + "; check the spelling of --lost against " + plan.knownHosts());
         }
     }
 

@@ -182,14 +182,14 @@ public final class LocalRecovery implements Recovery {
     }
 
     /** Opens a replica of a host that the caller keeps locked. {@link #run} requires that it was replayed on disk. */
-    public static LocalRecovery ofReplica(ReplayedDirectory replica) throws IOException {
+    public static LocalRecovery ofReplica(ReplayedDirectory replica, RandomGenerator random) throws IOException {
         LogOptions options = LogOptions.defaults().withFirstSegmentBytes(REPLICA_SEGMENT_BYTES);
         Opened opened = Opened.of(replica, options, null);
         try {
             Opener never = () -> {
                 throw new IllegalStateException(replica.path() + " was replayed in memory.");
             };
-            return open(opened, never, null, new SecureRandom(), options);
+            return open(opened, never, null, random, options);
         } catch (IOException | RuntimeException e) {
             opened.close();
             throw e;
@@ -216,6 +216,11 @@ public final class LocalRecovery implements Recovery {
                 snapshot.checkpoints().verify(() -> {});
             }
         }
+    }
+
+    /** Returns the record of the earlier recoveries. */
+    Ancestry ancestry() {
+        return identity.ancestry();
     }
 
     /** Returns the configurations in the log before the recovery, oldest first. */

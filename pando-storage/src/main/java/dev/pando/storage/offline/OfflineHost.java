@@ -55,7 +55,17 @@ public final class OfflineHost {
      */
     public static void forEachReplica(Path path, boolean isInMemory, BiConsumer<String, ReplayedDirectory> visitor)
             throws IOException {
-        Disk disk = new FileDisk();
+        forEachReplica(new FileDisk(), path, isInMemory, visitor);
+    }
+
+    /**
+     * Like {@link #forEachReplica(Path, boolean, BiConsumer)}, on the given disk.
+     *
+     * @since 0.4
+     */
+    public static void forEachReplica(
+            Disk disk, Path path, boolean isInMemory, BiConsumer<String, ReplayedDirectory> visitor)
+            throws IOException {
         try (StoppedHost host =
                 isInMemory ? StoppedHost.inMemory(disk, path, Notices.LOGGED) : StoppedHost.onDisk(disk, path)) {
             Map<String, ReplicaRecord> current = new LinkedHashMap<>();

@@ -1,11 +1,11 @@
-package dev.pando.cli.offline;
+package dev.pando.runtime.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.cli.offline.HostRecovery.Action;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
+import dev.pando.runtime.bootstrap.HostRecovery.Action;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,8 +31,8 @@ final class HostRecoveryTest {
         LostHosts lost = new LostHosts(List.of("X", "y", "z"));
         Configuration group = new Configuration(servers(voters), servers(outgoing), List.of(), servers(replicas));
 
-        assertThat(new HostRecovery(lost, false, false).decide(group, "b")).isEqualTo(byDefault);
-        assertThat(new HostRecovery(lost, true, false).decide(group, "b")).isEqualTo(withShared);
+        assertThat(HostRecovery.decide(lost, false, group, "b")).isEqualTo(byDefault);
+        assertThat(HostRecovery.decide(lost, true, group, "b")).isEqualTo(withShared);
     }
 
     private static List<Server> servers(String hosts) {

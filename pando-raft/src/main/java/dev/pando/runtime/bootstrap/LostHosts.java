@@ -1,4 +1,4 @@
-package dev.pando.cli.offline;
+package dev.pando.runtime.bootstrap;
 
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
@@ -28,7 +28,19 @@ record LostHosts(List<String> addresses) {
                 .stream().map(Server::address).distinct().sorted().toList();
     }
 
-    List<Server> survivorsIn(Configuration group) {
+    /** Returns the lost hosts, each spelled as the group's configuration does if it has a member there. */
+    List<String> spelledAsIn(Configuration group) {
+        return addresses.stream()
+                .map(given -> group.servers().stream()
+                        .map(Server::address)
+                        .filter(given::equalsIgnoreCase)
+                        .findFirst()
+                        .orElse(given))
+                .distinct()
+                .toList();
+    }
+
+    private List<Server> survivorsIn(Configuration group) {
         return group.servers().stream().filter(server -> !contains(server)).toList();
     }
 }
