@@ -67,6 +67,10 @@ final class ClusterRun extends Run implements Cluster.Host {
             throw new IllegalArgumentException(
                     "A simulation of groups runs only the built-in workload. Set groups to 0.");
         }
+        if (options.operator()) {
+            throw new IllegalArgumentException(
+                    "A simulation of the operator runs only the built-in workload. Set operator to false.");
+        }
         history = new ClusterHistory(this::violated);
         int preferred =
                 plan.faults().isEmpty() ? 0 : PREFERRED_PER_MILLE; // without faults, only elections choose the leader

@@ -124,7 +124,21 @@ public enum FaultKind {
     /** Like {@link #LOCAL_HALT}, but the state machine returns wrong results. */
     DIVERGENCE,
     /** Like {@link #LOCAL_HALT}, but the state machine fails to restore snapshots. */
-    FAILED_RESTORE;
+    FAILED_RESTORE,
+    /**
+     * A quorum is lost, and the operator recovers from that. The lost machines may return afterwards. Needs
+     * {@link SimulationOptions#operator()}.
+     *
+     * @since 0.4
+     */
+    DISASTER,
+    /**
+     * The operator runs a command, or wipes, copies or rolls back a disk, whether or not that is wise. Needs
+     * {@link SimulationOptions#operator()}.
+     *
+     * @since 0.4
+     */
+    OPERATOR_ACTION;
 
     /** The faults that an application or its operator causes. All but the mismatches need state machines. */
     public static final Set<FaultKind> MISTAKES = Collections.unmodifiableSet(EnumSet.of(
@@ -148,9 +162,24 @@ public enum FaultKind {
         return switch (this) {
             case CRASH_IN_REPLAY, CORRUPT_JOURNAL, CLOSE_REPLICA, RECREATE_GROUP, LARGE_WRITES, TORN_JOURNAL ->
                 withGroups;
+            case DISASTER, OPERATOR_ACTION -> false;
             case WIPE, REMOVE_DEAD, RECONFIGURE -> !withGroups;
             case REPETITION, REORDERING -> !withGroups; // a channel is ordered, and its number is never reused
             default -> !withGroups || this == POISON_COMMAND || !MISTAKES.contains(this);
+        };
+    }
+
+    /**
+     * Returns whether this fault can occur in a run with {@link SimulationOptions#operator()}.
+     *
+     * @since 0.4
+     */
+    public boolean canOccurWithOperator() {
+        return switch (this) {
+            case DISASTER, OPERATOR_ACTION -> true;
+            case CRASH, CRASH_IN_WRITE, KILL, BLACKOUT, PAUSE, SLOW_DISK -> true;
+            case PARTITION, ISOLATION, ONE_WAY, BROKEN_CONNECTIONS -> true;
+            default -> false;
         };
     }
 }

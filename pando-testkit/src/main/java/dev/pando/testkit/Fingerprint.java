@@ -24,6 +24,10 @@ final class Fingerprint implements Observer {
         return hash;
     }
 
+    void add(long event) {
+        hash = SeededRandom.mix((hash * 31 + world.nowNanos()) * 31 + event);
+    }
+
     private void mix(MemberHistory member, int what, long a, long b) {
         long h = hash * 31 + world.nowNanos();
         h = h * 31 + member.machine().number();

@@ -133,6 +133,11 @@ abstract sealed class Run permits ClusterRun, HostRun {
         leaderCounts.add(leaders);
     }
 
+    /** Includes an event in the fingerprint of a run that tracks no {@link ClusterHistory}. */
+    final void fingerprint(long event) {
+        fingerprint.add(event);
+    }
+
     /** Keeps only the first violation, because later ones may be its consequences. */
     final void violated(Violation found) {
         if (violation == null) {

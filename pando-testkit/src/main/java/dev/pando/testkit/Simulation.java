@@ -30,6 +30,12 @@ public final class Simulation {
 
     /** Like {@link #situations(LogUse)}, for runs with these options, which may have groups. */
     public static List<String> situations(SimulationOptions options) {
+        if (options.operator()) {
+            return Arrays.stream(Situation.values())
+                    .filter(situation -> situation.isGoalWithOperator(options.groups() > 0))
+                    .map(Situation::name)
+                    .toList();
+        }
         return options.groups() == 0
                 ? situations(options.logUse())
                 : Arrays.stream(Situation.values())
@@ -54,7 +60,7 @@ public final class Simulation {
      * Like {@link #run(SimulationOptions, long, Trace)}, but runs your application on every machine instead of the
      * built-in map and its clients.
      *
-     * @throws IllegalArgumentException if the options have groups
+     * @throws IllegalArgumentException if the options have groups or an operator
      */
     public static SimulationResult run(SimulationOptions options, long seed, Trace trace, ProgramUnderTest<?> program) {
         Load.Factory load = (world, cluster, history, plan, onViolation) ->

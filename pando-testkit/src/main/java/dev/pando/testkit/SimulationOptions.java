@@ -23,6 +23,9 @@ import java.util.Set;
  *     {@linkplain FaultKind#canOccur can occur} with groups are injected
  * @param standalone whether hosts form no fleet, so that a simulated operator places the groups instead of the
  *     controller; false by default
+ * @param operator whether a simulated operator destroys quorums, recovers from that, and makes mistakes with commands
+ *     and disks; false by default. The run then checks {@code NoSilentLoss}, {@code NoWayBack}, {@code TheLastCopy} and
+ *     {@code AWayOut}
  * @apiNote Application API.
  * @since 0.1
  */
@@ -36,7 +39,8 @@ public record SimulationOptions(
         LogUse logUse,
         PlanLimits plan,
         int groups,
-        boolean standalone) {
+        boolean standalone,
+        boolean operator) {
 
     private static final int MAX_GROUPS = 100;
 
@@ -61,8 +65,27 @@ public record SimulationOptions(
         if (groups > 0 && logUse == LogUse.RAW) {
             throw new IllegalArgumentException("A simulation of groups uses state machines, not a raw log.");
         }
+        if (operator && (standalone || logUse == LogUse.RAW || logUse == LogUse.FILES)) {
+            throw new IllegalArgumentException(
+                    "A simulation of the operator cannot have standalone hosts, a raw log or state in files.");
+        }
         faults = copyOf(faults);
         often = copyOf(often);
+    }
+
+    /** Creates options without a simulated operator. */
+    public SimulationOptions(
+            int minMembers,
+            int maxMembers,
+            Duration faultTime,
+            int maxOperationsPerSecond,
+            Set<FaultKind> faults,
+            Set<FaultKind> often,
+            LogUse logUse,
+            PlanLimits plan,
+            int groups,
+            boolean standalone) {
+        this(minMembers, maxMembers, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, groups, standalone, false);
     }
 
     /** Creates options whose hosts, if there are groups, form a fleet. */
@@ -98,17 +121,17 @@ public record SimulationOptions(
 
     public SimulationOptions members(int min, int max) {
         return new SimulationOptions(
-                min, max, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, groups, standalone);
+                min, max, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, groups, standalone, operator);
     }
 
     public SimulationOptions faultTime(Duration time) {
         return new SimulationOptions(
-                minMembers, maxMembers, time, maxOperationsPerSecond, faults, often, logUse, plan, groups, standalone);
+                minMembers, maxMembers, time, maxOperationsPerSecond, faults, often, logUse, plan, groups, standalone, operator);
     }
 
     public SimulationOptions operationsPerSecond(int max) {
         return new SimulationOptions(
-                minMembers, maxMembers, faultTime, max, faults, often, logUse, plan, groups, standalone);
+                minMembers, maxMembers, faultTime, max, faults, often, logUse, plan, groups, standalone, operator);
     }
 
     public SimulationOptions faults(Set<FaultKind> kinds) {
@@ -122,7 +145,7 @@ public record SimulationOptions(
                 logUse,
                 plan,
                 groups,
-                standalone);
+                standalone, operator);
     }
 
     public SimulationOptions often(Set<FaultKind> kinds) {
@@ -136,7 +159,7 @@ public record SimulationOptions(
                 logUse,
                 plan,
                 groups,
-                standalone);
+                standalone, operator);
     }
 
     public SimulationOptions logUse(LogUse use) {
@@ -150,7 +173,7 @@ public record SimulationOptions(
                 use,
                 plan,
                 groups,
-                standalone);
+                standalone, operator);
     }
 
     public SimulationOptions plan(PlanLimits limits) {
@@ -164,7 +187,7 @@ public record SimulationOptions(
                 logUse,
                 limits,
                 groups,
-                standalone);
+                standalone, operator);
     }
 
     public SimulationOptions groups(int count) {
@@ -178,7 +201,7 @@ public record SimulationOptions(
                 logUse,
                 plan,
                 count,
-                standalone);
+                standalone, operator);
     }
 
     /** @since 0.3 */
@@ -193,6 +216,12 @@ public record SimulationOptions(
                 logUse,
                 plan,
                 groups,
-                withoutFleet);
+                withoutFleet, operator);
+    }
+
+    /** @since 0.4 */
+    public SimulationOptions operator(boolean withOperator) {
+        return new SimulationOptions(
+                minMembers, maxMembers, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, groups, standalone, withOperator);
     }
 }

@@ -16,13 +16,18 @@ import java.util.SortedMap;
  * @param neverReached the coverage goals that no seed reached
  * @param took the elapsed real time
  * @param ok whether the campaign passed
+ * @param hasOperator whether the runs had a simulated operator
  */
-record Report(String commit, Totals totals, List<String> neverReached, Duration took, boolean ok) {
+record Report(String commit, Totals totals, List<String> neverReached, Duration took, boolean ok, boolean hasOperator) {
 
     ObjectNode json() {
         ObjectNode node = Json.object();
         node.put("seeds", totals.seeds());
         node.put("counting", totals.counting());
+        if (hasOperator) {
+            node.put("seedsWithRecovery", totals.recoveries());
+            node.put("seedsWithReturn", totals.returns());
+        }
         node.put("violations", totals.violations());
         node.put("operations", totals.operations());
         node.put("virtualSeconds", totals.virtualSeconds());
@@ -44,10 +49,7 @@ record Report(String commit, Totals totals, List<String> neverReached, Duration 
     }
 
     String text() {
-        TextTable table = new TextTable(List.of(
-                "seeds",
-                "%s, of which %s are non-trivial"
-                        .formatted(TextTable.number(totals.seeds()), TextTable.number(totals.counting()))));
+        TextTable table = new TextTable(List.of("seeds", seeds()));
         table.row(List.of("commit", commit));
         table.row(List.of("violations", TextTable.number(totals.violations())));
         table.row(List.of("operations", TextTable.number(totals.operations())));
@@ -60,6 +62,15 @@ record Report(String commit, Totals totals, List<String> neverReached, Duration 
         table.row(List.of("never reached", neverReached.isEmpty() ? "none" : String.join(", ", neverReached)));
         table.row(List.of("result", ok ? "ok" : "FAILED"));
         return table.toString();
+    }
+
+    private String seeds() {
+        String all = TextTable.number(totals.seeds());
+        if (hasOperator) {
+            return "%s, of which %s ran a recovery and %s brought a lost host back afterwards"
+                    .formatted(all, TextTable.number(totals.recoveries()), TextTable.number(totals.returns()));
+        }
+        return "%s, of which %s are non-trivial".formatted(all, TextTable.number(totals.counting()));
     }
 
     private static void rows(TextTable table, String heading, SortedMap<String, Long> counts) {

@@ -60,6 +60,12 @@ final class RunOptions {
     private boolean standalone;
 
     @Option(
+            names = "--operator",
+            description = "Simulate an operator who loses quorums, recovers, brings lost hosts back, and wipes, copies"
+                    + " and rolls back disks. Checks that no data is lost silently, and that the remedies work.")
+    private boolean operator;
+
+    @Option(
             names = "--seconds",
             paramLabel = "S",
             defaultValue = "30",
@@ -145,6 +151,10 @@ final class RunOptions {
                 "--groups must be 1 to " + MAX_GROUPS + ", not " + groups);
         check(groups == null || logUse != LogUse.RAW, "--log raw cannot be combined with --groups");
         check(groups != null || !standalone, "--standalone needs --groups");
+        check(!operator || !standalone, "--standalone cannot be combined with --operator");
+        check(
+                !operator || logUse == LogUse.ANY || logUse == LogUse.MACHINES,
+                "--log " + Replay.nameOf(logUse) + " cannot be combined with --operator");
         checkCanOccur("--faults", faults);
         checkCanOccur("--often", often);
         MemberRange range = members != null ? members : new MemberRange(groups == null ? 1 : 3, 5);
@@ -163,16 +173,27 @@ final class RunOptions {
                 .logUse(logUse)
                 .plan(plan)
                 .groups(groups == null ? 0 : groups)
-                .standalone(standalone);
+                .standalone(standalone)
+                .operator(operator);
     }
 
     /** Rejects a list of faults of which none can occur. A list may have others too, as {@code all} does. */
     private void checkCanOccur(String option, List<String> names) {
         Set<FaultKind> kinds = kinds(option, names);
+        if (kinds.isEmpty()) {
+            return;
+        }
+        String given = option + ": " + String.join(", ", names);
+        if (operator) {
+            check(kinds.stream().anyMatch(FaultKind::canOccurWithOperator), given + " cannot occur with --operator");
+            return;
+        }
         check(
-                kinds.isEmpty() || kinds.stream().anyMatch(kind -> kind.canOccur(groups != null)),
-                option + ": " + String.join(", ", names)
-                        + (groups == null ? " can only occur with --groups" : " cannot occur with --groups"));
+                kinds.stream().anyMatch(kind -> kind.canOccur(true) || kind.canOccur(false)),
+                given + " can only occur with --operator");
+        check(
+                kinds.stream().anyMatch(kind -> kind.canOccur(groups != null)),
+                given + (groups == null ? " can only occur with --groups" : " cannot occur with --groups"));
     }
 
     /** Whether the options require a single seed, because fault numbers are specific to a seed. */

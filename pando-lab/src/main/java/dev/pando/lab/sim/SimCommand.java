@@ -39,7 +39,8 @@ import picocli.CommandLine.Spec;
                     + " seeds, counting (non-trivial seeds: long and eventful enough to be meaningful), violations,"
                     + " operations (checked client operations), virtualSeconds, seconds, virtualPerReal,"
                     + " seedsPerMinute, faults (by kind), reached (coverage goals by name), neverReached,"
-                    + " fingerprint (equal for equal seeds), commit, ok."
+                    + " fingerprint (equal for equal seeds), commit, ok. With --operator, also seedsWithRecovery and"
+                    + " seedsWithReturn (a lost host came back after the recovery)."
         })
 public final class SimCommand implements Callable<Integer> {
     private static final int MAX_THREADS = 1024;
@@ -116,7 +117,8 @@ public final class SimCommand implements Callable<Integer> {
                 totals,
                 goals.neverReached(totals.reached()),
                 campaign.took(),
-                failureMessage.isEmpty());
+                failureMessage.isEmpty(),
+                options.operator());
         print(json ? Json.line(report.json()) + System.lineSeparator() : report.text());
         if (failureMessage.isPresent()) {
             throw new CommandException(failureMessage.get());

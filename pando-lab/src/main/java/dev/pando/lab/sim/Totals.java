@@ -13,6 +13,8 @@ final class Totals {
     private final SortedMap<String, Long> reached = new TreeMap<>();
     private long seeds;
     private long counting;
+    private long recoveries;
+    private long returns;
     private long violations;
     private long operations;
     private long virtualNanos;
@@ -21,6 +23,8 @@ final class Totals {
     void add(SimulationResult result) {
         seeds++;
         counting += result.counts() ? 1 : 0;
+        recoveries += result.reached().containsKey("RECOVERY_RAN") ? 1 : 0;
+        returns += result.reached().containsKey("LOST_HOST_RETURNED") ? 1 : 0;
         violations += result.violation() == null ? 0 : 1;
         operations += result.operations();
         virtualNanos += result.virtualNanos();
@@ -36,6 +40,16 @@ final class Totals {
     /** The number of non-trivial seeds; see {@link SimulationResult#counts}. */
     long counting() {
         return counting;
+    }
+
+    /** The number of seeds in which the operator ran a recovery. */
+    long recoveries() {
+        return recoveries;
+    }
+
+    /** The number of seeds in which a lost host came back after a recovery. */
+    long returns() {
+        return returns;
     }
 
     long violations() {

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * Injects the planned faults, counts those that were injected, and heals them all at the end of the run. Process,
  * network and I/O faults are the same for a cluster and for hosts; a subclass adds the others.
  */
-public abstract sealed class Faults permits ClusterFaults, HostFaults {
+public abstract sealed class Faults permits ClusterFaults, HostFaults, OperatorFaults {
     private static final int RESTART_PER_MILLE = 150;
 
     final NetworkFaults network;

@@ -62,15 +62,17 @@ public final class PlanGenerator {
         long minDelayNanos = maxDelayNanos / 10;
         Plan.Workload workload = workload(options, SeededRandom.forPurpose(seed, "workload plan"));
         long faultNanos = options.faultTime().toNanos();
+        SeededRandom mistakeRandom = SeededRandom.forPurpose(seed, "mistake plan");
+        List<PlannedFault> mistakes = options.operator()
+                ? OperatorPlan.generate(options, mistakeRandom, faultNanos)
+                : mistakes(options, workload, mistakeRandom, faultNanos);
         return new Plan(
                 members,
                 electionTimeoutMs,
                 bounds(SeededRandom.forPurpose(seed, "bounds")),
                 minDelayNanos,
                 maxDelayNanos,
-                inTimeOrder(
-                        faults(options, SeededRandom.forPurpose(seed, "fault plan"), faultNanos),
-                        mistakes(options, workload, SeededRandom.forPurpose(seed, "mistake plan"), faultNanos)),
+                inTimeOrder(faults(options, SeededRandom.forPurpose(seed, "fault plan"), faultNanos), mistakes),
                 faultNanos,
                 random.happens(300),
                 workload,
@@ -80,9 +82,10 @@ public final class PlanGenerator {
     /** Drops the faults that cannot occur in this kind of run, so that they do not affect any random choice. */
     private static SimulationOptions applicable(SimulationOptions options) {
         boolean withGroups = options.groups() > 0;
-        return options.logUse(withGroups && options.logUse() == LogUse.ANY ? LogUse.MACHINES : options.logUse())
+        boolean needsMachines = withGroups || options.operator();
+        return options.logUse(needsMachines && options.logUse() == LogUse.ANY ? LogUse.MACHINES : options.logUse())
                 .faults(options.faults().stream()
-                        .filter(kind -> kind.canOccur(withGroups))
+                        .filter(kind -> options.operator() ? kind.canOccurWithOperator() : kind.canOccur(withGroups))
                         .collect(Collectors.toSet()));
     }
 
@@ -170,6 +173,9 @@ public final class PlanGenerator {
         int sum = weights.values().stream().mapToInt(Integer::intValue).sum();
         // 0.65 to 1.5 faults per second, which leaves time for progress between them.
         long count = sum == 0 ? 0 : faultNanos * (65 + random.nextInt(85)) / (100 * SECOND);
+        if (options.operator()) {
+            count /= 4; // most of the operator's commands need a quorum
+        }
         List<Long> times = new ArrayList<>();
         for (long i = 0; i < count; i++) {
             times.add(random.nextLong(faultNanos));
@@ -219,6 +225,7 @@ public final class PlanGenerator {
         Map<FaultKind, Integer> weights = new EnumMap<>(FaultKind.class);
         List<FaultKind> all = new ArrayList<>(options.faults());
         all.removeAll(FaultKind.MISTAKES);
+        all.removeAll(OperatorPlan.KINDS);
         Collections.sort(all);
         for (FaultKind kind : all) {
             int weight = 1 + random.nextInt(10);

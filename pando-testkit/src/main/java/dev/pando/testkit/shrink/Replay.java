@@ -31,6 +31,9 @@ public final class Replay {
     public static List<String> arguments(SimulationOptions options, long seed) {
         List<String> arguments = new ArrayList<>(List.of("--seed", String.valueOf(seed)));
         SimulationOptions usual = SimulationOptions.DEFAULT;
+        if (options.operator()) {
+            arguments.add("--operator");
+        }
         if (options.groups() > 0) {
             arguments.addAll(List.of("--groups", String.valueOf(options.groups()), "--members", members(options)));
             if (options.standalone()) {

@@ -245,7 +245,20 @@ public enum Situation {
     /** A drain moved all replicas off a host. */
     HOST_DRAINED,
     /** The controller rebuilt a replica of a host that stayed down. */
-    HOST_REPLACED;
+    HOST_REPLACED,
+
+    // The rest need a simulated operator.
+
+    /** The operator recovered a cluster or a group, or rebuilt a fleet. */
+    RECOVERY_RAN,
+    /** A machine that a recovery had declared lost ran again with its data. */
+    LOST_HOST_RETURNED;
+
+    private static final Set<Situation> OF_ALL_OPERATORS = EnumSet.range(RECOVERY_RAN, LOST_HOST_RETURNED);
+
+    private static final Set<Situation> OF_CLUSTER_OPERATORS = EnumSet.noneOf(Situation.class);
+
+    private static final Set<Situation> OF_FLEET_OPERATORS = EnumSet.noneOf(Situation.class);
 
     private static final Set<Situation> OF_FILES = EnumSet.range(OPENED_FROM_CHECKPOINT, STREAM_IMPORTED);
     private static final Set<Situation> OF_FLEETS = EnumSet.range(OPERATION_INHERITED, HOST_REPLACED);
@@ -299,9 +312,15 @@ public enum Situation {
                 && !(standalone ? OF_FLEETS : OF_STANDALONE_HOSTS).contains(this);
     }
 
+    /** Returns whether a long series of runs with a simulated operator must reach this situation. */
+    public boolean isGoalWithOperator(boolean withGroups) {
+        return OF_ALL_OPERATORS.contains(this) || (withGroups ? OF_FLEET_OPERATORS : OF_CLUSTER_OPERATORS).contains(this);
+    }
+
     /** Returns whether this situation can occur in a single cluster with the given use of the log. */
     public boolean canOccurWith(LogUse use) {
-        if (OF_HOSTS.contains(this) || (OF_FILES.contains(this) && use != LogUse.FILES)) {
+        boolean needsOperator = compareTo(RECOVERY_RAN) >= 0;
+        if (needsOperator || OF_HOSTS.contains(this) || (OF_FILES.contains(this) && use != LogUse.FILES)) {
             return false;
         }
         return switch (use) {
