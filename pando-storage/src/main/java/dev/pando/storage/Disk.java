@@ -90,6 +90,16 @@ public interface Disk {
     void rename(Path from, Path to) throws IOException;
 
     /**
+     * Atomically and durably moves a directory, in which no file is open, to a path that does not exist.
+     *
+     * @return false (the default) if this disk cannot move directories, so that the caller must leave it in place
+     * @since 0.4
+     */
+    default boolean moveDirectory(Path from, Path to) throws IOException {
+        return false;
+    }
+
+    /**
      * Deletes a file if it exists. On Windows, an open file may stay listed until it is closed; until then, access to
      * its name is denied and the deletion cannot become durable.
      */

@@ -39,6 +39,8 @@ public final class DiskBudget {
     /** After this long, a compaction no longer counts as running, so that hung groups do not block the others. */
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final long MARGIN_BYTES = 16 << 20;
+
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Disk disk;
@@ -100,6 +102,16 @@ public final class DiskBudget {
                 accounts.forEach(account -> account.isPaused = isUrgent && awaited.contains(account));
                 logBytes = isUrgent ? -1 : logBytes;
             }
+        }
+    }
+
+    /** Returns whether the disk lacks the space for the largest snapshot, with a margin for the logs. */
+    public boolean needsSpace() {
+        long freeBytes = freeBytes();
+        synchronized (this) {
+            long snapshotBytes =
+                    accounts.stream().mapToLong(Account::neededBytes).max().orElse(0);
+            return freeBytes < snapshotBytes + MARGIN_BYTES;
         }
     }
 

@@ -146,6 +146,11 @@ public interface Environment extends AutoCloseable {
         return new DiskBudget(disk(), directory, clock::nanoTime);
     }
 
+    /** Returns the time since the epoch, only for display. By default it is derived from a loop's virtual time. */
+    default long wallClockMs(EventLoop clock) {
+        return clock.nanoTime() / 1_000_000;
+    }
+
     /** Returns 64 random bits that are good enough for ids. Never 0. */
     long random();
 

@@ -90,6 +90,11 @@ public final class PooledEnvironment implements Environment {
     }
 
     @Override
+    public long wallClockMs(EventLoop clock) {
+        return System.currentTimeMillis();
+    }
+
+    @Override
     public long random() {
         return system.random();
     }

@@ -2,6 +2,7 @@ package dev.pando.runtime.fleet;
 
 import dev.pando.HostOptions;
 import dev.pando.RaftOptions;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.mux.Multiplexer;
@@ -9,6 +10,7 @@ import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.Notices;
 import dev.pando.storage.host.HostDirectory;
+import dev.pando.storage.host.TrashEntry;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Operate;
 import java.util.List;
@@ -46,6 +48,15 @@ public interface FleetHost {
 
     /** Stops a group's replica and deletes its files, provided that it is still the one in the view. */
     CompletableFuture<?> purge(ReplicaView replica);
+
+    /** Like {@link #purge}, but keeps the files in the host's trash. The reason is a sentence for the operator. */
+    CompletableFuture<?> trash(ReplicaView replica, String reason);
+
+    /** Returns the replicas in the trash, oldest first. Does no I/O. */
+    List<TrashEntry> trashEntries();
+
+    /** Takes a replica out of the trash, and resumes it. Fails if the host has another cluster with that name. */
+    CompletableFuture<?> untrash(String group, ClusterId cluster);
 
     /** Deletes the kept uploads whose operations have ended, or were never recorded. */
     CompletableFuture<?> releaseUploads(Metadata state);

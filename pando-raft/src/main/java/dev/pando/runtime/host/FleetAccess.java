@@ -1,9 +1,12 @@
 package dev.pando.runtime.host;
 
+import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.runtime.fleet.FleetHost;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
+import dev.pando.storage.host.TrashEntry;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Operate;
 import java.util.List;
@@ -41,6 +44,22 @@ record FleetAccess(HostRuntime host) implements FleetHost {
     public CompletableFuture<?> purge(ReplicaView replica) {
         return host.replicas.<Void>submit(
                 replica.group(), (current, result) -> current.purge(replica.launch(), result));
+    }
+
+    @Override
+    public CompletableFuture<?> trash(ReplicaView replica, String reason) {
+        return host.replicas.<Void>submit(
+                replica.group(), (current, result) -> current.trash(replica.launch(), reason, result));
+    }
+
+    @Override
+    public List<TrashEntry> trashEntries() {
+        return host.trashEntries();
+    }
+
+    @Override
+    public CompletableFuture<?> untrash(String group, ClusterId cluster) {
+        return host.replicas.<LocalMember>submit(group, (replica, result) -> replica.untrash(cluster, result));
     }
 
     @Override

@@ -78,6 +78,20 @@ final class HostJournal {
         }
     }
 
+    /** See {@link Journal#flush}. */
+    void flush(ReplicaRecord replica) throws IOException {
+        if (journal != null) {
+            journal.flush(replica);
+        }
+    }
+
+    /** See {@link Journal#forget}. */
+    void forget(long replica) throws IOException {
+        if (journal != null) {
+            journal.forget(replica);
+        }
+    }
+
     /** Returns how long the oldest write has waited for its commit; 0 if none is waiting. */
     long waitingNanos() {
         return journal == null ? 0 : journal.waitingNanos();

@@ -41,6 +41,7 @@ final class HostResources {
     final MemberSubscribers subscribers;
     final HostDirectory directory;
     final HostJournal journal;
+    final HostTrash trash;
     final HostWatchdog watchdog;
     final Multiplexer mux;
     final int port;
@@ -90,6 +91,8 @@ final class HostResources {
                     ? HostJournal.none(directory, log)
                     : HostJournal.open(environment, directory, log, fail);
             cleanup.push(journal::close);
+            trash = new HostTrash(this);
+            cleanup.push(trash::close);
             watchdog = new HostWatchdog(environment, directory, journal, options.electionTimeoutMs(), fail);
             cleanup.push(watchdog::close);
             mux = Multiplexer.forHost(

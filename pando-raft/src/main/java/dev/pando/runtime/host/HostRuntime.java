@@ -16,6 +16,7 @@ import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
+import dev.pando.storage.host.TrashEntry;
 import dev.pando.transport.Verdict;
 import java.util.Comparator;
 import java.util.List;
@@ -63,6 +64,7 @@ public final class HostRuntime {
             awake.next().forEach(this::checkFiles);
             quiescent.next().forEach(this::checkFiles);
             resources.diskBudget.check();
+            resources.trash.tick();
         });
     }
 
@@ -159,6 +161,10 @@ public final class HostRuntime {
     /** Returns this host's member of the metadata group, for the simulator. */
     public Optional<LocalMember> metadataMember() {
         return Optional.ofNullable(replicas.view(GroupNames.METADATA)).map(ReplicaView::member);
+    }
+
+    public List<TrashEntry> trashEntries() {
+        return resources.trash.entries();
     }
 
     public HostStatus status() {

@@ -5,6 +5,7 @@ import dev.pando.InvalidDataException;
 import dev.pando.NotDoneException;
 import dev.pando.RaftOptions;
 import dev.pando.StorageFailedException;
+import dev.pando.UnknownGroupException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
@@ -222,7 +223,7 @@ final class Replica {
                         stopped.thenCompose(done -> record.apply(running.cluster()))
                                 .whenComplete((done, unrecorded) -> {
                                     if (unrecorded == null) {
-                                        loop.execute(() -> deleteStopped(launch, result));
+                                        loop.execute(() -> removeStopped(launch, this::discard, result));
                                     } else {
                                         result.completeExceptionally(Failures.unchecked(unrecorded));
                                     }
@@ -236,6 +237,47 @@ final class Replica {
 
     /** Stops the replica at once and deletes it, unless it was started again after the given launch. */
     void purge(long launch, CompletableFuture<Void> result) {
+        stopAndRemove(launch, this::discard, result);
+    }
+
+    /** Like {@link #purge}, but keeps the files in the trash. An ephemeral host has none. */
+    void trash(long launch, String reason, CompletableFuture<Void> result) {
+        stopAndRemove(launch, host.options.isEphemeral() ? this::discard : done -> moveToTrash(reason, done), result);
+    }
+
+    private void moveToTrash(String reason, CompletableFuture<Void> result) throws IOException {
+        runner.checkNotRunning("moved to the trash");
+        files.trashAll(reason);
+        runner.setCluster(ClusterId.UNKNOWN);
+        runner.publishStopped("");
+        result.complete(null);
+    }
+
+    /** Takes a cluster's replica out of the trash, unless this host has one already, and resumes it. */
+    void untrash(ClusterId cluster, CompletableFuture<LocalMember> result) throws IOException {
+        ReplicaView present = view();
+        if (present == null) {
+            long number = host.directory
+                    .trash()
+                    .find(group, cluster)
+                    .orElseThrow(() -> new UnknownGroupException("The trash of the host at " + host.address
+                            + " has no replica of group '" + group + "' with cluster " + cluster + "."));
+            checkAbsent();
+            runner.takeSlot();
+            files.untrash(number);
+            runner.setCluster(cluster);
+            runner.publishStopped("");
+            host.log.logLimited(Level.INFO, "The replica of group '{}' was taken out of the trash.", group);
+        } else if (!present.cluster().equals(cluster)) {
+            throw new NotDoneException("Cluster " + cluster + " of group '" + group + "' cannot leave the trash at "
+                    + host.address + ", because that host has a replica of cluster " + present.cluster()
+                    + " with the same name. If that cluster is not needed, run `pando groups delete " + group
+                    + " --cluster " + present.cluster() + "`.");
+        }
+        resume(result);
+    }
+
+    private void stopAndRemove(long launch, Operation<Void> removal, CompletableFuture<Void> result) {
         if (runner.launchId() == launch) {
             runner.abort();
             EventLoop.Timer timeout = loop.schedule(
@@ -247,19 +289,19 @@ final class Replica {
                                     + " restarts.")));
             runner.idle().thenRun(() -> {
                 timeout.cancel();
-                deleteStopped(launch, result);
+                removeStopped(launch, removal, result);
             });
         } else {
-            deleteStopped(launch, result);
+            removeStopped(launch, removal, result);
         }
     }
 
-    private void deleteStopped(long launch, CompletableFuture<Void> result) {
+    private void removeStopped(long launch, Operation<Void> removal, CompletableFuture<Void> result) {
         try {
             if (!files.hasReplica()) {
                 result.complete(null);
             } else if (runner.launchId() == launch) {
-                discard(result);
+                removal.run(result);
             } else {
                 throw new NotDoneException("The replica of group '" + group + "' at " + host.address
                         + " was restarted or replaced after it was listed, so it was not deleted.");

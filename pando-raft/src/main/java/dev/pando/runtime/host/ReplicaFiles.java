@@ -199,6 +199,29 @@ final class ReplicaFiles {
         forget(0);
     }
 
+    /** Like {@link #deleteAll}, but keeps the replica, and any that it was to replace, in the trash. */
+    void trashAll(String reason) throws IOException {
+        while (!isEmpty()) {
+            ReplicaRecord oldest = records.get(0);
+            boolean isOver = oldest.state() == State.REMOVED || oldest.state() == State.DELETED;
+            if (isOver || !host.environment.disk().exists(host.directory.pathOf(oldest))) {
+                forget(0);
+            } else {
+                host.trash.add(oldest, reason);
+                records.remove(0);
+            }
+        }
+    }
+
+    /** Makes a replica in the trash the current one. The name must have nothing but tombstones. */
+    void untrash(long number) throws IOException {
+        if (!isEmpty()) {
+            deleteAll();
+        }
+        records.add(host.directory.trash().restore(number));
+        isNew = false;
+    }
+
     /** Retries {@link #deleteAll} for a record that says so. */
     void finishDeletion() {
         tidy(this::deleteAll);

@@ -17,6 +17,7 @@ public final class HostLayout {
     public static final String CATALOG = "catalog";
     public static final String REPLICAS = "replicas";
     public static final String JOURNAL = "journal";
+    public static final String TRASH = "trash";
 
     /** The file in {@link #JOURNAL} that exists while the replicas' files may lack changes that the journal holds. */
     public static final String UNREPLAYED = "unreplayed";

@@ -6,6 +6,7 @@ import dev.pando.storage.StorageException;
 import dev.pando.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +22,9 @@ import java.util.regex.Pattern;
 final class Catalog {
     /** Ends the name of the file that keeps the highest forgotten number from being reused. Its content is ignored. */
     private static final String FORGOTTEN = ".forgotten";
+
+    /** Ends the name of a record's file while its replica is in the {@link Trash}. */
+    private static final String TRASHED = ".trashed";
 
     private static final Pattern FORGOTTEN_NAME = Pattern.compile("[1-9][0-9]{0,17}" + Pattern.quote(FORGOTTEN));
 
@@ -58,9 +62,11 @@ final class Catalog {
         CatalogLoader loader = new CatalogLoader(disk, directory, replicas, notices);
         for (ReplicaRecord record : loader.load(names)) {
             catalog.entries.put(record.number(), new Entry(record));
-            catalog.highestNumber.accumulateAndGet(record.number(), Math::max);
         }
-        catalog.unlisted.addAll(loader.findUnlisted(catalog.entries.keySet()));
+        Set<Long> listed = new HashSet<>(catalog.entries.keySet());
+        catalog.trashed().forEach(name -> listed.add(name.number()));
+        listed.forEach(number -> catalog.highestNumber.accumulateAndGet(number, Math::max));
+        catalog.unlisted.addAll(loader.findUnlisted(listed));
         for (String name : names) {
             if (name.endsWith(DurableFiles.UNFINISHED)) {
                 disk.delete(directory.resolve(name));
@@ -116,17 +122,63 @@ final class Catalog {
             if (!entries.containsKey(record.number())) {
                 return;
             }
-            Path file = fileOf(entry.record).path();
-            Path forgotten = forgottenPath(record.number());
-            if (disk.exists(file)) {
-                disk.rename(file, forgotten);
-            } else if (!disk.exists(forgotten)) {
-                disk.create(forgotten).close(); // another program has deleted the file
-            }
-            disk.syncDirectory(directory);
+            retire(fileOf(entry.record).path(), record.number());
             entries.remove(record.number());
         }
         keepHighestForgotten(record.number());
+    }
+
+    /** Returns the replicas that are in the trash. */
+    List<ReplicaName> trashed() throws IOException {
+        return disk.list(directory).stream()
+                .filter(file -> file.endsWith(TRASHED))
+                .map(file -> ReplicaName.parse(file.substring(0, file.length() - TRASHED.length())))
+                .filter(name -> name != null && !entries.containsKey(name.number()))
+                .toList();
+    }
+
+    /** Durably marks a replica as trashed. Renames its record's file, which needs no disk space. Idempotent. */
+    void trash(ReplicaRecord record) throws IOException {
+        Path trashed = trashedPath(ReplicaName.of(record));
+        if (!disk.exists(trashed)) {
+            disk.rename(fileOf(record).path(), trashed);
+        }
+        disk.syncDirectory(directory);
+        entries.remove(record.number());
+    }
+
+    /** Durably undoes {@link #trash}. A record that has become corrupt is rebuilt. Idempotent. */
+    ReplicaRecord untrash(ReplicaName name, Notices notices) throws IOException {
+        Path file = new CatalogFile(disk, directory, name).path();
+        if (!disk.exists(file)) {
+            disk.rename(trashedPath(name), file);
+        }
+        disk.syncDirectory(directory);
+        ReplicaRecord record = new CatalogLoader(disk, directory, replicas, notices)
+                .load(List.of(String.valueOf(file.getFileName())))
+                .get(0);
+        entries.put(record.number(), new Entry(record));
+        return record;
+    }
+
+    /** Like {@link #forget}, for a replica in the trash. */
+    void forgetTrashed(ReplicaName name) throws IOException {
+        retire(trashedPath(name), name.number());
+        keepHighestForgotten(name.number());
+    }
+
+    private void retire(Path file, long number) throws IOException {
+        Path forgotten = forgottenPath(number);
+        if (disk.exists(file)) {
+            disk.rename(file, forgotten);
+        } else if (!disk.exists(forgotten)) {
+            disk.create(forgotten).close(); // another program has deleted the file
+        }
+        disk.syncDirectory(directory);
+    }
+
+    private Path trashedPath(ReplicaName name) {
+        return directory.resolve(name + TRASHED);
     }
 
     /** Of the durable file for this number and the one kept so far, deletes the lower. */

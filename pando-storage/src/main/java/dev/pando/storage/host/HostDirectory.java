@@ -32,6 +32,7 @@ import java.util.function.Supplier;
  * catalog/NUMBER.forgotten       keeps the number of a forgotten record from being reused
  * replicas/NUMBER-GROUP/         the replica's {@link DataDirectory}
  * journal/                       the journal that the replicas share
+ * trash/                         see {@link Trash}
  * </pre>
  *
  * <p>A method that changes the directory throws {@link StorageFullException} if the disk is full and nothing has
@@ -44,6 +45,7 @@ public final class HostDirectory implements AutoCloseable {
     private final MemberId id;
     private final Disk.Lock lock;
     private final Catalog catalog;
+    private final Trash trash;
     private final Disk replicaDisk;
 
     /** Guarded by its own monitor. */
@@ -78,6 +80,7 @@ public final class HostDirectory implements AutoCloseable {
         }
         watched.add(directory.resolve(HostLayout.IDENTITY));
         this.catalog = Catalog.open(disk, records, replicas, notices);
+        this.trash = new Trash(this, disk, catalog, notices);
         this.replicaDisk = new ReplicaDisk(disk, ReplicaDisk.MAX_DESCRIPTORS);
         this.placement = new DirectoryCheck(disk, directory, lock);
         placement.run(watched, List.of()); // records the file keys
@@ -186,6 +189,10 @@ public final class HostDirectory implements AutoCloseable {
         return replicaDisk;
     }
 
+    public Trash trash() {
+        return trash;
+    }
+
     /** Returns all records, ordered by number. Does no I/O. */
     public List<ReplicaRecord> records() {
         return catalog.records();
@@ -275,7 +282,7 @@ public final class HostDirectory implements AutoCloseable {
         }
     }
 
-    private <T> T change(DiskCall<T> change) throws StorageException {
+    <T> T change(DiskCall<T> change) throws StorageException {
         changes.readLock().lock();
         try {
             if (isClosed) {

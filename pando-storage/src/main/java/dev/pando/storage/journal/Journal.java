@@ -9,6 +9,7 @@ import dev.pando.storage.StorageFullException;
 import dev.pando.storage.files.DirectoryCheck;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.host.ReplicaRecord;
+import dev.pando.storage.internal.LockFiles;
 import dev.pando.storage.journal.MarkFile.Mark;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -174,9 +175,23 @@ public final class Journal implements AutoCloseable {
             disk.writes().retire();
         }
         host.deleteFiles(record, host.replicaDisk());
-        deleteSetAside(record.number()); // last, because it keeps the replica from starting on what a crash leaves
-        liveFiles.remove(record.number());
-        disks.remove(record.number());
+        forget(record.number()); // last, because what is set aside keeps the replica from starting after a crash
+    }
+
+    /** Deletes what the journal holds for a replica whose files have been deleted. */
+    public void forget(long replica) throws StorageException {
+        deleteSetAside(replica);
+        liveFiles.remove(replica);
+        disks.remove(replica);
+    }
+
+    /**
+     * Makes the directory of a replica that is not running complete and durable without the journal.
+     *
+     * @throws IOException if the files cannot be brought up to date; the journal then keeps the replica's records
+     */
+    public void flush(ReplicaRecord record) throws IOException {
+        disk(record).lock(host.pathOf(record).resolve(LockFiles.LOCK)).close();
     }
 
     /** Returns how long the oldest write that is not durable has waited; 0 if there is none. Does not block. */

@@ -131,13 +131,17 @@ final class JournalRecovery {
                 kept.add(replica);
             }
         }
-        for (long replica : host.unlisted()) { // its catalog file may be put back
-            kept.remove(replica);
+        List<Long> mayReturn = new ArrayList<>(host.unlisted()); // their catalog files may be put back
+        mayReturn.addAll(host.trash().numbers());
+        for (long replica : mayReturn) {
+            boolean wasKept = kept.remove(replica);
             if (reader.affects(replica)) {
                 ReplicaChanges changes = setAside.read(replica);
                 reader.addTo(changes, replica);
-                setAside.write(replica, changes);
-                isChanged = true;
+                if (wasKept || changes.isLost() || !changes.records().isEmpty()) {
+                    setAside.write(replica, changes);
+                    isChanged = true;
+                }
             }
         }
         for (long replica : kept) {

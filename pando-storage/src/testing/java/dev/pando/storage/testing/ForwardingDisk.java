@@ -46,6 +46,11 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public boolean moveDirectory(Path from, Path to) throws IOException {
+        return disk.moveDirectory(from, to);
+    }
+
+    @Override
     public void rename(Path from, Path to) throws IOException {
         disk.rename(from, to);
     }

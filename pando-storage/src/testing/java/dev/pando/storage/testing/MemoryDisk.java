@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -397,6 +398,35 @@ public final class MemoryDisk implements Disk {
         names.remove(from);
         names.put(to, file);
         pendingNames.add(new NameChange(parent(to), from, to, file));
+    }
+
+    @Override
+    public synchronized boolean moveDirectory(Path from, Path to) throws IOException {
+        change();
+        if (!folders.contains(from) || !folders.contains(parent(to))) {
+            throw new NoSuchFileException(from.toString(), to.toString(), null);
+        }
+        if (exists(to)) {
+            throw new FileAlreadyExistsException(to.toString());
+        }
+        UnaryOperator<Path> moved = path -> path.startsWith(from) ? to.resolve(from.relativize(path)) : path;
+        List<Path> movedFolders = folders.stream().map(moved).toList();
+        folders.clear();
+        folders.addAll(movedFolders);
+        moveNames(names, moved);
+        moveNames(durableNames, moved);
+        pendingNames.replaceAll(pending -> new NameChange(
+                moved.apply(pending.folder()),
+                pending.from() == null ? null : moved.apply(pending.from()),
+                pending.to() == null ? null : moved.apply(pending.to()),
+                pending.file()));
+        return true;
+    }
+
+    private static void moveNames(Map<Path, MemoryFile> files, UnaryOperator<Path> moved) {
+        Map<Path, MemoryFile> before = new TreeMap<>(files);
+        files.clear();
+        before.forEach((path, file) -> files.put(moved.apply(path), file));
     }
 
     @Override
