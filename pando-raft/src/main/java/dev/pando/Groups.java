@@ -12,7 +12,8 @@ import java.util.function.Consumer;
  * threads that run a host's state machines and complete its futures, which an operation may need.
  *
  * <p>A change first enrols the hosts that the client was given in one {@link Fleet}, unless they belong to it already.
- * From then on, one address is enough. The fleet records each change as an operation, which its controller runs to
+ * Two fleets that both have groups {@linkplain #merge merge} only on request.
+ * Once the hosts are enrolled, one address is enough. The fleet records each change as an operation, which its controller runs to
  * the end, whatever happens to the caller. A change throws {@link NoLeaderException} if the fleet's metadata group has
  * no quorum, and {@link NotDoneException} if a host must be upgraded first; nothing has changed then.
  *
@@ -67,7 +68,7 @@ public interface Groups {
     /**
      * Like {@link #create(List, int)}, but gives each group the contents of a {@linkplain PandoClient#backup backup} of
      * any group or single cluster. Each group is a new cluster. The call first sends each backup to two hosts, and
-     * the operation is recorded after that.
+     * the operation is recorded after that. A group that has lost all its replicas is replaced.
      *
      * @param backups the local backup file of each group name
      * @param advanceIndexBy 0, or as for {@link RaftOptions#restore(String, Path, long)}
@@ -77,8 +78,8 @@ public interface Groups {
     void restore(Map<String, Path> backups, int replicas, long advanceIndexBy);
 
     /**
-     * Permanently deletes groups and their data, whether or not they have a quorum. A host that is down deletes its
-     * replicas when it returns.
+     * Permanently deletes groups and their data, whether or not they have a quorum. A host that is down moves its
+     * replicas to its trash when it returns.
      *
      * @return the names of the groups that existed
      * @throws NotDoneException if a name belongs to several clusters; nothing has changed
@@ -154,7 +155,7 @@ public interface Groups {
 
     /**
      * Makes the fleet forget a host that is permanently down. This moves no replica, so {@linkplain #drain drain} the host
-     * first. If the host ever starts again, it rejoins the fleet.
+     * first. If the host ever starts again, it rejoins the fleet, and its replicas of recovered groups stay stopped.
      *
      * @return whether the fleet had the host
      * @throws NotDoneException if the host responds
@@ -166,13 +167,51 @@ public interface Groups {
 
     /**
      * Builds a new fleet from the hosts that respond, after the metadata group has permanently lost its majority. This
-     * deletes no group, and forgets all operations. New names are then refused until each lost host is drained or removed.
+     * deletes no group, and forgets all operations. A group without a surviving replica keeps its name, and is lost until
+     * it is restored or deleted. New names are refused until each lost host is drained or removed.
      *
      * @throws NotDoneException if the metadata group has a quorum, or there is no fleet
      * @since 0.3
      */
     default void rebuildFleet() {
         throw unsupported("rebuildFleet");
+    }
+
+    /**
+     * Gives a name to one of its clusters: an orphan, one of several in conflict, or one in a host's trash. The name's
+     * other clusters become orphans, which stop and keep their data. Clients no longer see the writes that only those
+     * have, and must open the group again.
+     *
+     * @throws UnknownGroupException if no host that responds has a replica of that cluster
+     * @throws NotDoneException if another caller has changed the name's owner meanwhile; nothing has changed
+     * @since 0.4
+     */
+    default void adopt(String name, ClusterId cluster) {
+        throw unsupported("adopt");
+    }
+
+    /**
+     * Takes another host's fleet into the fleet of this client's hosts, for example after a fleet was rebuilt twice. No
+     * data is deleted. If both fleets have a cluster of one name, both clusters stop until one is
+     * {@linkplain #adopt adopted}.
+     *
+     * @param host any host of the other fleet
+     * @throws NoLeaderException if either metadata group has no quorum; nothing has changed
+     * @since 0.4
+     */
+    default void merge(String host) {
+        throw unsupported("merge");
+    }
+
+    /**
+     * Lets a fenced host run its replicas again. A host is fenced if its data directory or its fleet may be a copy. Call
+     * this only if the other copy is permanently gone; the writes that only that copy has are lost.
+     *
+     * @return whether the host was fenced
+     * @since 0.4
+     */
+    default boolean unfence(String host) {
+        throw unsupported("unfence");
     }
 
     /**

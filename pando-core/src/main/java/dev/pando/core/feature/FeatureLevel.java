@@ -57,6 +57,9 @@ public final class FeatureLevel {
     /** A snapshot may have checkpoint files. */
     public static final int CHECKPOINTS = 3;
 
+    /** A fleet's metadata group records deletions, recoveries and lost hosts. */
+    public static final int FLEET_LEDGER = 4;
+
     /** Part of every message that rejects a member whose level is too low. Not all of them have a code. */
     public static final String REACHED = " has reached protocol level ";
 

@@ -126,7 +126,9 @@ final class OperationRun implements TaskRunner.Owner {
             Stream<GroupRecord> groups =
                     names.isEmpty() ? state.allGroups() : names.stream().flatMap(name -> state.named(name).stream());
             return Surveyor.survey(
-                    census, new Request.Directory(mandate.group().describe(), true, groups.toList()), names);
+                    census,
+                    new Request.Directory(mandate.group().describe(), true, groups.toList(), state.ledger()),
+                    names);
         }));
     }
 

@@ -3,6 +3,7 @@ package dev.pando.fleet.metadata;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,9 @@ public sealed interface Command {
 
     /** The commands that a client may send. */
     sealed interface OfClient extends Command {}
+
+    /** The commands that need protocol level 4, because they use the {@link Ledger}. */
+    sealed interface OfLedger extends Command {}
 
     /** Records an operation, unless its token is known. A deletion takes effect at once. */
     record Submit(long token, Goal goal) implements OfClient {}
@@ -36,7 +40,7 @@ public sealed interface Command {
     /** Enrols a host that has reported all its replicas, or updates its address or zone. */
     record Register(String host, MemberId id, String zone) implements Command {}
 
-    /** Updates the members of groups, and imports the clusters that the fleet has never registered. */
+    /** Updates the members of groups. A fleet without a ledger also imports the clusters that it has never registered. */
     record Report(String host, List<Sighting> replicas) implements Command {}
 
     /** A group as one of its replicas sees it. */
@@ -75,4 +79,34 @@ public sealed interface Command {
 
     /** Takes over the hosts, groups and operations of a dissolved fleet. */
     record Absorb(Metadata dissolved) implements Command {}
+
+    /** Starts the ledger. */
+    record Upgrade() implements OfLedger {}
+
+    /** The second command of a rebuilt fleet. It starts the ledger, and takes over the predecessor's names. */
+    record Rebuild(Origin origin, Metadata predecessor) implements OfLedger {}
+
+    /** Records clusters that a host has and the fleet does not know. */
+    record Import(List<Claim> claims) implements OfLedger {}
+
+    /**
+     * A cluster's claim to its name.
+     *
+     * @param mayHaveOwned whether clients may have used the cluster under this name
+     * @param succession {@link Succession#NONE} unless the cluster was recovered
+     * @param deposed the name's owner as the host saw it, if that is a predecessor and has lost its quorum
+     */
+    record Claim(GroupRecord group, boolean mayHaveOwned, Succession succession, Optional<GroupRecord> deposed) {}
+
+    /** Gives a name to a cluster and makes the others orphans, provided that the name still has the expected owners. */
+    record Assign(String name, ClusterId cluster, Set<ClusterId> expectedOwners) implements OfClient, OfLedger {}
+
+    /** Requests that a host's fleet be merged into this one. For a predecessor, it confirms the rebuild instead. */
+    record Invite(String host, ClusterId fleet) implements OfClient, OfLedger {}
+
+    /** Sets {@link Origin#isCopy}, if this is the named fleet and its rebuild was not confirmed. */
+    record MarkCopy(ClusterId fleet, boolean isCopy) implements OfClient, OfLedger {}
+
+    /** Like {@link Dissolve}, for a merge that an operator has requested. */
+    record Cede(Lineage into) implements OfLedger {}
 }

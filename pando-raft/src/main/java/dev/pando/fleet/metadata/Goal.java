@@ -12,7 +12,8 @@ import java.util.Set;
 /**
  * What an operation is to achieve. Components that its kind does not use are empty.
  *
- * @param clusters for a deletion, the only cluster to delete, if any; once it is recorded, all that were deleted
+ * @param clusters for a deletion, the only cluster to delete, if any; once it is recorded, all that were deleted.
+ *     For a restore, the lost clusters that it replaces
  * @param hosts the hosts to empty
  * @param parallelism how many groups change at a time
  */
@@ -63,7 +64,11 @@ public record Goal(
     }
 
     public static Goal restore(Map<String, Upload> backups, int replicas) {
-        return new Goal(Kind.RESTORE, backups.keySet(), replicas, backups, Set.of(), List.of(), 4);
+        return restore(backups, replicas, Set.of());
+    }
+
+    public static Goal restore(Map<String, Upload> backups, int replicas, Set<ClusterId> lost) {
+        return new Goal(Kind.RESTORE, backups.keySet(), replicas, backups, lost, List.of(), 4);
     }
 
     public static Goal deletion(Collection<String> names) {

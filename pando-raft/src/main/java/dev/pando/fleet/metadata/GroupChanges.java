@@ -30,11 +30,28 @@ final class GroupChanges {
     void reserve(Goal goal) {
         requireFree(
                 goal.names(),
+                replacedBy(goal),
                 operation -> true,
                 goal.kind() == Goal.Kind.RESTORE
                         ? " Delete a group before restoring it."
                         : " To accept existing groups, " + Remedy.ENSURE.text() + ".");
         abandon(binding -> goal.names().contains(binding.name()));
+        replacedBy(goal).forEach(lost -> put(lost.asOrphan(true)));
+    }
+
+    /** Returns each name to its lost cluster unless the restore has replaced that, so that no caller creates it empty. */
+    void release(Goal ended) {
+        replacedBy(ended).forEach(lost -> adopt(lost.name(), lost.cluster()));
+    }
+
+    private List<GroupRecord> replacedBy(Goal goal) {
+        if (goal.kind() != Goal.Kind.RESTORE || state.ledger().isEmpty()) {
+            return List.of();
+        }
+        return goal.names().stream()
+                .flatMap(name -> state.named(name).stream())
+                .filter(group -> goal.clusters().contains(group.cluster()))
+                .toList();
     }
 
     void bind(Command.Bind binding) {
@@ -46,18 +63,23 @@ final class GroupChanges {
         }
         requireFree(
                 Set.of(binding.name()),
+                List.of(),
                 other -> token == 0 || (other.token() != token && other.goal().kind() == Goal.Kind.RESTORE),
                 "");
         state.bindings().put(binding.cluster(), binding);
     }
 
-    private void requireFree(Set<String> names, Predicate<OperationRecord> isRival, String advice) {
+    private void requireFree(
+            Set<String> names, List<GroupRecord> replaced, Predicate<OperationRecord> isRival, String advice) {
         List<OperationRecord> rivals = state.running()
                 .filter(other -> other.goal().creates())
                 .filter(isRival)
                 .toList();
+        Set<GroupRecord> yielding = Set.copyOf(replaced);
         for (String name : names) {
-            requireInactive(name, advice);
+            if (!yielding.containsAll(state.active(name))) {
+                requireInactive(name, advice);
+            }
             for (OperationRecord rival : rivals) {
                 if (rival.goal().names().contains(name)) {
                     throw new GroupExistsException("Operation " + rival.id() + " is creating group '" + name
@@ -98,7 +120,13 @@ final class GroupChanges {
     }
 
     void abandon(Predicate<Command.Bind> which) {
-        if (state.bindings().values().removeIf(which)) {
+        List<Command.Bind> abandoned =
+                state.bindings().values().stream().filter(which).toList();
+        for (Command.Bind binding : abandoned) {
+            state.bindings().remove(binding.cluster());
+            state.ledger().ifPresent(ledger -> ledger.addTombstone(binding.cluster()));
+        }
+        if (!abandoned.isEmpty()) {
             removals++;
         }
     }
@@ -113,11 +141,13 @@ final class GroupChanges {
                             .filter(group -> goal.clusters().contains(group.cluster()))
                             .toList();
             if (selected.size() > 1) {
-                throw new NotDoneException("The name '" + name + "' was started more than once, and belongs to "
-                        + selected.stream()
-                                .map(group -> "cluster " + group.cluster() + " on " + String.join(", ", group.hosts()))
-                                .collect(Collectors.joining(" and "))
-                        + ". Nothing has changed. Delete all but one by cluster id (in the CLI, with --cluster).");
+                throw new NotDoneException(
+                        "The name '" + name + "' belongs to "
+                                + selected.stream()
+                                        .map(group -> "cluster " + group.cluster() + " on "
+                                                + String.join(", ", group.hosts()))
+                                        .collect(Collectors.joining(" and "))
+                                + ". Nothing has changed. Name the one to delete by its cluster id (in the CLI, with --cluster).");
             } else if (selected.isEmpty()) {
                 requireComplete();
             }
@@ -134,19 +164,26 @@ final class GroupChanges {
         } else {
             state.groups().put(name, rest);
         }
+        state.ledger().ifPresent(ledger -> {
+            ledger.addTombstone(cluster);
+            ledger.successions().remove(cluster);
+        });
         removals++;
     }
 
     void adopt(String name, ClusterId cluster) {
         if (state.active(name).isEmpty()) {
             state.find(name, cluster).ifPresent(orphan -> put(orphan.asOrphan(false)));
+            state.ledger().ifPresent(ledger -> ledger.successions()
+                    .computeIfPresent(cluster, (id, before) -> before.replacing(List.of())));
         }
     }
 
     void report(String host, Command.Sighting sighting) {
         GroupRecord seen = sighting.group();
         GroupRecord known = state.find(seen.name(), seen.cluster()).orElse(null);
-        if (known == null ? state.hasRegistered(seen.cluster()) : seen.rosterIndex() <= known.rosterIndex()) {
+        boolean mayImport = state.ledger().isEmpty() && !state.hasRegistered(seen.cluster());
+        if (known == null ? !mayImport : seen.rosterIndex() <= known.rosterIndex()) {
             return;
         }
         boolean isOrphan = known == null ? importCluster(host, sighting) : known.isOrphan();
@@ -157,9 +194,9 @@ final class GroupChanges {
     }
 
     /**
-     * Registers a cluster, and returns whether it is an orphan. A member changes its cluster only by recovery, which
-     * makes the old cluster an orphan. Any other second cluster of a name is a conflict if it came with its host, and an
-     * orphan if it appeared later.
+     * Registers a cluster below protocol level 4, and returns whether it is an orphan. A sighting that names a member
+     * of the owner makes that owner an orphan. Any other second cluster of a name is a conflict if it came with its
+     * host, and an orphan if it appeared later.
      */
     private boolean importCluster(String host, Command.Sighting sighting) {
         String name = sighting.group().name();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One cluster of a group name, with the last report of its members.
  *
- * @param isOrphan whether its data is kept, but hidden from clients
+ * @param isOrphan whether its data is kept, but its replicas are stopped
  * @param rosterIndex the index of the committed configuration that lists these members; 0 if none was reported
  * @param leader the leader's host at that time, or empty; a hint for placing new groups
  */
@@ -37,7 +37,7 @@ public record GroupRecord(
         return members.stream().anyMatch(member -> member.server().id().equals(id));
     }
 
-    GroupRecord asOrphan(boolean orphan) {
+    public GroupRecord asOrphan(boolean orphan) {
         return new GroupRecord(name, cluster, orphan, rosterIndex, members, leader);
     }
 

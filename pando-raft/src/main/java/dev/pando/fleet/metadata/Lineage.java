@@ -2,6 +2,7 @@ package dev.pando.fleet.metadata;
 
 import dev.pando.NotDoneException;
 import dev.pando.core.membership.ClusterId;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -9,17 +10,19 @@ import java.util.Set;
 /**
  * A fleet's identity, and its relation to other fleets.
  *
- * <p>Recognizing {@linkplain #issue issued} ids has two costs: an id has only 64 random bits, and a host also deletes a
- * copy of a deleted replica that an operator puts back.
+ * <p>An {@linkplain #issue issued} id can be recognized, at the cost of having only 64 random bits.
  *
  * @param id the cluster id of its metadata group
- * @param isDeclared whether a list of peers formed it, in which case it is never dissolved
+ * @param isDeclared whether a list of peers formed it, in which case it is dissolved only on request
  * @param successor the fleet into which it was dissolved, or {@link ClusterId#UNKNOWN}
  * @param merged the fleets whose records it has absorbed
  * @param predecessors those and the fleets that it was rebuilt from. Their hosts belong to this fleet
  */
 public record Lineage(
         ClusterId id, boolean isDeclared, ClusterId successor, List<ClusterId> merged, List<ClusterId> predecessors) {
+
+    /** A reason for {@link #notMerged}. */
+    public static final String ESTABLISHED = "each has groups of its own";
 
     public static Lineage of(ClusterId id, boolean isDeclared, List<ClusterId> predecessors) {
         return new Lineage(id, isDeclared, ClusterId.UNKNOWN, List.of(), predecessors);
@@ -29,7 +32,19 @@ public record Lineage(
         return !successor.equals(ClusterId.UNKNOWN);
     }
 
-    /** Returns the id for a new group. The id itself shows that this fleet issued it, so a deletion needs no tombstone. */
+    Lineage dissolvedInto(ClusterId other) {
+        return new Lineage(id, false, other, merged, predecessors);
+    }
+
+    /** Returns whether two fleets were rebuilt from the same one, and neither succeeds the other. */
+    public boolean isSiblingOf(Lineage other) {
+        return !id.equals(other.id)
+                && !predecessors.contains(other.id)
+                && !other.predecessors.contains(id)
+                && !Collections.disjoint(predecessors, other.predecessors);
+    }
+
+    /** Returns the id for a new group. The id itself shows that this fleet issued it, also without a tombstone. */
     public ClusterId issue(long random) {
         return new ClusterId(random, random ^ id.low());
     }
@@ -43,11 +58,18 @@ public record Lineage(
     public void checkMayMerge(Set<String> names, Lineage into, Set<String> otherNames) {
         Optional<String> shared = names.stream().filter(otherNames::contains).findFirst();
         if (isDeclared || (into.isDeclared && !names.isEmpty()) || shared.isPresent()) {
-            throw new NotDoneException(
-                    "The hosts belong to two fleets, " + id + " and " + into.id + ", which cannot merge because "
-                            + shared.map(name -> "both have a group '" + name + "'")
-                                    .orElse("one was started with a list of peers")
-                            + ". Nothing has changed. Give the addresses of one fleet only.");
+            throw notMerged(
+                    into,
+                    shared.map(name -> "both have a group '" + name + "'")
+                            .orElse("one was started with a list of peers"));
         }
+    }
+
+    /** Returns the error for a change that names hosts of this fleet and of another. */
+    public NotDoneException notMerged(Lineage into, String reason) {
+        return new NotDoneException(
+                "The hosts belong to two fleets, " + id + " and " + into.id + ", which stay apart because " + reason
+                        + ". Nothing has changed. Give the addresses of one fleet only. If they belong together, merge them"
+                        + " with merge() (pando groups merge).");
     }
 }

@@ -3,6 +3,7 @@ package dev.pando.fleet.metadata;
 import dev.pando.NotDoneException;
 import dev.pando.OverloadedException;
 import dev.pando.core.membership.ClusterId;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param bindings the clusters that are being created. No caller can use them yet
  * @param imported the clusters that the fleet has recorded without having issued their ids, also deleted ones
  * @param operations by token, the ended ones in the order in which they ended
+ * @param ledger empty until the metadata group has reached protocol level 4
  */
 public record Metadata(
         long index,
@@ -33,10 +35,20 @@ public record Metadata(
         Map<String, List<GroupRecord>> groups,
         Map<ClusterId, Command.Bind> bindings,
         Set<ClusterId> imported,
-        Map<Long, OperationRecord> operations) {
+        Map<Long, OperationRecord> operations,
+        @Trailing Optional<Ledger> ledger) {
 
     public static final Metadata EMPTY = new Metadata(
-            0, 0, 0, Lineage.of(ClusterId.UNKNOWN, false, List.of()), Map.of(), Map.of(), Map.of(), Set.of(), Map.of());
+            0,
+            0,
+            0,
+            Lineage.of(ClusterId.UNKNOWN, false, List.of()),
+            Map.of(),
+            Map.of(),
+            Map.of(),
+            Set.of(),
+            Map.of(),
+            Optional.empty());
 
     /** Returns the clusters of a name, including orphans. */
     public List<GroupRecord> named(String name) {
@@ -65,12 +77,94 @@ public record Metadata(
 
     /**
      * Returns whether the fleet has deleted or abandoned a cluster. That is evidence only if this state comes from a
-     * linearizable read that began after the cluster was seen; an earlier state may precede its creation.
+     * linearizable read that began after the cluster was seen; an earlier state may precede its creation. If tombstones
+     * are missing, the result is an inference, which is wrong if the metadata has gone back in time.
      */
     public boolean isDeleted(String name, ClusterId cluster) {
-        return hasRegistered(cluster)
+        boolean isInferred =
+                hasRegistered(cluster) && ledger.filter(Ledger::isComplete).isEmpty();
+        return (hasTombstone(cluster) || isInferred)
                 && !bindings.containsKey(cluster)
                 && find(name, cluster).isEmpty();
+    }
+
+    public boolean hasTombstone(ClusterId cluster) {
+        return ledger.filter(known -> known.tombstones().contains(cluster)).isPresent();
+    }
+
+    /** Returns whether the fleet has neither a record of a cluster nor a sign of its deletion, and so must import it. */
+    public boolean isUnknown(String name, ClusterId cluster) {
+        return !cluster.equals(ClusterId.UNKNOWN)
+                && find(name, cluster).isEmpty()
+                && !bindings.containsKey(cluster)
+                && !isDeleted(name, cluster);
+    }
+
+    /** Returns the ids of a name's {@link #active} clusters. */
+    public List<ClusterId> owners(String name) {
+        return active(name).stream().map(GroupRecord::cluster).toList();
+    }
+
+    /** Returns the clusters that have lost a name: its orphans, and the predecessors of its owners. */
+    public List<ClusterId> superseded(String name) {
+        List<ClusterId> owners = owners(name);
+        Stream<ClusterId> recorded = named(name).stream().map(GroupRecord::cluster);
+        Stream<ClusterId> predecessors = owners.stream().flatMap(owner -> successionOf(owner).predecessors().stream());
+        return Stream.concat(recorded, predecessors)
+                .filter(cluster -> !owners.contains(cluster))
+                .distinct()
+                .toList();
+    }
+
+    public Succession successionOf(ClusterId cluster) {
+        return ledger.map(known -> known.successions().get(cluster)).orElse(Succession.NONE);
+    }
+
+    public Origin origin() {
+        return ledger.map(Ledger::origin).orElse(Origin.NONE);
+    }
+
+    /** Returns whether the host at an address was removed, or was missing at a rebuild and has not returned. */
+    public boolean isGivenUp(String address) {
+        HostRecord host = hosts.get(address);
+        return host == null
+                || (!host.isEnrolled()
+                        && ledger.filter(known -> known.listsAsLost(address)).isPresent());
+    }
+
+    /** Returns whether all recorded members of a group are on hosts that were given up. */
+    public boolean isLost(GroupRecord group) {
+        return !group.members().isEmpty() && group.hosts().stream().allMatch(this::isGivenUp);
+    }
+
+    /** Returns whether the fleet has groups and has finished forming, so that it merges only on request. */
+    public boolean isEstablished() {
+        boolean isRebuilt = !lineage.merged().containsAll(lineage.predecessors());
+        boolean hasCreatedGroups = allGroups().anyMatch(group -> lineage.hasIssued(group.cluster()));
+        return !groups.isEmpty()
+                && (isRebuilt || hasCreatedGroups || whyIncomplete().isEmpty());
+    }
+
+    /** Returns the names that have an orphan, a conflict, or a cluster that has replaced another. */
+    public List<String> contestedNames() {
+        return groups.values().stream()
+                .filter(this::isContested)
+                .map(clusters -> clusters.get(0).name())
+                .toList();
+    }
+
+    private boolean isContested(List<GroupRecord> clusters) {
+        GroupRecord first = clusters.get(0);
+        return clusters.size() > 1
+                || first.isOrphan()
+                || !successionOf(first.cluster()).predecessors().isEmpty();
+    }
+
+    /** Returns the state with only some names, and without its operations. */
+    public Metadata excerpt(Collection<String> names) {
+        Map<String, List<GroupRecord>> selected = new TreeMap<>();
+        names.forEach(name -> selected.put(name, named(name)));
+        return new Metadata(index, term, removals, lineage, hosts, selected, bindings, Set.of(), Map.of(), ledger);
     }
 
     public Stream<OperationRecord> running() {
@@ -129,11 +223,19 @@ public record Metadata(
                 new TreeMap<>(groups),
                 new LinkedHashMap<>(bindings),
                 new LinkedHashSet<>(imported),
-                new LinkedHashMap<>(operations));
+                new LinkedHashMap<>(operations),
+                ledger.map(Ledger::copy));
     }
 
     /** Shares the collections with this state. */
     Metadata with(long newIndex, long newTerm, long newRemovals, Lineage newLineage) {
-        return new Metadata(newIndex, newTerm, newRemovals, newLineage, hosts, groups, bindings, imported, operations);
+        return new Metadata(
+                newIndex, newTerm, newRemovals, newLineage, hosts, groups, bindings, imported, operations, ledger);
+    }
+
+    /** Shares the collections with this state. */
+    Metadata withLedger(Ledger changed) {
+        return new Metadata(
+                index, term, removals, lineage, hosts, groups, bindings, imported, operations, Optional.of(changed));
     }
 }

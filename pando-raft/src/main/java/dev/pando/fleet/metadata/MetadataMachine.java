@@ -8,7 +8,9 @@ import dev.pando.QueryType;
 import dev.pando.Queryable;
 import dev.pando.RaftException;
 import dev.pando.StateMachine;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.Failures;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class MetadataMachine
         implements StateMachine<Command, MetadataMachine.Result>, Queryable<String, Metadata> {
     public static final MachineType<Command, Result> TYPE =
-            new MachineType<>("fleet", new RecordCodec<>(Command.class), new RecordCodec<>(Result.class) {
+            new MachineType<>("fleet", new CommandCodec(), new RecordCodec<>(Result.class) {
                 /** Ignores the message, which another version may word differently. */
                 @Override
                 public long resultChecksum(byte[] encoded) {
@@ -47,6 +49,20 @@ public final class MetadataMachine
      */
     public record Result(boolean wasFound, String exception, String message) {}
 
+    private static final class CommandCodec extends RecordCodec<Command> {
+        CommandCodec() {
+            super(Command.class);
+        }
+
+        @Override
+        public int requiredProtocolLevel(Command command) {
+            if (command instanceof Command.Fenced fenced) {
+                return requiredProtocolLevel(fenced.command());
+            }
+            return command instanceof Command.OfLedger ? FeatureLevel.FLEET_LEDGER : ProtocolLevel.LOWEST;
+        }
+    }
+
     /** @param onChange runs after each change; must not block */
     public MetadataMachine(Runnable onChange) {
         this.onChange = onChange;
@@ -56,7 +72,8 @@ public final class MetadataMachine
     public Result apply(CommandContext context, Command command) {
         GroupChanges groups = new GroupChanges(state);
         try {
-            if (state.lineage().isDissolved() && !(command instanceof Command.Dissolve)) {
+            if (state.lineage().isDissolved()
+                    && !(command instanceof Command.Dissolve || command instanceof Command.Cede)) {
                 throw new NoLeaderException("The fleet is merging into another. Retry shortly.");
             }
             return new Result(apply(command, groups), "", "");
@@ -76,6 +93,8 @@ public final class MetadataMachine
             }
             state = state.with(state.index(), fenced.term(), state.removals(), state.lineage());
             return apply(fenced.command(), groups);
+        } else if (command instanceof Command.OfLedger change) {
+            state = new LedgerChanges(state, groups).apply(change);
         } else if (command instanceof Command.TakeOver) {
             groups.abandon(binding -> binding.token() != 0);
         } else if (command instanceof Command.Submit submit) {
@@ -103,6 +122,10 @@ public final class MetadataMachine
             report.replicas().forEach(replica -> groups.report(report.host(), replica));
         } else if (command instanceof Command.Register register) {
             hosts.register(register);
+            state.ledger().ifPresent(ledger -> {
+                ledger.removeLostHost(register.host(), register.id());
+                ledger.invitations().remove(register.host());
+            });
         } else if (command instanceof Command.Expect expect) {
             hosts.expect(expect.host(), expect.id());
         } else if (command instanceof Command.Drain drain) {
@@ -116,7 +139,7 @@ public final class MetadataMachine
             operations.cancelDrainsOf(undrain.host());
         } else if (command instanceof Command.RemoveHost remove) {
             groups.abandon(binding -> binding.founder().equals(remove.host()));
-            return state.hosts().remove(remove.host()) != null;
+            return removeHost(remove.host());
         } else if (command instanceof Command.Init init) {
             setLineage(init.lineage());
             init.expected().forEach(host -> state.hosts().putIfAbsent(host.address(), host));
@@ -128,6 +151,20 @@ public final class MetadataMachine
         return true;
     }
 
+    private boolean removeHost(String address) {
+        HostRecord removed = state.hosts().remove(address);
+        if (removed == null) {
+            return false;
+        }
+        state.ledger().ifPresent(ledger -> {
+            ledger.invitations().remove(address);
+            if (removed.id() != null) {
+                ledger.addLostHost(removed);
+            }
+        });
+        return true;
+    }
+
     /** A fleet that awaits hosts may be absorbing another. It yields only to a lower id, so no two absorb each other. */
     private void dissolve(Lineage into, Set<String> names) {
         Lineage own = state.lineage();
@@ -135,10 +172,13 @@ public final class MetadataMachine
             return;
         }
         own.checkMayMerge(state.groups().keySet(), into, names);
+        if (state.ledger().isPresent() && state.isEstablished()) {
+            throw own.notMerged(into, Lineage.ESTABLISHED);
+        }
         if (!state.whyIncomplete().isEmpty() && own.id().high() <= into.id().high()) {
             throw new NoLeaderException(state.whyIncomplete());
         }
-        setLineage(new Lineage(own.id(), false, into.id(), own.merged(), own.predecessors()));
+        setLineage(own.dissolvedInto(into.id()));
     }
 
     private void absorb(Metadata other, GroupChanges groups, OperationChanges operations) {
@@ -157,12 +197,17 @@ public final class MetadataMachine
                 Stream.of(own.predecessors(), its.predecessors(), id)
                         .flatMap(List::stream)
                         .toList()));
-        other.hosts().forEach((address, host) -> state.hosts()
-                .merge(address, host, (ours, theirs) -> ours.isAwaited() ? theirs : ours));
-        other.allGroups()
-                .filter(group ->
-                        !own.hasIssued(group.cluster()) && !state.imported().contains(group.cluster()))
-                .forEach(groups::put);
+        Ledger ledger = state.ledger().orElse(null);
+        if (ledger != null) {
+            state = new LedgerChanges(state, groups).absorb(ledger, other);
+        } else {
+            other.hosts().forEach((address, host) -> state.hosts()
+                    .merge(address, host, (ours, theirs) -> ours.isAwaited() ? theirs : ours));
+            other.allGroups()
+                    .filter(group ->
+                            !own.hasIssued(group.cluster()) && !state.imported().contains(group.cluster()))
+                    .forEach(groups::put);
+        }
         state.imported().addAll(other.imported());
         other.operations()
                 .values()

@@ -129,6 +129,7 @@ record OperationChanges(Metadata state, GroupChanges groups) {
                                 before.progress().then(progress)));
         if (!state.isRunning(token)) {
             groups.abandon(binding -> binding.token() == token);
+            groups.release(before.goal());
             forgetOldest();
         }
     }

@@ -116,10 +116,11 @@ public class RecordCodec<T> implements Codec<T> {
                 write(type, value.getClass().getSimpleName(), out);
             }
             for (RecordComponent component : SHAPES.get(value.getClass()).components) {
-                write(
-                        component.getGenericType(),
-                        Objects.requireNonNullElse(component.getAccessor().invoke(value), NO_MEMBER),
-                        out);
+                Object part = Objects.requireNonNullElse(component.getAccessor().invoke(value), NO_MEMBER);
+                boolean isOmitted = part.equals(Optional.empty()) && component.isAnnotationPresent(Trailing.class);
+                if (!isOmitted) {
+                    write(component.getGenericType(), part, out);
+                }
             }
         }
     }
@@ -154,7 +155,11 @@ public class RecordCodec<T> implements Codec<T> {
         Shape shape = SHAPES.get(record);
         List<@Nullable Object> values = new ArrayList<>();
         for (RecordComponent component : shape.components) {
-            values.add(read(component.getGenericType(), in));
+            if (!in.hasRemaining() && component.isAnnotationPresent(Trailing.class)) {
+                values.add(Optional.empty());
+            } else {
+                values.add(read(component.getGenericType(), in));
+            }
         }
         Object value = shape.constructor.newInstance(values.toArray());
         return value.equals(NO_MEMBER) ? null : value;

@@ -4,8 +4,10 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.fleet.metadata.Lineage;
 import dev.pando.fleet.metadata.Metadata;
+import dev.pando.fleet.metadata.Trailing;
 import dev.pando.transport.HostPacket;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param neighbours its fleet's hosts; without a fleet, those that its groups name or that are connected
  * @param condition see {@link dev.pando.Fleet.HostState#condition}
  * @param freeSlots how many more replicas it can take
+ * @param extension empty if the host is older than version 0.4
  */
 public record HostInfo(
         String address,
@@ -32,7 +35,8 @@ public record HostInfo(
         String zone,
         String condition,
         int replicas,
-        int freeSlots) {
+        int freeSlots,
+        @Trailing Optional<HostDetails> extension) {
 
     /** The problem of a host whose enrolment has met no obstacle. */
     public static final String ENTERING = "The host is entering its fleet.";
@@ -54,7 +58,12 @@ public record HostInfo(
                 "",
                 "ok",
                 page.replicas().size(),
-                1_000_000);
+                1_000_000,
+                Optional.empty());
+    }
+
+    public HostDetails details() {
+        return extension.orElse(HostDetails.NONE);
     }
 
     public ClusterId fleet() {

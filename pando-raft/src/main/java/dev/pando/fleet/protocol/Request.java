@@ -2,11 +2,16 @@ package dev.pando.fleet.protocol;
 
 import dev.pando.Fleet;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.fleet.metadata.Ledger;
+import dev.pando.fleet.metadata.Lineage;
 import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.metadata.Progress;
 import dev.pando.fleet.metadata.RecordCodec;
+import dev.pando.fleet.metadata.Trailing;
+import dev.pando.storage.host.TrashEntry;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Operate;
 import java.lang.reflect.ParameterizedType;
@@ -39,6 +44,21 @@ public sealed interface Request<T> {
     /** Wakes an idle group, so that its leader dials the members that it has lost. */
     record Wake(String group) implements Query<Boolean> {}
 
+    /** Requests the host's metadata, however old, with all names or only the contested ones. */
+    record Export(boolean hasAllNames) implements Query<Metadata> {}
+
+    /** Requests the replicas in the host's trash. */
+    record ListTrash() implements Query<TrashListing> {}
+
+    /** Takes a replica out of the trash, provided that its cluster owns the name. */
+    record Untrash(String group, ClusterId cluster) implements Request<Boolean> {}
+
+    /** Lifts the fence of the host with this id. The response tells whether it had one. */
+    record Unfence(MemberId host) implements Request<Boolean> {}
+
+    /** Like {@link Merge}, on an operator's request. */
+    record Cede(ClusterId fleet, Lineage into) implements Request<Metadata> {}
+
     /** Commits a command. */
     record Commit(Command.OfClient command) implements Request<Boolean> {}
 
@@ -65,14 +85,34 @@ public sealed interface Request<T> {
      *
      * @param clusters the name's clusters, if the metadata group has confirmed them
      */
-    record Location(HostPacket.Located replica, boolean isInFleet, Optional<List<ClusterId>> clusters) {}
+    record Location(
+            HostPacket.Located replica,
+            boolean isInFleet,
+            Optional<List<ClusterId>> clusters,
+            @Trailing Optional<Ownership> ownership) {
+        public Location(HostPacket.Located replica, boolean isInFleet, Optional<List<ClusterId>> clusters) {
+            this(replica, isInFleet, clusters, Optional.empty());
+        }
+    }
+
+    /** The replicas in a host's trash. */
+    record TrashListing(List<TrashEntry> entries) {}
 
     /**
      * A fleet and some of its groups.
      *
      * @param isCurrent whether the read was linearizable
+     * @param ledger without its tombstones; empty below protocol level 4
      */
-    record Directory(Fleet fleet, boolean isCurrent, List<GroupRecord> groups) {}
+    record Directory(
+            Fleet fleet,
+            boolean isCurrent,
+            List<GroupRecord> groups,
+            @Trailing Optional<Ledger> ledger) {
+        public Directory(Fleet fleet, boolean isCurrent, List<GroupRecord> groups) {
+            this(fleet, isCurrent, groups, Optional.empty());
+        }
+    }
 
     /** An operation, with the steps that the caller does not know yet. */
     record Update(Fleet.Operation operation, Progress progress) {}

@@ -4,6 +4,7 @@ import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.fleet.metadata.Ledger;
 import dev.pando.fleet.placement.Topology;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Request;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class Survey {
     private final Census census;
     private final @Nullable Fleet fleet;
+    private final Optional<Ledger> ledger;
     private final Map<String, HostInfo> responding = new TreeMap<>();
     private final Map<String, List<GroupView.Report>> reports = new TreeMap<>();
     private final Map<String, List<GroupView>> byName = new TreeMap<>();
@@ -43,6 +45,7 @@ public final class Survey {
             Predicate<String> isWanted) {
         this.census = census;
         this.fleet = directory == null ? null : directory.fleet();
+        this.ledger = Optional.ofNullable(directory).flatMap(Request.Directory::ledger);
         for (HostInfo host : census.found()) {
             if (!host.isEnrolled()
                     && census.found().stream()
@@ -132,6 +135,30 @@ public final class Survey {
     /** Returns every replica with a name, whatever its cluster. */
     public List<GroupView.Report> reports(String name) {
         return reports.getOrDefault(name, List.of());
+    }
+
+    /** Returns the fleet's ledger, which may lack its tombstones; empty below protocol level 4. */
+    public Optional<Ledger> ledger() {
+        return ledger;
+    }
+
+    /** Returns whether each replica of a group is missing from its host, or is on a host that was given up. */
+    public boolean isLost(GroupView group) {
+        return group.replicas().stream()
+                .allMatch(replica -> replica.state() == ReplicaState.State.MISSING
+                        || (replica.state() == ReplicaState.State.UNREACHABLE && isGivenUp(replica.host())));
+    }
+
+    /** Returns whether the host at an address was removed, or was missing at a rebuild and has not returned. */
+    public boolean isGivenUp(String address) {
+        if (fleet == null || fleet.hosts().isEmpty()) {
+            return false;
+        }
+        boolean isDeclaredLost =
+                ledger.filter(known -> known.listsAsLost(address)).isPresent();
+        return fleet.hosts().stream()
+                .filter(host -> host.address().equals(address))
+                .allMatch(host -> isDeclaredLost && host.condition().equals("enrolling"));
     }
 
     public boolean responds(String host) {

@@ -86,7 +86,7 @@ public final class Surveyor {
                     all.addAll(page.groups());
                     boolean isCurrent = wasCurrent && page.isCurrent();
                     return page.groups().size() < NAMES_PER_PAGE
-                            ? completedFuture(new Request.Directory(page.fleet(), isCurrent, all))
+                            ? completedFuture(new Request.Directory(page.fleet(), isCurrent, all, page.ledger()))
                             : directory(census, host, all, isCurrent);
                 });
     }

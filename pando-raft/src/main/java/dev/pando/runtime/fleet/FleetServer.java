@@ -119,7 +119,8 @@ final class FleetServer {
                 resources.hostOptions().zone(),
                 condition(freeSlots),
                 replicas.size(),
-                freeSlots);
+                freeSlots,
+                Optional.empty());
     }
 
     private String condition(int freeSlots) {

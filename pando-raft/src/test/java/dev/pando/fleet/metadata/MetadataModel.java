@@ -73,7 +73,8 @@ final class MetadataModel {
                 groups.stream().collect(Collectors.groupingBy(GroupRecord::name)),
                 bindings.stream().collect(Collectors.toMap(Command.Bind::cluster, Function.identity())),
                 Set.copyOf(imported),
-                operations.stream().collect(Collectors.toMap(OperationRecord::token, Function.identity())));
+                operations.stream().collect(Collectors.toMap(OperationRecord::token, Function.identity())),
+                Optional.empty());
     }
 
     List<Long> tokensInOrder() {
