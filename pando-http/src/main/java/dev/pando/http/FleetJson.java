@@ -7,6 +7,7 @@ import dev.pando.Fleet.HostState;
 import dev.pando.GroupListing;
 import dev.pando.GroupListing.Group;
 import dev.pando.GroupListing.HostLoad;
+import dev.pando.Trouble;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
 /** Combines a host's view of its fleet with a listing of all hosts' groups, as JSON. Stateless. */
 final class FleetJson {
     private static final int MAX_GROUPS = 100;
+    private static final int MAX_TROUBLES_PER_KIND = 20;
     private static final String UNKNOWN = "unknown";
     private static final Set<String> UNIMPAIRED = Set.of("ok", UNKNOWN);
 
@@ -100,6 +102,39 @@ final class FleetJson {
                 .put("name", group.name())
                 .put("leader", group.leader().orElse(null))
                 .put("trouble", group.trouble()));
+        addTroubles(node, listing.troubles());
+        return node;
+    }
+
+    /** Limits each kind separately, so that thousands of one kind do not hide another. */
+    private static void addTroubles(ObjectNode node, List<Trouble> troubles) {
+        ObjectNode counts = node.putObject("troubleCounts");
+        ArrayNode first = node.putArray("troubles");
+        for (Trouble trouble : troubles) {
+            String kind = trouble.kind().label();
+            int count = counts.path(kind).asInt() + 1;
+            counts.put(kind, count);
+            if (count <= MAX_TROUBLES_PER_KIND) {
+                first.add(trouble(trouble));
+            }
+        }
+    }
+
+    private static ObjectNode trouble(Trouble trouble) {
+        ObjectNode node = Json.object()
+                .put("kind", trouble.kind().label())
+                .put("notice", trouble.kind().isNotice())
+                .put("group", trouble.group())
+                .put("clusterId", trouble.cluster().map(Object::toString).orElse(null))
+                .put("host", trouble.host())
+                .put("description", trouble.description());
+        ArrayNode remedies = node.putArray("remedies");
+        for (Trouble.Remedy remedy : trouble.remedies()) {
+            remedies.addObject()
+                    .put("action", remedy.action().label())
+                    .put("when", remedy.condition())
+                    .put("command", remedy.command());
+        }
         return node;
     }
 }

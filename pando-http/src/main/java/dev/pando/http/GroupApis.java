@@ -103,7 +103,7 @@ final class GroupApis {
         String state =
                 switch (replica.state()) {
                     case STARTING, RUNNING -> "is starting.";
-                    case STOPPED -> "is stopped.";
+                    case STOPPED -> ("is stopped. " + replica.problem()).strip();
                     case FAILED -> "has failed: " + replica.problem();
                 };
         return new ProblemException(

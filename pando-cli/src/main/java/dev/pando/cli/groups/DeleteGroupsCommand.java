@@ -1,13 +1,14 @@
 package dev.pando.cli.groups;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.GroupListing;
 import dev.pando.Groups;
-import dev.pando.PandoClient;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.survey.LossPlan;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,10 +22,11 @@ import picocli.CommandLine.Option;
         description = {
             "Permanently deletes groups and their data. Also succeeds if a group does not exist, unless its NAME"
                     + " exists with other --shards or in another letter case.",
-            "A group needs no quorum for this. A host that is down deletes its replicas when it returns.",
-            "With --json: one object with deleted (the names of the groups that existed)."
+            "A group needs no quorum for this. A host that is down moves its replicas to its trash when it returns.",
+            "With --json: one object with deleted (the names of the groups that existed).",
+            PlannedCommand.PLAN_HELP
         })
-final class DeleteGroupsCommand extends GroupsSubcommand {
+final class DeleteGroupsCommand extends PlannedCommand {
     @Mixin
     private GroupSelection selection = new GroupSelection();
 
@@ -46,7 +48,16 @@ final class DeleteGroupsCommand extends GroupsSubcommand {
     }
 
     @Override
-    void run(PandoClient hosts, Groups groups) {
+    LossPlan plan(Groups groups) {
+        List<String> names = selection.groups();
+        GroupListing listing = groups.list();
+        return cluster == null
+                ? LossPlan.ofDeletion(listing, Set.copyOf(names))
+                : LossPlan.ofDeletion(listing, names.get(0), ClusterId.parse(cluster));
+    }
+
+    @Override
+    void apply(Groups groups, LossPlan plan) {
         List<String> names = selection.groups();
         List<String> deleted;
         if (cluster == null) {

@@ -8,6 +8,8 @@ import dev.pando.PandoClient;
 import dev.pando.cli.options.ViaConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
+import dev.pando.client.groups.HostAliases;
+import dev.pando.fleet.survey.LossPlan;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -43,10 +45,11 @@ final class FleetCommands {
             name = "remove-host",
             description = {
                 "Makes the fleet forget a host that is permanently down. This moves no replica, so drain the host"
-                        + " first. If it ever starts again, it rejoins the fleet.",
-                "With --json: one object with host and removed (false if the fleet did not have it)."
+                        + " first. If it ever starts again, it rejoins the fleet without its outdated replicas.",
+                "With --json: one object with host and removed (false if the fleet did not have it).",
+                PlannedCommand.PLAN_HELP
             })
-    static final class RemoveHost extends GroupsSubcommand {
+    static final class RemoveHost extends PlannedCommand {
         @Parameters(
                 paramLabel = ViaConverter.LABEL,
                 converter = ViaConverter.class,
@@ -58,7 +61,15 @@ final class FleetCommands {
         }
 
         @Override
-        void run(PandoClient hosts, Groups groups) {
+        LossPlan plan(Groups groups) {
+            GroupListing listing = groups.list();
+            List<String> known =
+                    listing.hosts().stream().map(GroupListing.HostLoad::address).toList();
+            return LossPlan.ofHostRemoval(listing, HostAliases.resolve(host, known));
+        }
+
+        @Override
+        void apply(Groups groups, LossPlan plan) {
             boolean isRemoved = groups.removeHost(host);
             print(
                     Json.object().put("host", host).put("removed", isRemoved),
@@ -84,15 +95,21 @@ final class FleetCommands {
             description = {
                 "Builds a new fleet from the hosts that respond, after the metadata group has permanently lost its"
                         + " majority. Start all surviving hosts first. Deletes no group, and forgets all operations.",
-                "With --json: one object with unreachable (the hosts to drain and remove next)."
+                "With --json: one object with unreachable (the hosts to drain and remove next).",
+                PlannedCommand.PLAN_HELP
             })
-    static final class Rebuild extends GroupsSubcommand {
+    static final class Rebuild extends PlannedCommand {
         Rebuild(CliContext environment) {
             super(environment);
         }
 
         @Override
-        void run(PandoClient hosts, Groups groups) {
+        LossPlan plan(Groups groups) {
+            return LossPlan.ofRebuild(groups.list());
+        }
+
+        @Override
+        void apply(Groups groups, LossPlan plan) {
             groups.rebuildFleet();
             List<String> lost = groups.list().hosts().stream()
                     .filter(host -> !host.isReachable())
@@ -105,7 +122,8 @@ final class FleetCommands {
                     "rebuilt the fleet"
                             + (lost.isEmpty()
                                     ? ""
-                                    : "; next, drain and remove the lost hosts: " + String.join(", ", lost)));
+                                    : "; next, recover the groups that `pando groups list` shows as down, and then drain"
+ + " and remove the lost hosts: " + String.join(", ", lost)));
         }
     }
 }

@@ -19,6 +19,8 @@ import picocli.CommandLine.Parameters;
 final class GroupSelection {
     static final String HOW_TO_LIST = "`pando groups list` shows the names";
 
+    private static final int MAX_NAMED = 10;
+
     @Parameters(
             paramLabel = "NAME",
             arity = "1..*",
@@ -92,6 +94,14 @@ final class GroupSelection {
         Map<String, GroupListing.Group> groups = new LinkedHashMap<>();
         listing.groups().stream().filter(group -> !group.isOrphan()).forEach(group -> groups.put(group.name(), group));
         return groups;
+    }
+
+    /** Names the first few groups, and counts the others. */
+    static String abbreviate(List<String> groups) {
+        if (groups.size() <= MAX_NAMED) {
+            return String.join(", ", groups);
+        }
+        return String.join(", ", groups.subList(0, MAX_NAMED)) + " and " + (groups.size() - MAX_NAMED) + " more";
     }
 
     /** Counts groups for a message, and names a single one. */

@@ -6,30 +6,40 @@ import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.Groups;
 import dev.pando.PandoClient;
+import dev.pando.Trouble;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.TerminalText;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "list",
         description = {
             "Lists the groups with their leaders and replicas, the hosts with their zones and loads, the running"
-                    + " operations, and any trouble. Exits with 1 if a group is down: it lacks a healthy leader or a"
+                    + " operations, and any trouble with its remedies. Exits with 1 if a group is down: it lacks a healthy leader or a"
                     + " healthy majority. Orphans do not count.",
-            "With --json: one object with groups, hosts and fleet. Each group has name, clusterId, leader (an address),"
+            "With --json: one object with groups, hosts, fleet and troubles. Each group has name, status, clusterId, leader (an address),"
                     + " term, commitIndex, trouble, canServe, orphan, and replicas with host, member, role, state and"
                     + " problem. Each host has address, replicas, leaders, reachable, problem, condition, zone, drained"
                     + " and voter (in the metadata group). The fleet has id, controller, problem and the running"
-                    + " operations, and is null for standalone hosts. Unknown values are null."
+                    + " operations, and is null for standalone hosts. Each trouble has kind, notice, group, clusterId,"
+                    + " host, description, and remedies with action, when and command. Unknown values are null."
         })
 final class ListGroupsCommand extends GroupsSubcommand {
+    private static final int MAX_TROUBLES_PER_KIND = 5;
+
+    @Option(names = "--trouble", description = "Leave out the tables, and print every trouble instead of the first few.")
+    private boolean isTroubleOnly;
+
     ListGroupsCommand(CliContext environment) {
         super(environment);
     }
@@ -43,23 +53,25 @@ final class ListGroupsCommand extends GroupsSubcommand {
                 .map(GroupListing.Group::name)
                 .toList();
         if (!down.isEmpty()) {
-            throw new CommandException(GroupSelection.describe(down) + " cannot serve; start or fix the hosts that the"
-                    + " listing names. If a majority is permanently lost, use `pando recover --lost` on a survivor");
+            throw new CommandException(GroupSelection.describe(down) + " cannot serve; apply one remedy of the first"
+                    + " trouble in the listing, and list the groups again");
         }
     }
 
-    private static String toText(GroupListing listing) {
+    private String toText(GroupListing listing) {
+        int maxPerKind = isTroubleOnly ? Integer.MAX_VALUE : MAX_TROUBLES_PER_KIND;
         String troubles = Stream.of(
-                        listing.fleet().stream().map(fleet -> withCliAdvice(fleet.problem())),
+                        fleetProblem(listing).stream(),
                         listing.fleet().stream()
                                 .flatMap(ListGroupsCommand::running)
                                 .map(Operations::describe),
-                        listing.groups().stream().map(ListGroupsCommand::trouble),
-                        listing.hosts().stream().map(GroupListing.HostLoad::problem))
+                        TroubleReport.lines(listing.troubles(), maxPerKind).stream())
                 .flatMap(lines -> lines)
-                .filter(line -> !line.isEmpty())
                 .map(TerminalText::escape)
                 .collect(Collectors.joining(System.lineSeparator()));
+        if (isTroubleOnly) {
+            return troubles.isEmpty() ? "no trouble" : troubles;
+        }
         String groups = listing.groups().isEmpty()
                 ? "no groups; `pando groups create` creates some" + System.lineSeparator()
                 : groupTable(listing);
@@ -67,30 +79,51 @@ final class ListGroupsCommand extends GroupsSubcommand {
                 .stripTrailing();
     }
 
-    private static String trouble(GroupListing.Group group) {
-        String cluster = group.cluster().map(id -> " (cluster " + id + ")").orElse("");
-        return group.trouble().isEmpty() ? "" : group.name() + cluster + ": " + group.trouble();
+    /** Returns why groups cannot be created, unless a trouble says so. */
+    private static Optional<String> fleetProblem(GroupListing listing) {
+        if (listing.troubles().stream().anyMatch(trouble -> trouble.kind() == Trouble.Kind.NO_METADATA_QUORUM)) {
+            return Optional.empty();
+        }
+        return listing.fleet().map(fleet -> withCliAdvice(fleet.problem())).filter(problem -> !problem.isEmpty());
     }
 
     private static String groupTable(GroupListing listing) {
         TextTable table = new TextTable(List.of("GROUP", "STATE", "LEADER", "REPLICAS"));
+        Map<String, String> diagnosed = diagnosedStatuses(listing);
         for (GroupListing.Group group : listing.groups()) {
             String replicas =
                     group.replicas().stream().map(ListGroupsCommand::describe).collect(Collectors.joining(", "));
             table.row(List.of(
                     group.name(),
-                    state(group),
+                    status(group, diagnosed),
                     TerminalText.escape(group.leader().orElse("-")),
                     TerminalText.escape(replicas)));
         }
         return table.toString();
     }
 
-    private static String state(GroupListing.Group group) {
+    /** Returns a more exact word than "down" for the names that have one. */
+    private static Map<String, String> diagnosedStatuses(GroupListing listing) {
+        Map<String, String> statuses = new HashMap<>();
+        for (Trouble trouble : listing.troubles()) {
+            switch (trouble.kind()) {
+                case GROUP_CONFLICT -> statuses.put(trouble.group(), "conflict");
+                case GROUP_LOST -> statuses.put(trouble.group(), "lost");
+                case RECOVERY_PENDING -> statuses.put(trouble.group(), "pending");
+                default -> {}
+            }
+        }
+        return statuses;
+    }
+
+    private static String status(GroupListing.Group group, Map<String, String> diagnosed) {
         if (group.isOrphan()) {
             return "orphan";
         }
-        return !group.canServe() ? "down" : group.trouble().isEmpty() ? "ok" : "trouble";
+        if (!group.canServe()) {
+            return diagnosed.getOrDefault(group.name(), "down");
+        }
+        return group.trouble().isEmpty() ? "ok" : "trouble";
     }
 
     private static String describe(GroupListing.Replica replica) {
@@ -141,6 +174,7 @@ final class ListGroupsCommand extends GroupsSubcommand {
     private static ObjectNode toJson(GroupListing listing) {
         ObjectNode result = Json.object();
         ArrayNode groups = result.putArray("groups");
+        Map<String, String> diagnosed = diagnosedStatuses(listing);
         for (GroupListing.Group group : listing.groups()) {
             ArrayNode replicas = groups.addObject()
                     .put("name", group.name())
@@ -151,6 +185,7 @@ final class ListGroupsCommand extends GroupsSubcommand {
                     .put("trouble", group.trouble())
                     .put("canServe", !group.isOrphan() && group.canServe())
                     .put("orphan", group.isOrphan())
+                    .put("status", status(group, diagnosed))
                     .putArray("replicas");
             for (GroupListing.Replica replica : group.replicas()) {
                 replicas.addObject()
@@ -176,6 +211,7 @@ final class ListGroupsCommand extends GroupsSubcommand {
                     .put("voter", state.isVoter());
         }
         result.set("fleet", listing.fleet().map(ListGroupsCommand::toJson).orElse(null));
+        listing.troubles().stream().map(TroubleReport::json).forEach(result.putArray("troubles")::add);
         return result;
     }
 

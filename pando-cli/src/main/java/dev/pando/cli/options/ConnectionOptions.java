@@ -56,6 +56,11 @@ public final class ConnectionOptions {
     }
 
     public PandoClient connect(PandoFacade library) {
-        return library.connect(via, timeout, tls.options());
+        return connect(library, via);
+    }
+
+    /** Connects to other addresses than {@code --via}, with the same timeout and TLS options. */
+    public PandoClient connect(PandoFacade library, List<String> addresses) {
+        return library.connect(addresses, timeout, tls.options());
     }
 }

@@ -1,10 +1,11 @@
-// The fleet on a host's overview: its hosts, its operations, and the groups of any host that cannot serve.
+// The fleet on a host's overview: its hosts, its operations, its troubles, and the groups of any host that cannot serve.
 
 import { el, keep, say, set } from "./dom.js";
 import { UNKNOWN, count, counted, span } from "./format.js";
 import { printable } from "./payload.js";
 
 const MAX_ROWS = 10;
+const MAX_ROWS_PER_KIND = 3;
 const ENDED_OPERATIONS = 3;
 const STALE_MS = 10_000;
 const STATES = { running: "Running", done: "Done", failed: "Failed", cancelled: "Cancelled" };
@@ -27,9 +28,45 @@ export function hostsOf(status, fleet) {
 export function showFleet(status, fleet) {
   say($("controller"), fleet.controller ?? (fleet.standalone ? "None (standalone)" : "None"));
   say($("all-groups"), count(fleet.listing?.groups ?? null));
+  showTroubles(fleet.listing ?? { troubles: [], troubleCounts: {} });
   showUnavailable(fleet.listing ?? { unavailable: 0, unavailableGroups: [] });
   showOperations(fleet);
   showHosts(status, fleet);
+}
+
+function showTroubles({ troubles, troubleCounts }) {
+  const rows = Object.keys(troubleCounts).flatMap((kind) => merged(troubles.filter((each) => each.kind === kind)).slice(0, MAX_ROWS_PER_KIND));
+  const shown = rows.flatMap((row) => row.groups).length;
+  const total = Object.values(troubleCounts).reduce((sum, each) => sum + each, 0);
+  const note = shown < total ? `${count(shown)} of ${count(total)}. Run pando groups list --trouble for all.` : "";
+  const create = () => el("tr", {}, el("td", {}, el("strong"), el("span"), el("p", { class: "quiet" })), el("td", {}, el("ul")));
+  showTable($("troubles"), note, rows, create, ([what, remedies], row) => {
+    const [kind, groups, description] = what.children;
+    say(kind, row.kind);
+    set(kind, "class", row.notice ? null : "trouble");
+    say(groups, ` ${row.groups.join(", ")}`);
+    say(description, printable(row.description));
+    showRemedies(remedies.firstChild, row.remedies);
+  });
+}
+
+/** Merges the troubles that differ only in their group. */
+function merged(troubles) {
+  const rows = new Map();
+  for (const trouble of troubles) {
+    const key = JSON.stringify([trouble.description, trouble.remedies]);
+    const earlier = rows.get(key)?.groups ?? [];
+    rows.set(key, { ...trouble, groups: [...earlier, trouble.group] });
+  }
+  return [...rows.values()];
+}
+
+function showRemedies(list, remedies) {
+  const create = () => el("li", {}, el("span", { class: "quiet" }), el("code"));
+  keep(list, [...remedies.keys()], String, create, (item, i) => {
+    say(item.firstChild, printable(remedies[i].when));
+    say(item.lastChild, printable(remedies[i].command));
+  });
 }
 
 function showUnavailable({ unavailable, unavailableGroups }) {

@@ -12,6 +12,15 @@ import { Verdict } from "./verdict.js";
 
 const PERIOD_MS = 2_000;
 
+/** The titles of the troubles that only an operator's decision ends, by kind. */
+const DECISIONS = {
+  "fleet-is-copy": () => "This fleet is a copy of another",
+  "second-rebuild": () => "The fleet was rebuilt twice",
+  "host-fenced": (n) => `${counted(n, "host is", "hosts are")} fenced`,
+  "group-conflict": (n) => `${counted(n, "name belongs", "names belong")} to several clusters`,
+  "group-lost": (n) => `${counted(n, "group is", "groups are")} lost`,
+};
+
 const $ = (id) => document.getElementById(id);
 
 const verdict = new Verdict($("verdict"));
@@ -65,6 +74,7 @@ function troubles(status, fleet) {
     remedy: lost.length ? "Restart each such host, or check its network. If it is permanently lost, run pando groups drain." : "",
   };
   return [
+    ...decisions(fleet.listing),
     unavailable > 0 && {
       level: "bad",
       title: `${counted(unavailable, "group", "groups")} cannot serve`,
@@ -90,6 +100,17 @@ function troubles(status, fleet) {
     },
     lost.length > 0 && { level: "warning", title: `${counted(lost.length, "host is", "hosts are")} unreachable`, ...cause },
   ].filter(Boolean);
+}
+
+function decisions(listing) {
+  return Object.entries(listing?.troubleCounts ?? {})
+    .filter(([kind]) => kind in DECISIONS)
+    .map(([kind, number]) => ({
+      level: "bad",
+      title: DECISIONS[kind](number),
+      detail: listing.troubles.find((trouble) => trouble.kind === kind).description,
+      remedy: "Choose one of the remedies below.",
+    }));
 }
 
 /** Describes the problem when the host did not respond or returned an error. */

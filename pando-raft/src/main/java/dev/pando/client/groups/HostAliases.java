@@ -6,11 +6,11 @@ import java.util.Collection;
 import java.util.Collections;
 
 /** Matches the address that a user has typed to that of a host which is down, and so cannot tell. Queries DNS. */
-final class HostAliases {
+public final class HostAliases {
     private HostAliases() {}
 
     /** Returns the known address that means the same, or else the given one. */
-    static String resolve(String address, Collection<String> known) {
+    public static String resolve(String address, Collection<String> known) {
         return known.contains(address)
                 ? address
                 : known.stream()

@@ -1,0 +1,150 @@
+package dev.pando.cli.groups;
+
+import dev.pando.GroupListing;
+import dev.pando.Groups;
+import dev.pando.PandoClient;
+import dev.pando.cli.options.ViaConverter;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.survey.LossPlan;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands by which an operator decides what the fleet's records cannot. None of them deletes data. */
+final class DecisionCommands {
+    private static final String YES_HELP = "Act even if that stops a cluster that is serving.";
+
+    private DecisionCommands() {}
+
+    private static void requireConsent(LossPlan plan, boolean isConfirmed) {
+        if (plan.affectsServingGroup() && !isConfirmed) {
+            throw new CommandException(
+                    ExitCode.USAGE, "the plan stops a cluster that is serving; nothing was changed. Add --yes to act");
+        }
+    }
+
+    @Command(
+            name = "adopt",
+            description = {
+                "Gives a group's name to one cluster: an orphan, one of a conflict, or one in a host's trash. The"
+                        + " other clusters of the name become orphans, which keep their data.",
+                "With --json: one object with group and clusterId.",
+                PlannedCommand.PLAN_HELP
+            })
+    static final class Adopt extends PlannedCommand {
+        @Parameters(paramLabel = "GROUP", description = "The group's name.")
+        private String group = "";
+
+        @Option(
+                names = "--cluster",
+                required = true,
+                paramLabel = "ID",
+                description = "The cluster's id, from `pando groups list`.")
+        private String cluster = "";
+
+        @Option(names = "--yes", description = YES_HELP)
+        private boolean isConfirmed;
+
+        Adopt(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        LossPlan plan(Groups groups) {
+            ClusterId id = ClusterId.parse(cluster);
+            GroupListing listing = groups.list();
+            if (clustersIn(listing).noneMatch(id::equals)) {
+                throw new CommandException("group " + group + " has no cluster " + id
+                        + "; `pando groups list --trouble` shows the ids");
+            }
+            return LossPlan.ofAdoption(listing, group, id);
+        }
+
+        /** A cluster in the trash appears only among the troubles. */
+        private Stream<ClusterId> clustersIn(GroupListing listing) {
+            return Stream.concat(
+                    listing.groups().stream()
+                            .filter(each -> each.name().equals(group))
+                            .flatMap(each -> each.cluster().stream()),
+                    listing.troubles().stream()
+                            .filter(each -> each.group().equals(group))
+                            .flatMap(each -> each.cluster().stream()));
+        }
+
+        @Override
+        void apply(Groups groups, LossPlan plan) {
+            requireConsent(plan, isConfirmed);
+            groups.adopt(group, ClusterId.parse(cluster));
+            print(
+                    Json.object().put("group", group).put("clusterId", cluster),
+                    "cluster " + cluster + " is now group " + group + "; open its clients again");
+        }
+    }
+
+    @Command(
+            name = "merge",
+            description = {
+                "Takes the fleet of another host into the fleet at --via, with all its hosts and groups. This cannot"
+                        + " be undone. A name that both fleets have stops serving until `pando groups adopt` decides.",
+                "With --json: one object with host.",
+                PlannedCommand.PLAN_HELP
+            })
+    static final class Merge extends PlannedCommand {
+        @Parameters(
+                paramLabel = ViaConverter.LABEL,
+                converter = ViaConverter.class,
+                description = "A running host of the other fleet.")
+        private String host = "";
+
+        @Option(names = "--yes", description = YES_HELP)
+        private boolean isConfirmed;
+
+        Merge(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        LossPlan plan(Groups groups) {
+            try (PandoClient other = connection.connect(environment.library(), List.of(host))) {
+                return LossPlan.ofMerge(groups.list(), other.groups().list());
+            }
+        }
+
+        @Override
+        void apply(Groups groups, LossPlan plan) {
+            requireConsent(plan, isConfirmed);
+            groups.merge(host);
+            print(
+                    Json.object().put("host", host),
+                    "merged the fleet of " + host + "; `pando groups list` shows any conflicts");
+        }
+    }
+
+    @Command(
+            name = "unfence",
+            description = {
+                "Lets a fenced host run its replicas again. A host is fenced if its data directory may exist twice,"
+                        + " so first stop the other copy permanently.",
+                "With --json: one object with host."
+            })
+    static final class Unfence extends GroupsSubcommand {
+        @Parameters(paramLabel = ViaConverter.LABEL, converter = ViaConverter.class, description = "The fenced host.")
+        private String host = "";
+
+        Unfence(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        void run(PandoClient hosts, Groups groups) {
+            groups.unfence(host);
+            print(Json.object().put("host", host), "host " + host + " is not fenced now");
+        }
+    }
+}

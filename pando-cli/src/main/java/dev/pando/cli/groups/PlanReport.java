@@ -1,0 +1,77 @@
+package dev.pando.cli.groups;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.GroupListing;
+import dev.pando.GroupListing.Group;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.TerminalText;
+import dev.pando.fleet.survey.LossPlan;
+import dev.pando.fleet.survey.LossPlan.Effect;
+import dev.pando.fleet.survey.LossPlan.Loss;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Renders what a destructive command gives up. The text has a bounded length, and the JSON is complete. */
+final class PlanReport {
+    /** Up to this many clusters with one effect are described with their ids and hosts. */
+    private static final int MAX_DETAILED = 4;
+
+    private PlanReport() {}
+
+    static List<String> lines(LossPlan plan) {
+        List<String> lines = new ArrayList<>();
+        if (!plan.hosts().isEmpty()) {
+            lines.add("give up host(s) " + String.join(", ", plan.hosts()));
+        }
+        for (Effect effect : Effect.values()) {
+            List<Group> groups = plan.groups().stream()
+                    .filter(loss -> loss.effect() == effect)
+                    .map(Loss::group)
+                    .toList();
+            if (groups.size() > MAX_DETAILED) {
+                List<String> names = groups.stream().map(Group::name).distinct().toList();
+                lines.add(describe(effect) + ": " + GroupSelection.abbreviate(names));
+            } else {
+                groups.forEach(group -> lines.add(describe(effect) + ": " + describe(group)));
+            }
+        }
+        if (lines.isEmpty()) {
+            lines.add("give up no host and no listed group");
+        }
+        return lines.stream().map(line -> "plan: " + TerminalText.escape(line)).toList();
+    }
+
+    private static String describe(Effect effect) {
+        return switch (effect) {
+            case DELETED -> "delete permanently";
+            case LOST -> "no replica remains, so only a backup restores";
+            case NO_MAJORITY -> "no majority remains, so recover";
+            case DEGRADED -> "fewer replicas remain, but a majority";
+            case ORPHANED -> "keep as an orphan, whose writes clients no longer see";
+            case CONFLICT -> "stop until you adopt one cluster of the name";
+        };
+    }
+
+    private static String describe(Group group) {
+        String hosts = group.replicas().stream().map(GroupListing.Replica::host).collect(Collectors.joining(", "));
+        return group.name() + " (" + (group.isOrphan() ? "orphan " : "cluster ")
+                + group.cluster().map(Object::toString).orElse("unknown") + " on " + hosts
+                + (group.canServe() ? "; serving now)" : ")");
+    }
+
+    static ObjectNode json(LossPlan plan) {
+        ObjectNode result = Json.object();
+        plan.hosts().forEach(result.putArray("hosts")::add);
+        ArrayNode groups = result.putArray("groups");
+        for (Loss loss : plan.groups()) {
+            groups.addObject()
+                    .put("group", loss.group().name())
+                    .put("clusterId", loss.group().cluster().map(Object::toString).orElse(null))
+                    .put("effect", loss.effect().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        }
+        return result;
+    }
+}

@@ -1,0 +1,40 @@
+package dev.pando.cli.groups;
+
+import dev.pando.Groups;
+import dev.pando.PandoClient;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CliContext;
+import dev.pando.fleet.survey.LossPlan;
+import picocli.CommandLine.Option;
+
+/** A destructive command, which says what it gives up before it acts. */
+abstract class PlannedCommand extends GroupsSubcommand {
+    static final String PLAN_HELP = "First prints the hosts and groups that it gives up, to standard error. With"
+            + " --dry-run and --json: one object with plan, which has hosts, and groups with group, clusterId and effect.";
+
+    @Option(names = "--dry-run", description = "Print the plan, and change nothing.")
+    private boolean isDryRun;
+
+    PlannedCommand(CliContext environment) {
+        super(environment);
+    }
+
+    abstract LossPlan plan(Groups groups);
+
+    abstract void apply(Groups groups, LossPlan plan);
+
+    @Override
+    final void run(PandoClient hosts, Groups groups) {
+        LossPlan plan = plan(groups);
+        if (!isDryRun) {
+            PlanReport.lines(plan).forEach(environment.err()::println);
+            environment.err().flush();
+            apply(groups, plan);
+        } else if (json) {
+            environment.println(Json.line(Json.object().set("plan", PlanReport.json(plan))));
+        } else {
+            PlanReport.lines(plan).forEach(environment::println);
+            environment.println("nothing was changed; leave out --dry-run to act");
+        }
+    }
+}
