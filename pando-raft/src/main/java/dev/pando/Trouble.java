@@ -89,8 +89,6 @@ public record Trouble(
         STOP_HOST,
         /** Fix the cause that the description names, and restart the host. */
         RESTART_HOST,
-        /** Stop the host, set its data directory aside, and start it with an empty one. */
-        RESET_HOST,
         /** Start a new host that joins the fleet. */
         ADD_HOST,
         /** Free space on the host's disk. */
@@ -99,7 +97,7 @@ public record Trouble(
         RECOVER_HOST,
         /** Stop the host, {@linkplain Recovery recover} its replica of the group, and start it. */
         RECOVER_GROUP,
-        /** Copy the data of the host's stopped replica. */
+        /** Back up the host's stopped replica from its files. */
         BACKUP,
         /** {@link Groups#resume}. */
         RESUME,
@@ -159,12 +157,12 @@ public record Trouble(
                 case START_HOST -> "start host " + host;
                 case STOP_HOST -> "stop the process at " + host + ", and keep its data directory";
                 case RESTART_HOST -> "fix the cause, and restart host " + host;
-                case RESET_HOST -> "stop host " + host + ", set its data directory aside, and start it with an empty one";
                 case ADD_HOST -> "start a new host with --join";
                 case FREE_SPACE -> "free disk space on host " + host;
                 case RECOVER_HOST -> whileStopped("recover --data DIR --lost " + String.join(",", lostHosts));
                 case RECOVER_GROUP -> whileStopped("recover --data DIR --group " + group);
-                case BACKUP -> "stop host " + host + ", copy its data directory, and start it";
+                case BACKUP ->
+                    "on host " + host + ", run `pando backup FILE --data DIR --group " + group + ofCluster + "`";
                 case RESUME -> groups("resume " + group + " " + host);
                 case REPLACE -> groups("replace " + group + " " + host);
                 case REBALANCE -> groups("rebalance");

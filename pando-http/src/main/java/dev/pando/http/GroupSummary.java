@@ -39,7 +39,11 @@ record GroupSummary(
                         group.name(), group.state(), null, "The replica is starting, joining or repairing its log.");
             // A replica that was listed as running has stopped since.
             case STOPPED, RUNNING ->
-                new GroupSummary(group.name(), HostedGroup.State.STOPPED, null, ("The replica is stopped. " + group.problem()).strip());
+                new GroupSummary(
+                        group.name(),
+                        HostedGroup.State.STOPPED,
+                        null,
+                        ("The replica is stopped. " + group.problem()).strip());
         };
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.Fleet;
 import dev.pando.GroupListing;
+import dev.pando.Trouble;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -39,6 +40,19 @@ final class FleetJsonTest {
 
         assertThat(listing.path("unavailable").asInt()).isEqualTo(149);
         assertThat(listing.findValuesAsText("name")).hasSize(100).startsWith("g1");
+    }
+
+    @Test
+    void manyTroublesOfOneKindAreCountedAndDoNotHideAnotherKind() {
+        List<Trouble> troubles = IntStream.range(0, 151)
+                .mapToObj(i -> i < 150 ? Trouble.Kind.GROUP_DOWN : Trouble.Kind.TRASH)
+                .map(kind -> new Trouble(kind, "g", Optional.empty(), "", "", List.of()))
+                .toList();
+
+        JsonNode fleet = json(Optional.empty(), new GroupListing(List.of(), List.of(), Optional.empty(), troubles));
+
+        assertThat(fleet.at("/listing/troubleCounts")).hasToString("{\"group-down\":150,\"trash\":1}");
+        assertThat(fleet.findValuesAsText("kind")).hasSize(21).endsWith("trash");
     }
 
     private static JsonNode json(Optional<Fleet> local, GroupListing listing) {

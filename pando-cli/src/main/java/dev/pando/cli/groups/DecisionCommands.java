@@ -60,8 +60,8 @@ final class DecisionCommands {
             ClusterId id = ClusterId.parse(cluster);
             GroupListing listing = groups.list();
             if (clustersIn(listing).noneMatch(id::equals)) {
-                throw new CommandException("group " + group + " has no cluster " + id
-                        + "; `pando groups list --trouble` shows the ids");
+                throw new CommandException(
+                        "group " + group + " has no cluster " + id + "; `pando groups list --trouble` shows the ids");
             }
             return LossPlan.ofAdoption(listing, group, id);
         }

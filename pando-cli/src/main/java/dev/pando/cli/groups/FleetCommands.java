@@ -123,7 +123,7 @@ final class FleetCommands {
                             + (lost.isEmpty()
                                     ? ""
                                     : "; next, recover the groups that `pando groups list` shows as down, and then drain"
- + " and remove the lost hosts: " + String.join(", ", lost)));
+                                            + " and remove the lost hosts: " + String.join(", ", lost)));
         }
     }
 }

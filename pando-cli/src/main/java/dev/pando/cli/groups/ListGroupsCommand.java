@@ -12,9 +12,7 @@ import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.TerminalText;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,7 +35,9 @@ import picocli.CommandLine.Option;
 final class ListGroupsCommand extends GroupsSubcommand {
     private static final int MAX_TROUBLES_PER_KIND = 5;
 
-    @Option(names = "--trouble", description = "Leave out the tables, and print every trouble instead of the first few.")
+    @Option(
+            names = "--trouble",
+            description = "Leave out the tables, and print every trouble instead of the first few.")
     private boolean isTroubleOnly;
 
     ListGroupsCommand(CliContext environment) {
@@ -79,9 +79,9 @@ final class ListGroupsCommand extends GroupsSubcommand {
                 .stripTrailing();
     }
 
-    /** Returns why groups cannot be created, unless a trouble says so. */
+    /** Returns why groups cannot be created, unless a trouble of the fleet or a host explains that. */
     private static Optional<String> fleetProblem(GroupListing listing) {
-        if (listing.troubles().stream().anyMatch(trouble -> trouble.kind() == Trouble.Kind.NO_METADATA_QUORUM)) {
+        if (listing.troubles().stream().anyMatch(trouble -> trouble.group().isEmpty())) {
             return Optional.empty();
         }
         return listing.fleet().map(fleet -> withCliAdvice(fleet.problem())).filter(problem -> !problem.isEmpty());
@@ -89,41 +89,17 @@ final class ListGroupsCommand extends GroupsSubcommand {
 
     private static String groupTable(GroupListing listing) {
         TextTable table = new TextTable(List.of("GROUP", "STATE", "LEADER", "REPLICAS"));
-        Map<String, String> diagnosed = diagnosedStatuses(listing);
+        GroupStatuses statuses = new GroupStatuses(listing);
         for (GroupListing.Group group : listing.groups()) {
             String replicas =
                     group.replicas().stream().map(ListGroupsCommand::describe).collect(Collectors.joining(", "));
             table.row(List.of(
                     group.name(),
-                    status(group, diagnosed),
+                    statuses.of(group),
                     TerminalText.escape(group.leader().orElse("-")),
                     TerminalText.escape(replicas)));
         }
         return table.toString();
-    }
-
-    /** Returns a more exact word than "down" for the names that have one. */
-    private static Map<String, String> diagnosedStatuses(GroupListing listing) {
-        Map<String, String> statuses = new HashMap<>();
-        for (Trouble trouble : listing.troubles()) {
-            switch (trouble.kind()) {
-                case GROUP_CONFLICT -> statuses.put(trouble.group(), "conflict");
-                case GROUP_LOST -> statuses.put(trouble.group(), "lost");
-                case RECOVERY_PENDING -> statuses.put(trouble.group(), "pending");
-                default -> {}
-            }
-        }
-        return statuses;
-    }
-
-    private static String status(GroupListing.Group group, Map<String, String> diagnosed) {
-        if (group.isOrphan()) {
-            return "orphan";
-        }
-        if (!group.canServe()) {
-            return diagnosed.getOrDefault(group.name(), "down");
-        }
-        return group.trouble().isEmpty() ? "ok" : "trouble";
     }
 
     private static String describe(GroupListing.Replica replica) {
@@ -159,12 +135,21 @@ final class ListGroupsCommand extends GroupsSubcommand {
                 .flatMap(fleet -> fleet.hosts().stream())
                 .filter(state -> state.address().equals(host.address()))
                 .findFirst()
-                .orElse(new Fleet.HostState(
-                        host.address(),
-                        "",
-                        false,
-                        false,
-                        !host.isReachable() ? "unreachable" : listing.fleet().isPresent() ? "enrolling" : "ok"));
+                .orElse(new Fleet.HostState(host.address(), "", false, false, conditionOutsideFleet(host, listing)));
+    }
+
+    private static String conditionOutsideFleet(GroupListing.HostLoad host, GroupListing listing) {
+        if (!host.isReachable()) {
+            return "unreachable";
+        }
+        boolean isFenced = listing.troubles().stream()
+                .filter(trouble -> trouble.host().equals(host.address()))
+                .map(Trouble::kind)
+                .anyMatch(kind -> kind == Trouble.Kind.HOST_FENCED || kind == Trouble.Kind.FLEET_IS_COPY);
+        if (isFenced) {
+            return "fenced";
+        }
+        return listing.fleet().isPresent() ? "enrolling" : "ok";
     }
 
     private static Stream<Fleet.Operation> running(Fleet fleet) {
@@ -174,7 +159,7 @@ final class ListGroupsCommand extends GroupsSubcommand {
     private static ObjectNode toJson(GroupListing listing) {
         ObjectNode result = Json.object();
         ArrayNode groups = result.putArray("groups");
-        Map<String, String> diagnosed = diagnosedStatuses(listing);
+        GroupStatuses statuses = new GroupStatuses(listing);
         for (GroupListing.Group group : listing.groups()) {
             ArrayNode replicas = groups.addObject()
                     .put("name", group.name())
@@ -185,7 +170,7 @@ final class ListGroupsCommand extends GroupsSubcommand {
                     .put("trouble", group.trouble())
                     .put("canServe", !group.isOrphan() && group.canServe())
                     .put("orphan", group.isOrphan())
-                    .put("status", status(group, diagnosed))
+                    .put("status", statuses.of(group))
                     .putArray("replicas");
             for (GroupListing.Replica replica : group.replicas()) {
                 replicas.addObject()

@@ -69,7 +69,9 @@ final class PlanReport {
         for (Loss loss : plan.groups()) {
             groups.addObject()
                     .put("group", loss.group().name())
-                    .put("clusterId", loss.group().cluster().map(Object::toString).orElse(null))
+                    .put(
+                            "clusterId",
+                            loss.group().cluster().map(Object::toString).orElse(null))
                     .put("effect", loss.effect().name().toLowerCase(Locale.ROOT).replace('_', '-'));
         }
         return result;

@@ -29,7 +29,10 @@ final class TroubleReport {
             entries.entrySet().stream()
                     .limit(maxPerKind)
                     .forEach(each -> lines.addAll(linesOf(kind, each.getKey(), each.getValue())));
-            int hidden = entries.values().stream().skip(maxPerKind).mapToInt(List::size).sum();
+            int hidden = entries.values().stream()
+                    .skip(maxPerKind)
+                    .mapToInt(List::size)
+                    .sum();
             if (hidden > 0) {
                 lines.add("[" + kind.label() + "] " + hidden + " more; `pando groups list --trouble` shows all");
             }

@@ -60,7 +60,7 @@ final class ReportTest {
     }
 
     private Report report(List<String> neverReached, boolean ok) {
-        return new Report("8436b0e", totals, neverReached, Duration.ofMillis(1500), ok);
+        return new Report("8436b0e", totals, neverReached, Duration.ofMillis(1500), ok, false);
     }
 
     private static SimulationResult result(long seed, @Nullable Violation violation) {

@@ -39,6 +39,9 @@ public final class Census {
 
     private final Map<String, String> failures = new TreeMap<>();
 
+    /** The hosts that responded but count as down, by address. */
+    private final Map<String, HostInfo> excluded = new TreeMap<>();
+
     private Census(Hosts hosts, Predicate<HostInfo> follows) {
         this.hosts = hosts;
         this.follows = follows;
@@ -76,7 +79,7 @@ public final class Census {
                                     ? other.sharesFleetWith(host)
                                     : other.neighbours().contains(address))
                     && known.stream().anyMatch(HostInfo::hasFleet)) {
-                failAsUnrelated(address);
+                excludeAsUnrelated(address, host);
             } else {
                 responses.put(address, host);
                 routes.putIfAbsent(host.address(), address);
@@ -86,8 +89,18 @@ public final class Census {
         });
     }
 
-    void failAsUnrelated(String address) {
-        fail(address, "The host that now runs at " + address + " does not belong to this fleet.");
+    void excludeAsUnrelated(String address, HostInfo host) {
+        exclude(address, host, "The host that now runs at " + address + " does not belong to this fleet.");
+    }
+
+    void exclude(String address, HostInfo host, String why) {
+        excluded.put(address, host);
+        fail(address, why);
+    }
+
+    /** Returns the hosts that responded, but belong to another fleet or run on a copied directory. */
+    Map<String, HostInfo> excluded() {
+        return excluded;
     }
 
     void fail(String address, String why) {

@@ -1,9 +1,11 @@
 package dev.pando.fleet.survey;
 
 import dev.pando.GroupListing;
+import dev.pando.Trouble;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.internal.UnknownAddress;
 import dev.pando.transport.HostPacket;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,6 +48,12 @@ public record GroupView(
     public record Report(String host, HostPacket.Replica replica) {
         public boolean leads() {
             return replica.leader() != null && replica.leader().equals(replica.member());
+        }
+
+        /** Whether the host keeps the replica from running, because it may not own its name. */
+        boolean isFenced() {
+            return replica.state() == HostPacket.State.STOPPED
+                    && !replica.problem().isEmpty();
         }
 
         /** A host that has lost a replica's files may not know its member id. */
@@ -142,6 +150,24 @@ public record GroupView(
         return replicas.stream().filter(which).map(ReplicaState::host).toList();
     }
 
+    /** Returns the hosts that responded with a replica of this cluster. */
+    List<String> holders() {
+        return hosts(replica -> replica.report() != null);
+    }
+
+    List<String> unreachableHosts() {
+        return hosts(
+                replica -> replica.state() == ReplicaState.State.UNREACHABLE && !UnknownAddress.is(replica.host()));
+    }
+
+    Optional<ClusterId> id() {
+        return Optional.of(cluster).filter(id -> !id.equals(ClusterId.UNKNOWN));
+    }
+
+    Trouble troubled(Trouble.Kind kind, String host, String description, List<Trouble.Remedy> remedies) {
+        return new Trouble(kind, name, id(), host, description, remedies);
+    }
+
     /** Returns the leader's host, which the caller knows to exist. */
     public String leaderHost() {
         return Objects.requireNonNull(leader);
@@ -175,7 +201,7 @@ public record GroupView(
 
     public String trouble() {
         if (isOrphan) {
-            return "Cluster " + cluster + " is an orphan, which clients cannot use. Delete it by its cluster id.";
+            return "Cluster " + cluster + " is an orphan, which clients cannot use. Its data is kept.";
         }
         String duplicate = "The name was started more than once, and belongs to " + clusters + " clusters.";
         return Stream.concat(
@@ -188,7 +214,7 @@ public record GroupView(
     GroupListing.Group listed() {
         return new GroupListing.Group(
                 name,
-                Optional.of(cluster).filter(id -> !id.equals(ClusterId.UNKNOWN)),
+                id(),
                 Optional.ofNullable(leader),
                 term,
                 commitIndex,

@@ -53,11 +53,16 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
     public static LossPlan ofHostRemoval(GroupListing listing, String host) {
         return givingUp(
                 listing,
-                listing.hosts().stream().map(HostLoad::address).filter(host::equals).toList());
+                listing.hosts().stream()
+                        .map(HostLoad::address)
+                        .filter(host::equals)
+                        .toList());
     }
 
     public static LossPlan ofDeletion(GroupListing listing, Set<String> names) {
-        return of(listing.groups().stream().filter(group -> names.contains(group.name())), Effect.DELETED);
+        return of(
+                listing.groups().stream().filter(group -> !group.isOrphan() && names.contains(group.name())),
+                Effect.DELETED);
     }
 
     public static LossPlan ofDeletion(GroupListing listing, String name, ClusterId cluster) {
@@ -102,7 +107,8 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
 
     private static Effect effectWithout(Set<String> gone, Group group) {
         List<Replica> left = group.replicas().stream()
-                .filter(replica -> !gone.contains(replica.host()) && !replica.state().equals("missing"))
+                .filter(replica ->
+                        !gone.contains(replica.host()) && !replica.state().equals("missing"))
                 .toList();
         if (left.isEmpty()) {
             return Effect.LOST;
@@ -112,7 +118,8 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
 
     private static long voters(List<Replica> replicas) {
         return replicas.stream()
-                .filter(replica -> replica.role().equals("leader") || replica.role().equals("voter"))
+                .filter(replica ->
+                        replica.role().equals("leader") || replica.role().equals("voter"))
                 .count();
     }
 
@@ -125,6 +132,7 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
     }
 
     private static LossPlan of(Stream<Group> groups, Effect effect) {
-        return new LossPlan(List.of(), groups.map(group -> new Loss(group, effect)).toList());
+        return new LossPlan(
+                List.of(), groups.map(group -> new Loss(group, effect)).toList());
     }
 }

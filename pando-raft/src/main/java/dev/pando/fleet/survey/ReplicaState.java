@@ -49,6 +49,10 @@ public record ReplicaState(
         return state == State.STOPPED || state == State.FAILED;
     }
 
+    boolean isFenced() {
+        return report != null && new GroupView.Report(host, report).isFenced();
+    }
+
     /** Whether this is a read replica that the application did not ask for, and thus the target of an unfinished move. */
     public boolean isUnfinishedMove() {
         return role == Role.READ_REPLICA && report != null && !report.wantsNoVote();
@@ -78,6 +82,10 @@ public record ReplicaState(
         return report == null ? "" : report.problem();
     }
 
+    long term() {
+        return report == null ? 0 : report.term();
+    }
+
     long commitIndex() {
         return report == null ? 0 : report.commitIndex();
     }
@@ -87,7 +95,7 @@ public record ReplicaState(
         String what =
                 switch (state) {
                     case STARTING -> "is starting.";
-                    case STOPPED -> "is stopped.";
+                    case STOPPED -> ("is stopped. " + problem()).strip();
                     case FAILED -> "has failed: " + problem();
                     case MISSING -> "is missing.";
                     case UNREACHABLE -> "is unreachable.";

@@ -10,6 +10,7 @@ import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.argument.GroupNames;
+import dev.pando.storage.host.TrashEntry;
 import dev.pando.transport.HostPacket;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,27 +38,32 @@ public final class Survey {
     private final Map<String, HostInfo> responding = new TreeMap<>();
     private final Map<String, List<GroupView.Report>> reports = new TreeMap<>();
     private final Map<String, List<GroupView>> byName = new TreeMap<>();
+    private final Map<String, List<GroupRecord>> records;
+    private final Map<String, List<Trashed>> trash = new TreeMap<>();
+
+    /** A replica in a host's trash. */
+    record Trashed(String host, TrashEntry entry) {}
 
     Survey(
             Census census,
             Request.@Nullable Directory directory,
             Map<String, List<HostPacket.Replica>> replicas,
+            Map<String, List<TrashEntry>> trashByHost,
             Predicate<String> isWanted) {
         this.census = census;
         this.fleet = directory == null ? null : directory.fleet();
         this.ledger = Optional.ofNullable(directory).flatMap(Request.Directory::ledger);
         for (HostInfo host : census.found()) {
-            if (!host.isEnrolled()
-                    && census.found().stream()
-                            .anyMatch(other -> other.isEnrolled() && Objects.equals(other.id(), host.id()))) {
-                census.fail(
+            if (host.details().isCopy() || isTwin(host)) {
+                census.exclude(
                         host.address(),
+                        host,
                         "Host " + host.address()
                                 + " runs on a copy of another host's data directory. Restart it with an empty one.");
                 continue;
             }
             if (isUnrelated(host)) {
-                census.failAsUnrelated(host.address());
+                census.excludeAsUnrelated(host.address(), host);
                 continue;
             }
             responding.put(host.address(), host);
@@ -65,21 +71,74 @@ public final class Survey {
                 reports.computeIfAbsent(replica.group(), unused -> new ArrayList<>())
                         .add(new GroupView.Report(host.address(), replica));
             }
+            for (TrashEntry entry : trashByHost.getOrDefault(host.address(), List.of())) {
+                trash.computeIfAbsent(entry.group(), unused -> new ArrayList<>())
+                        .add(new Trashed(host.address(), entry));
+            }
         }
-        Map<String, List<GroupRecord>> records = directory == null
+        this.records = directory == null
                 ? Map.of()
                 : directory.groups().stream().collect(Collectors.groupingBy(GroupRecord::name));
         boolean isCurrent = directory != null && directory.isCurrent();
-        Stream.concat(reports.keySet().stream(), records.keySet().stream())
+        Stream.of(reports.keySet(), records.keySet(), trash.keySet())
+                .flatMap(Set::stream)
                 .filter(isWanted)
                 .distinct()
                 .forEach(name -> {
-                    List<GroupRecord> recorded = records.getOrDefault(name, List.of());
+                    List<GroupRecord> recorded = new ArrayList<>(records.getOrDefault(name, List.of()));
+                    recorded.addAll(undecided(name));
                     List<GroupView.Report> shown = reports(name).stream()
                             .filter(report -> !isCurrent || mayExist(report, recorded))
                             .toList();
                     byName.put(name, GroupView.of(name, shown, recorded, responding.keySet()));
                 });
+    }
+
+    /** Returns whether a host that is not enrolled has the id of one that is. */
+    boolean isTwin(HostInfo host) {
+        return !host.isEnrolled()
+                && census.found().stream()
+                        .anyMatch(other -> other.isEnrolled() && Objects.equals(other.id(), host.id()));
+    }
+
+    /** Returns the fenced clusters that the metadata lacks, as after a recovery. They count as orphans until it decides. */
+    private List<GroupRecord> undecided(String name) {
+        return reports(name).stream()
+                .filter(report -> report.isFenced() && !isFenced(report.host()))
+                .map(report -> report.replica().cluster())
+                .filter(cluster -> !cluster.equals(ClusterId.UNKNOWN) && !isRecorded(name, cluster))
+                .distinct()
+                .map(cluster -> GroupRecord.withoutMembers(name, cluster).asOrphan(true))
+                .toList();
+    }
+
+    boolean isRecorded(String name, ClusterId cluster) {
+        return records.getOrDefault(name, List.of()).stream()
+                .anyMatch(group -> group.cluster().equals(cluster));
+    }
+
+    boolean isFenced(String address) {
+        return hostAt(address).flatMap(host -> host.details().fence()).isPresent();
+    }
+
+    /** Returns the host that responded at an address, even if it counts as down. */
+    Optional<HostInfo> hostAt(String address) {
+        return Optional.ofNullable(responding.get(address))
+                .or(() -> Optional.ofNullable(census.excluded().get(address)));
+    }
+
+    /** Returns the fleet as its metadata records it; empty if the hosts are standalone. */
+    Optional<Fleet> fleet() {
+        return Optional.ofNullable(fleet);
+    }
+
+    /** Returns the clusters of each name, including orphans. A name that is only in a trash has none. */
+    Map<String, List<GroupView>> clustersByName() {
+        return byName;
+    }
+
+    List<Trashed> trashOf(String name) {
+        return trash.getOrDefault(name, List.of());
     }
 
     /** Finds a host with groups or a fleet of its own at an enrolled host's address. No plan may touch its groups. */
@@ -170,20 +229,24 @@ public final class Survey {
         return fleet == null
                 ? List.of()
                 : fleet.hosts().stream()
-                        .map(host -> {
-                            HostInfo info = responding.get(host.address());
-                            return new Fleet.HostState(
-                                    host.address(),
-                                    host.zone(),
-                                    host.isDrained(),
-                                    host.isVoter(),
-                                    info == null
-                                            ? "unreachable"
-                                            : isInFleet(host.address()) && info.isEnrolled()
-                                                    ? info.condition()
-                                                    : "enrolling");
-                        })
+                        .map(host -> new Fleet.HostState(
+                                host.address(),
+                                host.zone(),
+                                host.isDrained(),
+                                host.isVoter(),
+                                conditionOf(host.address())))
                         .toList();
+    }
+
+    private String conditionOf(String address) {
+        HostInfo info = responding.get(address);
+        if (info == null) {
+            return "unreachable";
+        }
+        if (isFenced(address)) {
+            return "fenced";
+        }
+        return isInFleet(address) && info.isEnrolled() ? info.condition() : "enrolling";
     }
 
     /** Returns the hosts that are not drained, and are down, stalled or not enrolled. */
@@ -203,7 +266,7 @@ public final class Survey {
         });
         for (Fleet.HostState host : hosts()) {
             zones.put(host.address(), host.zone());
-            if (host.isDrained() || host.condition().equals("enrolling")) {
+            if (host.isDrained() || List.of("enrolling", "fenced").contains(host.condition())) {
                 slots.remove(host.address());
             }
         }
@@ -265,7 +328,8 @@ public final class Survey {
                                 known.controller().filter(this::responds),
                                 known.problem(),
                                 hosts(),
-                                known.operations())));
+                                known.operations())),
+                Diagnosis.of(this, named));
     }
 
     /** Returns the hosts that respond, belong to the fleet, or have replicas. */

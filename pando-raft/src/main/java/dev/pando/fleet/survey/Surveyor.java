@@ -9,6 +9,7 @@ import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.loop.Async;
+import dev.pando.storage.host.TrashEntry;
 import dev.pando.transport.HostPacket;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,8 +47,22 @@ public final class Surveyor {
                             }
                             return true;
                         }))
-                .thenApply(done ->
-                        new Survey(census, directory, replicas, name -> names.isEmpty() || names.contains(name)));
+                .thenCompose(done -> trash(census))
+                .thenApply(trash -> new Survey(
+                        census, directory, replicas, trash, name -> names.isEmpty() || names.contains(name)));
+    }
+
+    /** Reads each trash that is not empty. A host that fails now is left out, because no plan depends on its trash. */
+    private static CompletableFuture<Map<String, List<TrashEntry>>> trash(Census census) {
+        List<HostInfo> hosts = census.found().stream()
+                .filter(host -> host.details().trashEntries() > 0)
+                .toList();
+        Map<String, List<TrashEntry>> trash = new TreeMap<>();
+        return Async.forAll(
+                        hosts,
+                        host -> Async.succeeds(census.call(host, new Request.ListTrash())
+                                .thenAccept(listing -> trash.put(host.address(), listing.entries()))))
+                .thenApply(done -> trash);
     }
 
     private static CompletableFuture<List<HostPacket.Replica>> replicas(
