@@ -8,7 +8,8 @@ public final class FailureCause extends Exception {
         MEMBER_REMOVED,
         VOTE_AND_LOG_END_LOST,
         UNANSWERED_ATTEMPT,
-        JOIN_TIMEOUT
+        JOIN_TIMEOUT,
+        REPAIR_TIMEOUT
     }
 
     private final Kind kind;

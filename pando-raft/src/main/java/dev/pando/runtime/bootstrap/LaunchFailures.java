@@ -3,6 +3,7 @@ package dev.pando.runtime.bootstrap;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
+import dev.pando.internal.FailureCause;
 import dev.pando.runtime.repair.StartupRepair;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.UnknownFormatException;
@@ -34,7 +35,9 @@ public final class LaunchFailures {
         String what = corruption.getCause() instanceof CorruptLogException corrupt
                 ? corrupt.damage()
                 : corruption.getMessage();
-        return new InvalidDataException(what + repairTimeoutMessage(repair, timeoutMs));
+        return new InvalidDataException(
+                what + repairTimeoutMessage(repair, timeoutMs),
+                new FailureCause(FailureCause.Kind.REPAIR_TIMEOUT, "The repair timed out."));
     }
 
     private static String repairTimeoutMessage(StartupRepair repair, long timeoutMs) {

@@ -37,6 +37,7 @@ final class ReplicaRunner {
     private final String group;
     private final ReplicaFiles files;
     private final EventLoop loop;
+    private final ReplicaRestarter restarter;
 
     /** Null unless the member is starting. */
     private @Nullable ReplicaLaunch launch;
@@ -66,6 +67,7 @@ final class ReplicaRunner {
         this.group = group;
         this.files = files;
         this.loop = loop;
+        this.restarter = new ReplicaRestarter(loop, host.options.electionTimeoutMs(), this::restartIfFailed);
         this.launchNanos = loop.nanoTime();
         if (files.hasReplica()) {
             holdsSlot = !isMetadata() && table.takeSlot(/* evenIfFull= */ true);
@@ -183,6 +185,7 @@ final class ReplicaRunner {
                         result.completeExceptionally(cause);
                     }
                 });
+        restarter.cancel();
         launch = attempt;
         idle = new CompletableFuture<>();
         publishStarting();
@@ -240,14 +243,33 @@ final class ReplicaRunner {
             publishStopped("");
         } else {
             reportFailure(cause);
+            restarter.onLaunchFailed(stopped, cause);
         }
         idle.complete(null);
+    }
+
+    /** Leaves out the metadata group's replica, which the fleet restarts or replaces. */
+    private void restartIfFailed() {
+        long failedLaunch = launchNanos;
+        table.<LocalMember>submit(group, (replica, result) -> {
+            ReplicaView now = replica.view();
+            if (isMetadata()
+                    || now == null
+                    || now.state() != HostedGroup.State.FAILED
+                    || now.launch() != failedLaunch) {
+                result.cancel(false);
+                return;
+            }
+            host.log.logLimited(Level.INFO, "Restarting the replica of group '{}', so that it repairs itself.", group);
+            replica.resume(result);
+        });
     }
 
     // ---- stopping ----
 
     /** Stops the member or its launch; gracefully if the cause is null. */
     void stop(@Nullable Throwable cause) {
+        restarter.cancel();
         if (launch != null) {
             launch.cancel();
         } else if (member != null && cause != null) {
@@ -313,6 +335,7 @@ final class ReplicaRunner {
                 publishStopped("");
             } else {
                 reportFailure(cause);
+                restarter.onStopped(stopped, cause, loop.nanoTime() - launchNanos);
             }
         } catch (IOException | RuntimeException e) {
             reportFailure(e);

@@ -137,10 +137,10 @@ final class OnlineSnapshotRepair {
         }
     }
 
-    /** Takes a checkpoint for a peer, which cannot repair its own files. An idle cluster would never take one. */
+    /** Takes a snapshot for a peer, which may be unable to replace its corrupt one. An idle cluster would never take one. */
     void onNewerRequestedByPeer(long index) {
         StateMachineRunner machines = runner.get();
-        if (machines != null && machines.snapshots().takesCheckpoints() && machines.canSnapshot()) {
+        if (machines != null && machines.canSnapshot()) {
             machines.snapshots().request(index);
         }
     }

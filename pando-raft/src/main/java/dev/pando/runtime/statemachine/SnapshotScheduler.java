@@ -252,7 +252,7 @@ public final class SnapshotScheduler {
     }
 
     /** Returns whether a snapshot would have checkpoint files. Called by any thread. */
-    public boolean takesCheckpoints() {
+    private boolean takesCheckpoints() {
         return machines.all().stream()
                 .anyMatch(machine ->
                         machine.takesCheckpointsAt(machines.configuration().level()));
