@@ -81,7 +81,7 @@ public interface Host extends AutoCloseable {
      * @param via as for {@link #join}
      * @throws UnknownGroupException if this host has no replica of the group
      * @throws NotDoneException if the replica is running
-     * @throws JoinException as for {@link #join}
+     * @throws JoinException as for {@link #join}, and if the group at {@code via} is another cluster with the same name
      */
     Member replace(String group, List<String> via);
 

@@ -3,6 +3,7 @@ package dev.pando.runtime.bootstrap;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftOptions;
 import dev.pando.core.StoredLog;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.FailureCause;
@@ -50,7 +51,9 @@ final class IdentityResolver {
             throw found.state() == Identity.State.REMOVED ? removed(refusal) : new InvalidDataException(refusal);
         }
         boolean isRejoining = found.state() == Identity.State.JOINING && intent == Intent.JOIN;
+        boolean lacksCluster = found.cluster().equals(ClusterId.UNKNOWN);
         return found.withAdvertised(advertised)
+                .withCluster(isRejoining && lacksCluster ? environment.cluster() : found.cluster())
                 .withAdmission(isRejoining ? admission(via, found.admission()) : found.admission());
     }
 

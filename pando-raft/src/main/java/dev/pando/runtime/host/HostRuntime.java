@@ -120,7 +120,7 @@ public final class HostRuntime {
     public CompletableFuture<LocalMember> replace(String group, List<String> via) {
         return replicas.submit(GroupNames.check(group), (replica, result) -> {
             MemberLauncher.requireValidAddress(via);
-            replica.replace(via, result);
+            replica.replace(ClusterId.UNKNOWN, via, result);
         });
     }
 

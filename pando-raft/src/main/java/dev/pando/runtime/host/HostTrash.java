@@ -1,5 +1,6 @@
 package dev.pando.runtime.host;
 
+import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.Failures;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.LoopKind;
@@ -57,13 +58,19 @@ final class HostTrash {
         host.log.logLimited(
                 Level.WARN,
                 "The replica of group '{}' was moved to the trash in {}. {} It is kept for {} days, unless the disk"
-                        + " needs the space. To get the group back, run `pando groups adopt {} --cluster {}`.",
+                        + " needs the space. {}",
                 entry.group(),
                 host.directory.path(),
                 Failures.sentence(reason),
                 Trash.RETENTION.toDays(),
-                entry.group(),
-                entry.cluster());
+                wayBack(entry));
+    }
+
+    private static String wayBack(TrashEntry entry) {
+        return entry.cluster().equals(ClusterId.UNKNOWN)
+                ? "Its identity is unreadable, but `pando dump` can salvage its entries."
+                : "To get the group back, run `pando groups adopt " + entry.group() + " --cluster " + entry.cluster()
+                        + "`.";
     }
 
     /** Called periodically. Does not block. */

@@ -160,6 +160,7 @@ final class Replica {
             ClusterId cluster, List<String> via, UnaryOperator<RaftOptions> role, CompletableFuture<LocalMember> result)
             throws IOException {
         if (isJoinUnfinished()) {
+            runner.setCluster(expect(cluster));
             runner.launch(role.apply(table.optionsOf(group)), Intent.JOIN, via, result, () -> {});
         } else {
             checkAbsent();
@@ -178,12 +179,14 @@ final class Replica {
         }
     }
 
-    void replace(List<String> via, CompletableFuture<LocalMember> result) throws IOException {
+    /** The successor joins only the replica's own cluster. See {@link #expect} for {@code expected}. */
+    void replace(ClusterId expected, List<String> via, CompletableFuture<LocalMember> result) throws IOException {
         checkPresent();
+        ClusterId cluster = expect(expected);
         runner.checkNotRunning("replaced");
         RaftOptions options = table.optionsOf(group);
         if (!isJoinUnfinished()) {
-            createSuccessor(options, via, result);
+            createSuccessor(cluster, options, via, result);
             return;
         }
         CompletableFuture<LocalMember> continued = new CompletableFuture<>();
@@ -191,18 +194,20 @@ final class Replica {
             if (failure == null) {
                 result.complete(joined);
             } else if (failure instanceof InvalidDataException && files.hasReplica()) {
-                run(result, pending -> createSuccessor(options, via, pending));
+                run(result, pending -> createSuccessor(cluster, options, via, pending));
             } else {
                 result.completeExceptionally(failure);
             }
         });
+        runner.setCluster(cluster);
         runner.launch(options, Intent.JOIN, via, continued, () -> {});
     }
 
-    private void createSuccessor(RaftOptions options, List<String> via, CompletableFuture<LocalMember> result)
+    private void createSuccessor(
+            ClusterId cluster, RaftOptions options, List<String> via, CompletableFuture<LocalMember> result)
             throws IOException {
         MemberId lost = files.admittedMember();
-        create(ClusterId.UNKNOWN, lost == null ? options : options.replaces(lost), Intent.JOIN, via, result);
+        create(cluster, lost == null ? options : options.replaces(lost), Intent.JOIN, via, result);
     }
 
     /** @param record records the deletion in the fleet, once the member has stopped */
@@ -271,8 +276,10 @@ final class Replica {
         } else if (!present.cluster().equals(cluster)) {
             throw new NotDoneException("Cluster " + cluster + " of group '" + group + "' cannot leave the trash at "
                     + host.address + ", because that host has a replica of cluster " + present.cluster()
-                    + " with the same name. If that cluster is not needed, run `pando groups delete " + group
-                    + " --cluster " + present.cluster() + "`.");
+                    + " with the same name. Back that replica up with `pando export "
+                    + host.directory.path() + " --group " + group + " --cluster " + present.cluster()
+                    + " --to FILE`, and then run `pando groups delete " + group + " --cluster " + present.cluster()
+                    + "`.");
         }
         resume(result);
     }
@@ -342,6 +349,25 @@ final class Replica {
     }
 
     // ---- checks ----
+
+    /**
+     * Rejects a request that means another cluster, and returns the cluster as far as the replica or the request knows it.
+     *
+     * @param expected {@link ClusterId#UNKNOWN} if the request names no cluster
+     */
+    ClusterId expect(ClusterId expected) {
+        ReplicaView view = view();
+        ClusterId own = view == null || view.cluster().equals(ClusterId.UNKNOWN) ? files.cluster() : view.cluster();
+        if (own.equals(ClusterId.UNKNOWN)) {
+            return expected;
+        }
+        if (!expected.equals(ClusterId.UNKNOWN) && !expected.equals(own)) {
+            throw new NotDoneException("The replica of group '" + group + "' at " + host.address
+                    + " belongs to cluster " + own + ", not to cluster " + expected
+                    + ". Nothing has changed. List the groups to see both.");
+        }
+        return own;
+    }
 
     private boolean isJoinUnfinished() {
         return !runner.isInUse() && files.isJoining();

@@ -4,6 +4,7 @@ import dev.pando.InvalidDataException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
+import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.host.ReplicaRecord.State;
@@ -93,6 +94,25 @@ final class ReplicaFiles {
                 : usableIdentity(current()).map(Identity::member).orElse(null);
     }
 
+    /** Returns the cluster of the replica, or else of the one that it replaces; {@link ClusterId#UNKNOWN} if no file tells. */
+    ClusterId cluster() {
+        for (int i = records.size() - 1; i >= 0 && !isTombstone(records.get(i)); i--) {
+            ClusterId cluster = clusterOf(records.get(i));
+            if (!cluster.equals(ClusterId.UNKNOWN)) {
+                return cluster;
+            }
+        }
+        return ClusterId.UNKNOWN;
+    }
+
+    private ClusterId clusterOf(ReplicaRecord record) {
+        return usableIdentity(record).map(Identity::cluster).orElse(ClusterId.UNKNOWN);
+    }
+
+    private static boolean isTombstone(ReplicaRecord record) {
+        return record.state() == State.REMOVED || record.state() == State.DELETED;
+    }
+
     /** Returns the member that a successor replaces: the latest that is known to have been in the group, if any. */
     @Nullable MemberId admittedMember() {
         for (int i = records.size() - 1; i >= 0; i--) {
@@ -129,7 +149,27 @@ final class ReplicaFiles {
         if (!is(State.ACTIVE) || current().member() == null) {
             save(current().withMember(member).withState(State.ACTIVE));
         }
-        tidy(this::forgetPredecessors);
+        tidy(() -> {
+            trashUnrelatedPredecessors();
+            forgetPredecessors();
+        });
+    }
+
+    /** Keeps the data of a predecessor that is not known to belong to the current replica's cluster. */
+    private void trashUnrelatedPredecessors() throws IOException {
+        for (int position = records.size() - 2; position >= 0; position--) {
+            ReplicaRecord replaced = records.get(position);
+            if (holdsLog(replaced) && !clusterOf(replaced).equals(clusterOf(current()))) {
+                host.trash.add(replaced, "It was replaced, and may belong to another cluster than its successor.");
+                records.remove(position);
+            }
+        }
+    }
+
+    private boolean holdsLog(ReplicaRecord record) throws IOException {
+        Path directory = host.directory.pathOf(record);
+        return record.state() == State.ACTIVE
+                && !DataDirectory.groups(host.environment.disk(), directory).isEmpty();
     }
 
     /**
@@ -203,8 +243,7 @@ final class ReplicaFiles {
     void trashAll(String reason) throws IOException {
         while (!isEmpty()) {
             ReplicaRecord oldest = records.get(0);
-            boolean isOver = oldest.state() == State.REMOVED || oldest.state() == State.DELETED;
-            if (isOver || !host.environment.disk().exists(host.directory.pathOf(oldest))) {
+            if (isTombstone(oldest) || !host.environment.disk().exists(host.directory.pathOf(oldest))) {
                 forget(0);
             } else {
                 host.trash.add(oldest, reason);

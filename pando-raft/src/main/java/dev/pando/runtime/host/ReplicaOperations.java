@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks and starts the operations that clients and the controller request. A caller acts on a listing that may be
- * old, so a discard, and each operation on a running replica, is bound to the cluster or member that it means. Never
+ * old, so each operation on an existing group is bound to the cluster or member that it means. Never
  * blocks. Stateless.
  */
 record ReplicaOperations(HostRuntime host, Uploads uploads) {
@@ -35,10 +35,10 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
         MemberId member = request.member();
         return switch (request.operation()) {
             case START -> host.start(group, /* evenIfLeft= */ true); // the client has asked all hosts
-            case JOIN, JOIN_AS_READ_REPLICA -> host.join(group, via(request), role(request));
+            case JOIN, JOIN_AS_READ_REPLICA -> join(request);
             case RESTORE -> host.resources.fleet.start(group, cluster -> restore(request, cluster));
-            case RESUME -> host.resume(group);
-            case REPLACE -> host.replace(group, via(request));
+            case RESUME -> resume(request);
+            case REPLACE -> replace(request);
             case DELETE -> {
                 LocalMember unused = running(request);
                 yield host.delete(group);
@@ -61,14 +61,29 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
         ClusterId cluster = request.cluster();
         return switch (request.operation()) {
             case START -> launch(request, (replica, result) -> replica.startWith(request.via(), cluster, result));
-            case JOIN, JOIN_AS_READ_REPLICA ->
-                launch(request, (replica, result) -> replica.join(cluster, via(request), role(request), result));
-            case RESUME -> launch(request, Replica::resume);
-            case REPLACE -> launch(request, (replica, result) -> replica.replace(via(request), result));
+            case JOIN, JOIN_AS_READ_REPLICA -> join(request);
+            case RESUME -> resume(request);
+            case REPLACE -> replace(request);
             case RESTORE -> restore(request, cluster);
             case DISCARD -> discard(request);
             default -> run(request);
         };
+    }
+
+    private CompletableFuture<LocalMember> join(Operate request) {
+        return launch(
+                request, (replica, result) -> replica.join(request.cluster(), via(request), role(request), result));
+    }
+
+    private CompletableFuture<LocalMember> resume(Operate request) {
+        return launch(request, (replica, result) -> {
+            replica.expect(request.cluster());
+            replica.resume(result);
+        });
+    }
+
+    private CompletableFuture<LocalMember> replace(Operate request) {
+        return launch(request, (replica, result) -> replica.replace(request.cluster(), via(request), result));
     }
 
     private CompletableFuture<LocalMember> launch(Operate request, ReplicaTable.Operation<LocalMember> operation) {
@@ -85,9 +100,11 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
 
     /** Each entry must be a single address, so that the packet's limit on their number holds. */
     private static List<String> via(Operate request) {
-        return request.via().stream()
+        List<String> via = request.via().stream()
                 .map(address -> Address.parsePeer(address).toString())
                 .toList();
+        MemberLauncher.requireValidAddress(via);
+        return via;
     }
 
     private static MemberId subject(Operate request) {
@@ -131,6 +148,7 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
                 throw new NotDoneException(
                         describe(view) + " was restarted or replaced after it was listed, so it was not deleted.");
             }
+            replica.expect(request.cluster());
             replica.purge(request.argument(), result);
         });
     }

@@ -22,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A member that has a list of peers first looks up who held its address, and asks to replace that predecessor.
  */
 final class JoinProcedure {
+    private static final Set<Verdict.Code> WITHOUT_GROUP =
+            Set.of(Verdict.Code.UNKNOWN_GROUP, Verdict.Code.OTHER_CLUSTER, Verdict.Code.HOST, Verdict.Code.ITSELF);
+
     private final NodeContext node;
     private final NodeResources resources;
     private final MembershipLifecycle lifecycle;
@@ -55,6 +59,7 @@ final class JoinProcedure {
     private final Backoff backoff;
     private boolean isStopped;
     private boolean wasAccepted;
+    private boolean hasSentRequest;
 
     /** Whether the last request went to a member that is too old to check this member's state machines. */
     private boolean isUnchecked;
@@ -184,12 +189,15 @@ final class JoinProcedure {
 
     /** Records why a connection ended. Returns whether every given address has now reported that it lacks the group. */
     private boolean isGroupNowhere(String address, Verdict.@Nullable Code code) {
-        if (code != Verdict.Code.UNKNOWN_GROUP && code != Verdict.Code.HOST && code != Verdict.Code.ITSELF) {
+        if (code == null || !WITHOUT_GROUP.contains(code)) {
             withoutGroup.remove(address);
             return false;
         }
         withoutGroup.put(address, code);
-        return node.cluster().equals(ClusterId.UNKNOWN) // otherwise the leader may still add this member
+        // A host's replacement knows its cluster from the start. Any other member that knows it may still be added.
+        boolean isNewReplacement =
+                resources.environment().groupName() != null && admission.replaced() != null && !hasSentRequest;
+        return (node.cluster().equals(ClusterId.UNKNOWN) || isNewReplacement)
                 && withoutGroup.keySet().containsAll(admission.via())
                 && withoutGroup.values().stream().anyMatch(other -> other != Verdict.Code.ITSELF);
     }
@@ -269,6 +277,7 @@ final class JoinProcedure {
 
         private void sendJoin(Connection opened, int level) {
             if (!isFinished) {
+                hasSentRequest = true;
                 isUnchecked = level < FeatureLevel.MACHINE_REGISTRATIONS;
                 Server self = new Server(node.self(), node.advertised());
                 opened.send(

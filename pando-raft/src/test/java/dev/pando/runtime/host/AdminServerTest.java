@@ -91,6 +91,21 @@ final class AdminServerTest {
     }
 
     @Test
+    void aStoppedReplicaRejectsRequestsForAnotherCluster() {
+        member.close();
+
+        for (Operation operation : List.of(Operation.RESUME, Operation.REPLACE, Operation.DISCARD)) {
+            failureOf(operation, "g", new ClusterId(1, 2), null, host.address())
+                    .isInstanceOf(NotDoneException.class)
+                    .hasMessageContaining("belongs to cluster " + cluster);
+        }
+
+        Operate ofOlderClient = new Operate(++lastId, Operation.RESUME, "g", ClusterId.UNKNOWN, null, List.of());
+        requests.operate(host.address(), ofOlderClient).join();
+        assertThat(host.member("g")).isPresent();
+    }
+
+    @Test
     void aDiscardSparesAReplicaThatHasRunSinceItWasListed() {
         member.close();
         Operate stale = discardAsListed();
