@@ -104,4 +104,18 @@ final class WaitToStopTest {
         assertThat(waitToStop("127.0.0.1:10240")).isZero();
         assertThat(cli.err()).isEqualTo("waiting for 127.0.0.1:10241 (voter, halted)\n");
     }
+
+    @Test
+    void aFullDiskEndsTheWaitAfterTheTimeoutExceptInAPreStopHook() {
+        String[] command = {"status", "--via", "h:1", "--wait-to-stop", "127.0.0.1:10240", "--timeout", "1ms"};
+        cluster.otherMatchIndex = Long.MAX_VALUE;
+        cluster.otherState = "disk-full";
+        assertThat(cli.run(command)).isEqualTo(1);
+        assertThat(cli.err()).contains("a voter's disk is full: 127.0.0.1:10241");
+
+        AtomicInteger polls = new AtomicInteger();
+        cluster.onStatus = () -> cluster.otherState = polls.incrementAndGet() < 3 ? "disk-full" : "ok";
+        cli.variable("PANDO_ADVERTISE", "127.0.0.1:10240");
+        assertThat(cli.run(command)).isZero();
+    }
 }

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes exceptions in error messages. */
 public final class Failures {
+    /** The problem that a member with a full disk reports. Clients recognize it, so it must never change. */
+    public static final String DISK_FULL = "This member's disk is full. Free some space.";
+
     private Failures() {}
 
     /** Returns the exception's message, or its class name if it has none. */

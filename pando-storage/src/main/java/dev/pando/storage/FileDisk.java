@@ -220,9 +220,12 @@ public final class FileDisk implements Disk {
     public long usableBytes(Path directory) throws IOException {
         boolean isDefaultFileSystem = directory.getFileSystem().equals(FileSystems.getDefault());
         // This is called often, and Files.getFileStore looks up the file system on every call.
-        return isDefaultFileSystem
-                ? directory.toFile().getUsableSpace()
-                : Files.getFileStore(directory).getUsableSpace();
+        if (!isDefaultFileSystem) {
+            return Files.getFileStore(directory).getUsableSpace();
+        }
+        long bytes = directory.toFile().getUsableSpace();
+        boolean isUnknown = bytes == 0 && directory.toFile().getTotalSpace() == 0; // as on some FUSE file systems
+        return isUnknown ? -1 : bytes;
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.pando.GroupListing;
 import dev.pando.GroupListing.Group;
 import dev.pando.GroupListing.Replica;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.Failures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,13 +19,17 @@ import java.util.stream.Collectors;
 final class StopBlockers {
     private StopBlockers() {}
 
+    /** @param description such as {@code b:10240 (unreachable in orders and 3 more)}; empty if the host can stop */
+    record Found(String description, boolean hasFullDisk) {}
+
     /**
-     * Returns what the host must wait for, such as {@code b:10240 (unreachable in orders and 3 more)}; empty if nothing.
+     * Returns what the host must wait for.
      *
      * @param earlier the previous listing. Under load a healthy follower is often a few entries behind, so it only needs
      *     what was committed then
      */
-    static String describe(String host, GroupListing earlier, GroupListing now) {
+    static Found find(String host, GroupListing earlier, GroupListing now) {
+        boolean hasFullDisk = false;
         Map<Optional<ClusterId>, Long> committed = new HashMap<>();
         earlier.groups().forEach(group -> committed.put(group.cluster(), group.commitIndex()));
         Map<String, Affected> byCause = new TreeMap<>();
@@ -44,13 +49,15 @@ final class StopBlockers {
                 String fault =
                         replica.host().equals(host) && isRunning(replica) ? "" : fault(replica, required, isHealthy);
                 if (!fault.isEmpty()) {
+                    hasFullDisk |= isFull(replica);
                     byCause.merge(replica.host() + " (" + fault, new Affected(group.name(), 0), Affected::andAnother);
                 }
             }
         }
-        return byCause.entrySet().stream()
+        String description = byCause.entrySet().stream()
                 .map(each -> each.getKey() + " in " + each.getValue().describe() + ")")
                 .collect(Collectors.joining(", "));
+        return new Found(description, hasFullDisk);
     }
 
     /** A host that is full still votes. An unhealthy one has a stalled disk. */
@@ -106,7 +113,7 @@ final class StopBlockers {
             return replica.state();
         }
         if (mustBeHealthy && !replica.problem().isEmpty()) {
-            return "unhealthy";
+            return isFull(replica) ? "disk full" : "unhealthy";
         }
         return isLearner || replica.commitIndex() < requiredIndex ? "catching up" : "";
     }
@@ -117,5 +124,9 @@ final class StopBlockers {
 
     private static boolean isRunning(Replica replica) {
         return replica.state().equals("running");
+    }
+
+    private static boolean isFull(Replica replica) {
+        return replica.problem().equals(Failures.DISK_FULL);
     }
 }

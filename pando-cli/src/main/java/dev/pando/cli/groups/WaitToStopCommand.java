@@ -5,6 +5,7 @@ import dev.pando.Groups;
 import dev.pando.InterruptedOperationException;
 import dev.pando.NoLeaderException;
 import dev.pando.PandoClient;
+import dev.pando.cli.options.FullDiskTimeout;
 import dev.pando.cli.options.ViaConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
@@ -15,14 +16,17 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 @Command(
         name = "wait-to-stop",
         description = {
             "Waits until a host can be stopped: in each group where it votes, every other voter is healthy and has"
                     + " caught up. If it votes in the metadata group, the other voters must be up. Orphans, and groups"
-                    + " that have no quorum anyway, are ignored. The wait has no timeout.",
+                    + " that have no quorum anyway, are ignored. The wait for a missing voter has no timeout."
+                    + FullDiskTimeout.HELP,
             "With --json: one object with host."
         })
 final class WaitToStopCommand extends GroupsSubcommand {
@@ -34,6 +38,9 @@ final class WaitToStopCommand extends GroupsSubcommand {
             description = "The host. Spell a dead one as `pando groups list` does.")
     String host = "";
 
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
     WaitToStopCommand(CliContext environment) {
         super(environment);
     }
@@ -42,17 +49,21 @@ final class WaitToStopCommand extends GroupsSubcommand {
     void run(PandoClient hosts, Groups groups) {
         GroupListing listing = groups.list();
         String listed = listedAddress(groups, listing);
-        String blockers = StopBlockers.describe(listed, listing, listing);
+        String spelled =
+                spec.positionalParameters().get(0).originalStringValues().get(0);
+        FullDiskTimeout fullDisk = new FullDiskTimeout(spec, environment, spelled, connection.timeout());
+        StopBlockers.Found blockers = StopBlockers.find(listed, listing, listing);
         String reported = "";
-        while (!blockers.isEmpty()) {
-            if (!blockers.equals(reported)) {
-                environment.err().println("waiting for " + TerminalText.escape(blockers));
-                reported = blockers;
+        while (!blockers.description().isEmpty()) {
+            if (!blockers.description().equals(reported)) {
+                environment.err().println("waiting for " + TerminalText.escape(blockers.description()));
+                reported = blockers.description();
             }
+            fullDisk.check(blockers.hasFullDisk(), reported);
             awaitNextPoll();
             GroupListing earlier = listing;
             listing = groups.list();
-            blockers = StopBlockers.describe(listed, earlier, listing);
+            blockers = StopBlockers.find(listed, earlier, listing);
         }
         print(Json.object().put("host", listed), listed + " can be stopped");
     }

@@ -23,7 +23,7 @@ abstract class RemoteCommand implements Callable<Integer> {
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    CommandSpec spec;
 
     RemoteCommand(CliContext environment) {
         this.environment = environment;

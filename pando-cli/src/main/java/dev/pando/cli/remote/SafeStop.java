@@ -4,12 +4,14 @@ import dev.pando.Members;
 import dev.pando.PandoClient;
 import dev.pando.Status;
 import dev.pando.Status.MemberStatus;
+import dev.pando.cli.options.FullDiskTimeout;
 import dev.pando.cli.options.MemberSelector;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.core.membership.MemberId;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +30,8 @@ final class SafeStop {
      * @param timeout how long the cluster may be unable to commit; the wait for a missing voter has no limit
      * @param progress receives a line whenever the reason for waiting changes
      */
-    static Status await(PandoClient client, String name, Duration timeout, PrintStream progress)
+    static Status await(
+            PandoClient client, String name, Duration timeout, FullDiskTimeout fullDisk, PrintStream progress)
             throws InterruptedException {
         Status status = client.status();
         MemberId member = MemberSelector.find(name, Members.of(status)).id();
@@ -39,11 +42,14 @@ final class SafeStop {
             String reason;
             if (isLeadersView(status)) {
                 couldCommitNanos = System.nanoTime();
-                String missing = missingVoters(status, member, earlierCommitIndex);
+                List<MemberStatus> missing = missingVoters(status, member, earlierCommitIndex);
                 if (missing.isEmpty() || !countsForQuorum(status, member)) {
                     return status;
                 }
-                reason = missing;
+                reason = missing.stream()
+                        .map(each -> each.address() + " (" + each.role() + ", " + each.state() + ")")
+                        .collect(Collectors.joining(", "));
+                fullDisk.check(missing.stream().anyMatch(each -> each.state().equals("disk-full")), reason);
             } else if (Duration.ofNanos(System.nanoTime() - couldCommitNanos).compareTo(timeout) >= 0) {
                 throw new CommandException(
                         ExitCode.UNREACHABLE,
@@ -76,7 +82,7 @@ final class SafeStop {
     }
 
     /** A learner counts as missing, because it may be replacing a voter that is already removed. */
-    private static String missingVoters(Status status, MemberId except, long earlierCommitIndex) {
+    private static List<MemberStatus> missingVoters(Status status, MemberId except, long earlierCommitIndex) {
         boolean isHealthy = status.members().stream()
                 .noneMatch(member -> member.id().equals(except) && UNHEALTHY.contains(member.state()));
         return status.members().stream()
@@ -86,18 +92,17 @@ final class SafeStop {
                 .filter(member -> !isVoter(member)
                         || !keepsUp(member, earlierCommitIndex)
                         || (isHealthy && UNHEALTHY.contains(member.state())))
-                .map(member -> member.address() + " (" + member.role() + ", " + member.state() + ")")
-                .collect(Collectors.joining(", "));
+                .toList();
     }
 
     /**
-     * Under load a healthy follower is often a few entries behind, so it only needs what was committed one poll ago. A
-     * halted member stores entries, which suffices for restarting an unhealthy one: otherwise no fix could be deployed.
+     * Under load a healthy follower is often a few entries behind, so it only needs what was committed one poll ago. An
+     * unhealthy member that stores entries suffices for restarting another one: otherwise no fix could be deployed.
      */
     private static boolean keepsUp(MemberStatus member, long earlierCommitIndex) {
         return switch (member.state()) {
             case "ok" -> true;
-            case "catching-up", "halted" -> member.matchIndex() >= earlierCommitIndex;
+            case "catching-up", "halted", "disk-full" -> member.matchIndex() >= earlierCommitIndex;
             default -> false;
         };
     }

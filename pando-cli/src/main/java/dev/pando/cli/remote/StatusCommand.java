@@ -3,6 +3,7 @@ package dev.pando.cli.remote;
 import dev.pando.PandoClient;
 import dev.pando.Status;
 import dev.pando.cli.options.DurationConverter;
+import dev.pando.cli.options.FullDiskTimeout;
 import dev.pando.cli.options.MemberSelector;
 import dev.pando.cli.output.Colours;
 import dev.pando.cli.output.Json;
@@ -51,7 +52,8 @@ public final class StatusCommand extends RemoteCommand {
             names = "--wait-to-stop",
             paramLabel = MemberSelector.LABEL,
             description = "First wait until this member can be stopped: every other voter is healthy and has caught up."
-                    + " Exits with 4 if the cluster has no quorum for --timeout. ID is " + MemberSelector.DESCRIPTION)
+                    + " Exits with 4 if the cluster has no quorum for --timeout." + FullDiskTimeout.HELP
+                    + " ID is " + MemberSelector.DESCRIPTION)
     private @Nullable String stopping;
 
     public StatusCommand(CliContext environment) {
@@ -63,7 +65,12 @@ public final class StatusCommand extends RemoteCommand {
         try (PandoClient connected = connect()) {
             Status status = stopping == null
                     ? connected.status()
-                    : SafeStop.await(connected, stopping, client.timeout(), environment.err());
+                    : SafeStop.await(
+                            connected,
+                            stopping,
+                            client.timeout(),
+                            new FullDiskTimeout(spec, environment, stopping, client.timeout()),
+                            environment.err());
             print(status, null);
             while (interval != null && !environment.out().checkError()) {
                 boolean unused =

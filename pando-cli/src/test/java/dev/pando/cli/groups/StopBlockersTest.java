@@ -59,7 +59,7 @@ final class StopBlockersTest {
     void aHostWaitsOnlyForGroupsThatNeedItsVote(String replicas, String expected) {
         GroupListing listing = listing(group("g", replicas));
 
-        assertThat(StopBlockers.describe("a", listing, listing)).isEqualTo(expected);
+        assertThat(StopBlockers.find("a", listing, listing).description()).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -80,7 +80,7 @@ final class StopBlockersTest {
         Fleet fleet = new Fleet(Optional.empty(), Optional.empty(), "", hosts, List.of());
         GroupListing listing = new GroupListing(List.of(), List.of(), Optional.of(fleet));
 
-        assertThat(StopBlockers.describe("a", listing, listing)).isEqualTo(expected);
+        assertThat(StopBlockers.find("a", listing, listing).description()).isEqualTo(expected);
     }
 
     @Test
@@ -88,7 +88,7 @@ final class StopBlockersTest {
         Group g = group("g", "a leader running 9; b voter running 9; c voter unreachable 0");
         GroupListing listing = listing(new Group("g", g.cluster(), g.leader(), 1, 9, g.replicas(), "", true));
 
-        assertThat(StopBlockers.describe("a", listing, listing)).isEmpty();
+        assertThat(StopBlockers.find("a", listing, listing).description()).isEmpty();
     }
 
     @Test
@@ -100,7 +100,7 @@ final class StopBlockersTest {
                 group("fast", "a leader running 200; b voter running 100"),
                 group("slow", "a leader running 200; b voter running 149"));
 
-        assertThat(StopBlockers.describe("a", earlier, now)).isEqualTo("b (catching up in slow)");
+        assertThat(StopBlockers.find("a", earlier, now).description()).isEqualTo("b (catching up in slow)");
     }
 
     @Test
@@ -111,7 +111,19 @@ final class StopBlockersTest {
                 group("g2", "a leader running 9; b voter running 9; c voter unreachable 0"),
                 group("g3", "a leader running 9; b voter running 9; c voter unreachable 0"));
 
-        assertThat(StopBlockers.describe("a", listing, listing))
+        assertThat(StopBlockers.find("a", listing, listing).description())
                 .isEqualTo("b (catching up in g1), c (unreachable in g1 and 2 more)");
+    }
+
+    @Test
+    void aFullDiskIsNamed() {
+        List<Replica> replicas = List.of(
+                new Replica("a", Optional.empty(), "leader", "running", "", 9),
+                new Replica(
+                        "b", Optional.empty(), "voter", "running", "This member's disk is full. Free some space.", 9));
+        GroupListing listing = listing(new Group("g", Optional.empty(), Optional.of("a"), 1, 9, replicas, ""));
+
+        assertThat(StopBlockers.find("a", listing, listing))
+                .isEqualTo(new StopBlockers.Found("b (disk full in g)", true));
     }
 }

@@ -41,6 +41,9 @@ public final class DiskBudget {
 
     private static final long MARGIN_BYTES = 16 << 20;
 
+    /** With less free space, a log may be unable to create its next segment. A full disk needs twice as much to recover. */
+    private static final long FULL_BYTES = 1 << 20;
+
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Disk disk;
@@ -48,6 +51,7 @@ public final class DiskBudget {
     private final LongSupplier nanoTime;
     private final AtomicLong uncheckedBytes = new AtomicLong();
     private volatile long checkAfterBytes;
+    private volatile boolean isFull;
 
     // Guarded by this.
     private final Set<Account> accounts = new LinkedHashSet<>();
@@ -90,7 +94,7 @@ public final class DiskBudget {
     /** Starts the compactions that are needed. Also called periodically, because other files may fill the disk. */
     public void check() {
         boolean hasWritten = uncheckedBytes.getAndSet(0) > 0;
-        long freeBytes = freeBytes();
+        long freeBytes = measureFreeSpace();
         synchronized (this) {
             checkAfterBytes = Math.min(
                     CHECK_BYTES_PER_LOG * Math.max(1, accounts.size()),
@@ -103,6 +107,19 @@ public final class DiskBudget {
                 logBytes = isUrgent ? -1 : logBytes;
             }
         }
+    }
+
+    /** Returns whether the disk was full when it was last measured, even if writes to preallocated files succeed. */
+    public boolean isFull() {
+        return isFull;
+    }
+
+    /** Returns the free bytes, and updates {@link #isFull}. */
+    public long measureFreeSpace() {
+        long requiredBytes = isFull ? 2 * FULL_BYTES : FULL_BYTES;
+        long freeBytes = freeBytes();
+        isFull = freeBytes < requiredBytes;
+        return freeBytes;
     }
 
     /** Returns whether the disk lacks the space for the largest snapshot, with a margin for the logs. */

@@ -4,6 +4,7 @@ import dev.pando.Readiness;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.transport.Packet;
 import java.util.Map;
@@ -25,31 +26,40 @@ public final class ClusterHealth {
     public static final String HALTED = "halted";
     public static final String DISK_FULL = "disk-full";
 
-    private static final Readiness FULL =
-            new Readiness(Readiness.State.DISK_UNWRITABLE, "This member's disk is full. Free some space.");
+    private static final Readiness FULL = new Readiness(Readiness.State.DISK_UNWRITABLE, Failures.DISK_FULL);
 
     private final NodeContext node;
     private final StatusPoller poller;
     private final Supplier<@Nullable MachineHealth> machines;
-    private final BooleanSupplier isDiskFull;
+    private final BooleanSupplier awaitsSpace;
+    private final DiskBudget disk;
 
-    /** @param machines supplies null if the member has no state machines */
+    /**
+     * @param machines supplies null if the member has no state machines
+     * @param awaitsSpace whether a write has failed for lack of space, and waits for a retry
+     */
     public ClusterHealth(
             NodeContext node,
             StatusPoller poller,
             Supplier<@Nullable MachineHealth> machines,
-            BooleanSupplier isDiskFull) {
+            BooleanSupplier awaitsSpace,
+            DiskBudget disk) {
         this.node = node;
         this.poller = poller;
         this.machines = machines;
-        this.isDiskFull = isDiskFull;
+        this.awaitsSpace = awaitsSpace;
+        this.disk = disk;
     }
 
     // This member
 
     /** Returns why this member is unhealthy; null if it is healthy. */
     public @Nullable Readiness problem() {
-        return isDiskFull.getAsBoolean() ? FULL : halt();
+        return isDiskFull() ? FULL : halt();
+    }
+
+    private boolean isDiskFull() {
+        return disk.isFull() || awaitsSpace.getAsBoolean();
     }
 
     public boolean isHealthy() {
@@ -65,7 +75,7 @@ public final class ClusterHealth {
 
     /** Returns {@link #OK}, {@link #DISK_FULL} or {@link #HALTED}. */
     public String state() {
-        return isDiskFull.getAsBoolean() ? DISK_FULL : isHealthy() ? OK : HALTED;
+        return isDiskFull() ? DISK_FULL : isHealthy() ? OK : HALTED;
     }
 
     /** Returns whether this member is halted at an entry that its leader has passed without a skip. */
@@ -85,10 +95,11 @@ public final class ClusterHealth {
      */
     public Map<String, Long> metrics(boolean isComparing, boolean isLogAtLimit, boolean reachesQuorum) {
         MachineHealth.Progress own = progress();
-        return hasMachines()
+        Map<String, Long> metrics = hasMachines()
                 ? HealthReport.metrics(
                         isComparing && !own.isHalted() ? MachineHealth.Progress.NONE : own, isLogAtLimit, reachesQuorum)
                 : Map.of();
+        return disk.isFull() && !awaitsSpace.getAsBoolean() ? HealthReport.withStoring(metrics) : metrics;
     }
 
     /** Runs a task once this member's health is known up to an index that the node has applied. */
@@ -125,6 +136,12 @@ public final class ClusterHealth {
     public String stateOf(MemberId member) {
         HealthReport report = of(member);
         return report == null ? OK : report.state();
+    }
+
+    /** Returns whether a member's disk is full, and it has also used up the space that it had preallocated. */
+    public boolean awaitsSpace(MemberId member) {
+        Packet.StatusReply status = poller.of(member);
+        return status != null && stateOf(member).equals(DISK_FULL) && !HealthReport.isStoring(status);
     }
 
     public boolean isKnownUnhealthy(MemberId member) {

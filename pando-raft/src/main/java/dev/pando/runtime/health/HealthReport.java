@@ -20,6 +20,7 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
     private static final String HALTED_INDEX = "health.haltedIndex";
     private static final String LOG_AT_LIMIT = "health.logAtLimit";
     private static final String NO_QUORUM = "health.noQuorum";
+    private static final String STORING = "health.storing";
 
     /** Returns the metrics that add to a status what it does not otherwise state. */
     static Map<String, Long> metrics(MachineHealth.Progress progress, boolean isLogAtLimit, boolean reachesQuorum) {
@@ -35,6 +36,17 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
             metrics.put(NO_QUORUM, 1L);
         }
         return metrics;
+    }
+
+    /** Adds that the member still stores entries, although its disk is full. */
+    static Map<String, Long> withStoring(Map<String, Long> metrics) {
+        Map<String, Long> extended = new TreeMap<>(metrics);
+        extended.put(STORING, 1L);
+        return extended;
+    }
+
+    static boolean isStoring(Packet.StatusReply status) {
+        return status.vitals().figures().containsKey(STORING);
     }
 
     static boolean reachesQuorum(Packet.StatusReply status) {

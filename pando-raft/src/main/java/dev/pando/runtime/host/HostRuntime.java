@@ -60,10 +60,12 @@ public final class HostRuntime {
         // A replica that is awake may be acknowledging writes to deleted files, so it is checked more often.
         ReplicaRotation awake = new ReplicaRotation(replicas::allViewsAfter, ReplicaView::isAwake);
         ReplicaRotation quiescent = new ReplicaRotation(replicas::allViewsAfter, ReplicaView::isQuiescent);
+        FullDiskWatch fullDisk = new FullDiskWatch(resources, replicas);
         resources.watchdog.start(() -> {
             awake.next().forEach(this::checkFiles);
             quiescent.next().forEach(this::checkFiles);
             resources.diskBudget.check();
+            fullDisk.check();
             resources.trash.tick();
         });
     }

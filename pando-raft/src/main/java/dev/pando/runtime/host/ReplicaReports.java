@@ -6,6 +6,7 @@ import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
@@ -40,6 +41,7 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
 
     /** @param names sorted; none for all */
     ReplicaPage pageAfter(String group, List<String> names) {
+        host.diskBudget.measureFreeSpace();
         List<HostPacket.Replica> page = new ArrayList<>();
         int rosterEntries = 0;
         Iterator<ReplicaView> views = (names.isEmpty()
@@ -84,12 +86,13 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
                     List.of(),
                     view.launch());
         }
+        String problem = problemOf(member); // lags behind the disk
         Status status = member.briefStatus();
         Roster roster = member.roster();
         return new HostPacket.Replica(
                 view.group(),
                 state,
-                problemOf(member),
+                problem.isEmpty() && host.diskBudget.isFull() ? Failures.DISK_FULL : problem,
                 view.cluster(),
                 view.id(),
                 !roster.replicas().isEmpty() && wantsNoVote(view.group()),

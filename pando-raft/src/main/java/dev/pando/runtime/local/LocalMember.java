@@ -226,6 +226,11 @@ public final class LocalMember implements Member {
         return components.statusPublisher.readiness();
     }
 
+    /** Publishes a change of health that arose outside the node, and wakes a quiescent replica to report it. */
+    public void refreshHealth() {
+        node.executeUnlessStopped(components.statusPublisher::refresh);
+    }
+
     /** Returns whether this is a host's replica that has stopped ticking because its group is idle. */
     public boolean isQuiescent() {
         return components.statusPublisher.isQuiescent();

@@ -249,7 +249,7 @@ final class ClusterSurvey {
     /** Relies on the follower's own report, because to the leader a slow link also looks like a stall. */
     private boolean cannotStore(Status.MemberStatus follower) {
         String reported = components.health.stateOf(follower.id());
-        return isUnreachable(follower) || reported.equals(DISK_FULL) || reported.equals(STALLED);
+        return isUnreachable(follower) || components.health.awaitsSpace(follower.id()) || reported.equals(STALLED);
     }
 
     private static boolean isUnreachable(Status.MemberStatus member) {

@@ -165,7 +165,8 @@ public final class NodeComponents {
                     }
                 });
         poller = new StatusPoller(node, peers::send, peers::isOutboundBusy);
-        health = new ClusterHealth(node, poller, this::machines, () -> writer.diskFull() != null);
+        health = new ClusterHealth(
+                node, poller, this::machines, () -> writer.diskFull() != null, resources.diskBudget());
         voterChecks = new VoterChecks(node, health);
         readiness = new ReadinessCheck(node, this);
         level = new ProtocolLevelManager(node, peers, config.highestLevel());

@@ -156,6 +156,10 @@ public final class RaftNode implements NodeContext {
         }
         components.unresponsiveMembers.tick();
         components.snapshots.tick();
+        if (resources.environment().groupName() == null
+                && !resources.environment().watchesDataDirectory()) {
+            resources.diskBudget().measureFreeSpace(); // no watchdog measures a disk in memory
+        }
         AsyncLogWriter writer = components.writer;
         writer.tick();
         components.exports.tick(writer.diskFull() != null);

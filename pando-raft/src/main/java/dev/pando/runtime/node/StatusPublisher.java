@@ -229,7 +229,7 @@ public final class StatusPublisher {
     }
 
     /** Called on the node's event loop. */
-    void refresh() {
+    public void refresh() {
         if (isStopped) {
             return;
         }

@@ -103,4 +103,19 @@ final class DiskPressureTest {
         assertThat(s.steps("large")).isEqualTo(steps);
         assertThat(host.disk().files().keySet()).isEqualTo(files);
     }
+
+    @Test
+    void aQuietGroupCountsNoVoterWithAFullDiskAsSpare() {
+        start(3, List.of("a"));
+        s.awaitSilence();
+
+        leaveFree(s.host(2), 0);
+        s.runFor(3_000);
+        assertThat(HostScenario.member(s.host(0), "a").status().spareVoters()).isZero();
+
+        s.awaitSilence();
+        leaveFree(s.host(2), 8 * MIB);
+        s.runFor(3_000);
+        assertThat(HostScenario.member(s.host(0), "a").status().spareVoters()).isOne();
+    }
 }

@@ -256,4 +256,23 @@ final class FullDiskTest {
         assertThat(status(leader).obstacle()).isEmpty();
         assertLogsConverge(cluster);
     }
+
+    @Test
+    void aFullDiskIsReportedBeforeAWriteFailsAndDoesNotBlockCommits() {
+        SimulatedCluster cluster = cluster(3);
+        SimulatedMachine leader = cluster.leader();
+        cluster.runFor(2_000);
+
+        cluster.othersThan(leader).forEach(FullDiskTest::fill);
+        cluster.runFor(2_000);
+        assertThat(status(leader).members())
+                .extracting(Status.MemberStatus::state)
+                .containsExactlyInAnyOrder("ok", "disk-full", "disk-full");
+        assertThat(status(leader).spareVoters()).isZero();
+        assertThat(status(leader).canCommit()).isTrue();
+
+        cluster.othersThan(leader).forEach(FullDiskTest::free);
+        cluster.runFor(2_000);
+        assertThat(status(leader).spareVoters()).isOne();
+    }
 }
