@@ -12,6 +12,7 @@ import dev.pando.cli.member.HostCommand;
 import dev.pando.cli.member.MemberCommand;
 import dev.pando.cli.member.RunCommand;
 import dev.pando.cli.offline.DumpCommand;
+import dev.pando.cli.offline.ExportCommand;
 import dev.pando.cli.offline.RecoverCommand;
 import dev.pando.cli.offline.RepairCommand;
 import dev.pando.cli.offline.VerifyCommand;
@@ -52,7 +53,7 @@ final class Commands {
     private static final List<String> NAMES = List.of("""
         run start resume join host append tail get put delete list watch quota lock locks unlock elect queue
         counter status members leave remove transfer reconfigure skip retire groups replace recover backup
-        compact verify dump repair certs shell completion version help
+        compact verify dump export repair certs shell completion version help
         """.split("\\s"));
 
     private Commands() {}
@@ -124,6 +125,7 @@ final class Commands {
             case "compact" -> new CompactCommand(environment);
             case "verify" -> new VerifyCommand(environment);
             case "dump" -> new DumpCommand(environment);
+            case "export" -> new ExportCommand(environment);
             case "repair" -> new RepairCommand(environment);
             case "certs" -> new CertsCommand(environment);
             case "shell" -> new ShellCommand(environment);

@@ -13,6 +13,8 @@ import dev.pando.storage.offline.OfflineDirectory;
 import dev.pando.storage.offline.OfflineHost;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -28,13 +30,47 @@ public final class OfflineOptions {
     @Mixin
     private ReplicaSelector replica = new ReplicaSelector();
 
+    @Option(
+            names = "--cluster",
+            paramLabel = "ID",
+            description =
+                    "With --group: use the replica whose cluster id starts with this, even if it is in the trash.")
+    private @Nullable String cluster;
+
+    /** Returns whether the options ask for one replica of a host. */
     public boolean hasGroup() {
-        return replica.group() != null;
+        return replica.group() != null || cluster != null;
     }
 
     /** Returns the directory of the member, or of the selected replica. */
     public Path memberDirectory() {
-        return replica.resolve(directory);
+        if (cluster != null && replica.group() == null) {
+            throw new CommandException(ExitCode.USAGE, "--cluster selects a host's replica; also give --group NAME");
+        }
+        return replica.resolve(directory, this::candidates);
+    }
+
+    /** Prefers the host's current replica to those in its trash. */
+    private List<Path> candidates(Path host, String group) throws IOException {
+        List<Path> found = ofCluster(OfflineHost.replicasOf(host, group));
+        if (found.isEmpty()) {
+            found = ofCluster(OfflineHost.trashedReplicasOf(host, group));
+        }
+        if (found.isEmpty() && cluster != null) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    host + " has no replica of group '" + group + "' with cluster " + cluster
+                            + "; `pando groups list` shows which hosts have one");
+        }
+        return found;
+    }
+
+    private List<Path> ofCluster(List<Path> replicas) {
+        String prefix = cluster;
+        return replicas.stream()
+                .filter(path ->
+                        prefix == null || OfflineHost.clusterOf(path).toString().startsWith(prefix))
+                .toList();
     }
 
     /** @throws CommandException with exit code 2 if the directory is in use or unreadable */

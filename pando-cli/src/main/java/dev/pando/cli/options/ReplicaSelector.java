@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 
 /** The option with which an offline command selects one replica in a stopped host's data directory. */
 public final class ReplicaSelector {
-    @Option(names = "--group", paramLabel = "NAME", description = "The group to use, if DIR is a stopped host's.")
+    @Option(names = "--group", paramLabel = "NAME", description = "The group to use, if DIR is a host's.")
     private @Nullable String group;
 
     public @Nullable String group() {
@@ -21,9 +21,18 @@ public final class ReplicaSelector {
 
     /** Returns the group's directory in a host's, or else the given directory. */
     public Path resolve(Path directory) {
+        return resolve(directory, OfflineHost::replicasOf);
+    }
+
+    /** Finds the candidates for a group's directory. */
+    interface Finder {
+        List<Path> find(Path host, String group) throws IOException;
+    }
+
+    Path resolve(Path directory, Finder finder) {
         boolean isHost = OfflineHost.isHost(directory);
         if (isHost && group != null) {
-            return replicaIn(directory, group);
+            return replicaIn(directory, group, finder);
         }
         if (isHost || group != null) {
             throw new CommandException(
@@ -36,10 +45,10 @@ public final class ReplicaSelector {
         return directory;
     }
 
-    private static Path replicaIn(Path host, String group) {
+    private static Path replicaIn(Path host, String group, Finder finder) {
         List<Path> found;
         try {
-            found = OfflineHost.replicasOf(host, group);
+            found = finder.find(host, group);
         } catch (IOException e) {
             throw new CommandException(
                     ExitCode.USAGE,
@@ -54,7 +63,7 @@ public final class ReplicaSelector {
                 found.isEmpty()
                         ? host + " has no replica of group '" + group + "'; `pando verify " + host
                                 + "` lists the groups"
-                        : "the replica of group '" + group + "' was being replaced; instead of --group, give one of "
+                        : "the host has several replicas of group '" + group + "'; instead of --group, give one of "
                                 + found);
     }
 }

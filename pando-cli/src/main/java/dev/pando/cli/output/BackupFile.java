@@ -43,20 +43,29 @@ public final class BackupFile {
     }
 
     /** Backs up the client's cluster or group. */
-    public Backup save(PandoClient connected) {
+    public Backup save(PandoClient client) {
+        return saveFrom(client::backup);
+    }
+
+    /** Writes a backup to a stream. */
+    public interface Source {
+        Backup backup(OutputStream out) throws IOException;
+    }
+
+    public Backup saveFrom(Source origin) {
         try {
-            return write(connected);
+            return write(origin);
         } catch (IOException e) {
             throw new CommandException(
                     ExitCode.FAILED, "The backup could not be written to " + file + ": " + Failures.messageOf(e), e);
         }
     }
 
-    private Backup write(PandoClient connected) throws IOException {
+    private Backup write(Source origin) throws IOException {
         Path part = file.resolveSibling(file.getFileName() + ".part");
         Backup backup;
         try {
-            backup = downloadWithRetries(connected, part);
+            backup = downloadWithRetries(origin, part);
         } catch (IOException | RuntimeException e) {
             try {
                 if (Files.isRegularFile(part)) {
@@ -75,18 +84,18 @@ public final class BackupFile {
         return backup;
     }
 
-    private Backup downloadWithRetries(PandoClient connected, Path part) throws IOException {
+    private Backup downloadWithRetries(Source origin, Path part) throws IOException {
         for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
             try {
-                return download(connected, part);
+                return download(origin, part);
             } catch (NotDoneException e) {
                 environment.err().println("pando backup: starting over: " + Failures.messageOf(e));
             }
         }
-        return download(connected, part);
+        return download(origin, part);
     }
 
-    private Backup download(PandoClient connected, Path part) throws IOException {
+    private Backup download(Source origin, Path part) throws IOException {
         try (FileChannel channel = FileChannel.open(
                         part,
                         StandardOpenOption.CREATE,
@@ -95,7 +104,7 @@ public final class BackupFile {
                 Progress progress = Progress.of(environment, "backup", -1, " MB", 1_000_000);
                 OutputStream out =
                         new BufferedOutputStream(counted(Channels.newOutputStream(channel), progress), 1 << 16)) {
-            Backup backup = connected.backup(out);
+            Backup backup = origin.backup(out);
             out.flush();
             channel.force(true);
             return backup;

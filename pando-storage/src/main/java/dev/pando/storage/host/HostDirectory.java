@@ -142,7 +142,11 @@ public final class HostDirectory implements AutoCloseable {
 
     /** Returns the directories of a group's replicas, without opening the host's. Only a replacement makes them two. */
     public static List<Path> replicasOf(Disk disk, Path directory, String group) throws IOException {
-        Path replicas = directory.resolve(HostLayout.REPLICAS);
+        return replicasIn(disk, directory.resolve(HostLayout.REPLICAS), group);
+    }
+
+    /** Like {@link #replicasOf}, in the given folder of a host's directory. */
+    public static List<Path> replicasIn(Disk disk, Path replicas, String group) throws IOException {
         return disk.list(replicas).stream()
                 .map(ReplicaName::parse)
                 .filter(name -> name != null && name.group().equals(group))

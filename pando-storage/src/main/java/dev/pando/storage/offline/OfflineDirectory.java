@@ -89,6 +89,16 @@ public final class OfflineDirectory implements AutoCloseable {
         return path;
     }
 
+    /**
+     * Opens the data as a start would, but keeps all changes in memory. Close the result before this directory.
+     *
+     * @since 0.4
+     */
+    public DataDirectory openOverlay() throws IOException {
+        replayed.checkMayStart();
+        return TrialStart.openOverlay(disk, path, LogOptions.defaults());
+    }
+
     /** Verifies every byte of the directory, and determines what would happen if the member were started. */
     public Verification verify() throws IOException {
         return verify(new ArrayList<>());

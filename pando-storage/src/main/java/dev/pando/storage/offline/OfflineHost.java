@@ -1,5 +1,6 @@
 package dev.pando.storage.offline;
 
+import dev.pando.core.membership.ClusterId;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
@@ -10,12 +11,14 @@ import dev.pando.storage.StorageException;
 import dev.pando.storage.SurveyedFile;
 import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.directory.DataDirectory;
+import dev.pando.storage.directory.Identity;
 import dev.pando.storage.files.DurableFiles;
 import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.internal.Failures;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,6 +47,32 @@ public final class OfflineHost {
     /** Returns the data directories of a group on a host: none, one, or more while a replica is being replaced. */
     public static List<Path> replicasOf(Path path, String group) throws IOException {
         return HostDirectory.replicasOf(new FileDiskForReading(), path, Objects.requireNonNull(group, "group"));
+    }
+
+    /**
+     * Returns the data directories of a group in a host's trash.
+     *
+     * @since 0.4
+     */
+    public static List<Path> trashedReplicasOf(Path path, String group) throws IOException {
+        return HostDirectory.replicasIn(new FileDiskForReading(), path.resolve(HostLayout.TRASH), group).stream()
+                .filter(Files::isDirectory) // a note's name could be that of another group's directory
+                .toList();
+    }
+
+    /**
+     * Returns the cluster of a replica's directory; {@link ClusterId#UNKNOWN} if its identity cannot be read.
+     *
+     * @since 0.4
+     */
+    public static ClusterId clusterOf(Path replica) {
+        try {
+            return DataDirectory.identityIn(new FileDiskForReading(), replica)
+                    .map(Identity::cluster)
+                    .orElse(ClusterId.UNKNOWN);
+        } catch (StorageException e) {
+            return ClusterId.UNKNOWN;
+        }
     }
 
     /**

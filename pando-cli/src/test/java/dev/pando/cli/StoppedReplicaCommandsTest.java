@@ -1,0 +1,94 @@
+package dev.pando.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Host;
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.cli.support.PandoFacade;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.recipes.ReplicatedMap;
+import dev.pando.storage.FileDisk;
+import dev.pando.storage.host.HostDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code pando export} and {@code pando verify} on the replicas that a running host does not serve. */
+@Tag("real-clock")
+@Tag("slow")
+final class StoppedReplicaCommandsTest {
+    private static final RaftOptions MAP = ReplicatedMap.register(Raft.options(), "map");
+
+    private final Cli cli = new Cli(PandoFacade.PANDO);
+
+    @TempDir
+    private Path folder;
+
+    private String data;
+    private String file;
+    private ClusterId cluster;
+
+    private Host host() {
+        return Raft.options().dataDir(Path.of(data)).host("127.0.0.1:0", group -> MAP);
+    }
+
+    private HostDirectory openStopped() throws IOException {
+        return HostDirectory.open(new FileDisk(), Path.of(data), () -> new MemberId(1, 1));
+    }
+
+    @BeforeEach
+    void writeASnapshotAndALog() {
+        data = folder.resolve("data").toString();
+        file = folder.resolve("g.backup").toString();
+        try (Host host = host()) {
+            Member member = host.start("g");
+            cluster = member.status().cluster();
+            ReplicatedMap.of(member, "map").put("early", new byte[1]);
+            member.compactAsync().join();
+            ReplicatedMap.of(member, "map").put("late", new byte[1]);
+        }
+    }
+
+    private void succeeds(String... command) {
+        int exitCode = cli.run(command);
+        assertThat(exitCode).as(cli.err()).isZero();
+    }
+
+    private void verifyExportAndRestore(Host host) {
+        succeeds("verify", data, "--group", "g", "--cluster", cluster.toString());
+        succeeds("export", data, "--group", "g", "--cluster", cluster.toString(), "--to", file);
+        succeeds("groups", "restore", "copy", "--from", file, "--replicas=1", "--via", host.address());
+        succeeds("list", "--group", "copy", "--via", host.address());
+        assertThat(cli.out()).contains("early", "late");
+    }
+
+    @Test
+    void aTrashedReplicaIsExportedWhileItsNameIsInUse() throws IOException {
+        try (HostDirectory stopped = openStopped()) {
+            stopped.trash().add(stopped.records().get(0), "Deleted.", 1);
+        }
+        try (Host host = host()) {
+            host.start("g");
+            verifyExportAndRestore(host);
+        }
+    }
+
+    @Test
+    void aRunningReplicaAndAnUnknownClusterAreRejected() {
+        try (Host host = host()) {
+            assertThat(host.member("g")).isPresent();
+            assertThat(cli.run("export", data, "--group", "g", "--to", file)).isEqualTo(2);
+            assertThat(cli.err()).contains("A running host is using");
+            assertThat(cli.run("export", data, "--group", "g", "--cluster", "x", "--to", file))
+                    .isEqualTo(2);
+            assertThat(cli.err()).contains("no replica of group 'g' with cluster x");
+            assertThat(folder).isDirectoryNotContaining("glob:**.backup*");
+        }
+    }
+}
