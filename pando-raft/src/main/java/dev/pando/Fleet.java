@@ -34,7 +34,7 @@ public record Fleet(
      * @param zone its {@link HostOptions#zone}, or empty
      * @param isDrained whether it receives no replicas until {@link Groups#undrain} is called
      * @param isVoter whether it votes in the metadata group
-     * @param condition {@code ok}, or why it receives no replicas: {@code unreachable}, {@code enrolling}, {@code full}
+     * @param condition {@code ok}, or why it receives no replicas: {@code unreachable}, {@code enrolling}, {@code fenced}, {@code full}
      *     or {@code unhealthy}. In {@link Host#fleet}, only the controller knows the condition of an enrolled host, and
      *     the other hosts report {@code unknown}
      */

@@ -110,7 +110,8 @@ public final class HostProcessOptions {
     public Started open() {
         RaftOptions common = tuning.options();
         Placement inFleet = fleet.applyTo(placement);
-        RaftOptions ofHost = network.withAccess(inFleet.applyTo(network.withAddress(common)), inFleet);
+        RaftOptions ofHost =
+                network.withAccess(inFleet.applyTo(network.withAddress(maintenance.applyTo(common))), inFleet);
         String map = content.map();
         ServedMap served = map == null || http.listen() == null ? null : new ServedMap(map);
         Optional<HttpOptions> serving = http.options(served, ofHost.tls()).map(content::serve);

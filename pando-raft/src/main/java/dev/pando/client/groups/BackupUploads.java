@@ -6,11 +6,13 @@ import dev.pando.Backup;
 import dev.pando.GroupExistsException;
 import dev.pando.InvalidDataException;
 import dev.pando.backup.BackupReader;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.Goal;
 import dev.pando.fleet.placement.NewReplicas;
 import dev.pando.fleet.placement.Placement;
 import dev.pando.fleet.plan.CreationPlan;
 import dev.pando.fleet.protocol.Request;
+import dev.pando.fleet.survey.GroupView;
 import dev.pando.fleet.survey.ReplicaState;
 import dev.pando.fleet.survey.Survey;
 import dev.pando.internal.Failures;
@@ -22,9 +24,11 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -49,8 +53,11 @@ record BackupUploads(FleetClient client, Survey survey) {
                         .toList(),
                 survey.topology(List.of()));
         Map<String, Goal.Upload> uploads = new LinkedHashMap<>();
+        Set<ClusterId> lost = new LinkedHashSet<>();
         for (String name : backups.keySet()) {
-            if (!survey.named(name).isEmpty()) {
+            List<GroupView> existing = survey.named(name);
+            existing.forEach(group -> lost.add(group.cluster()));
+            if (!existing.stream().allMatch(group -> survey.ledger().isPresent() && survey.isLost(group))) {
                 throw new GroupExistsException("Group '" + name
                         + "' already exists. Nothing has changed. Delete a group before restoring it.");
             }
@@ -61,12 +68,10 @@ record BackupUploads(FleetClient client, Survey survey) {
             uploads.put(
                     name,
                     new Goal.Upload(
-                            OperationCall.IDS.nextLong(),
-                            hosts.stream().limit(COPIES).toList(),
-                            advanceIndexBy));
+                            client.ids.nextLong(), hosts.stream().limit(COPIES).toList(), advanceIndexBy));
         }
         uploads.forEach((name, upload) -> send(Objects.requireNonNull(backups.get(name)), upload));
-        return Goal.restore(uploads, replicas);
+        return Goal.restore(uploads, replicas, lost);
     }
 
     private void send(Path backup, Goal.Upload upload) {

@@ -8,7 +8,9 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.OverloadedException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.Command;
+import dev.pando.fleet.metadata.Goal;
 import dev.pando.fleet.metadata.MetadataGroup;
+import dev.pando.fleet.plan.CreationPlan;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.NoResponseException;
@@ -30,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** The non-blocking part of {@link RemoteGroups}, which also runs in the simulator. Any thread may call it. */
@@ -43,6 +46,7 @@ public final class FleetClient {
     final List<String> given;
     final Async async;
     final long timeoutNanos;
+    final RandomGenerator ids;
 
     private final Supplier<List<String>> learned;
 
@@ -52,12 +56,23 @@ public final class FleetClient {
 
     /** @param learned returns the hosts to ask if none of the given ones responds */
     public FleetClient(
-            HostAccess hosts, EventLoop loop, List<String> given, Supplier<List<String>> learned, Duration timeout) {
+            HostAccess hosts,
+            EventLoop loop,
+            List<String> given,
+            Supplier<List<String>> learned,
+            Duration timeout,
+            RandomGenerator ids) {
+        this.ids = ids;
         this.hosts = hosts;
         this.async = new Async(loop);
         this.given = given;
         this.learned = learned;
         this.timeoutNanos = Timeouts.toNanos(timeout);
+    }
+
+    /** Returns the commands that repair a fleet. */
+    public FleetRepairs repairs() {
+        return new FleetRepairs(this);
     }
 
     /** Finds the given hosts and, if {@code all}, every host that they know; otherwise only those near standalone ones. */
@@ -158,6 +173,31 @@ public final class FleetClient {
         }
     }
 
+    /**
+     * Returns whether an ensure has nothing to do, in the cases in which recording it would fail or do harm: without a
+     * quorum; on full disks, whose last space is needed for deletions; and if it would take in another fleet or its groups.
+     */
+    public CompletableFuture<Boolean> maySkip(Goal ensure) {
+        return census(List.of(), false).thenCompose(census -> {
+            List<HostInfo> found = census.found();
+            long fleets = found.stream()
+                    .filter(host -> host.hasFleet() || host.replicas() > 0)
+                    .map(HostInfo::fleet)
+                    .distinct()
+                    .count();
+            boolean isCostly = fleets > 1
+                    || found.stream().noneMatch(HostInfo::hasQuorum)
+                    || found.stream().anyMatch(host -> host.condition().equals("full"));
+            return isCostly ? isComplete(ensure) : completedFuture(false);
+        });
+    }
+
+    /** Returns whether the groups of an ensure exist, with enough voters. */
+    public CompletableFuture<Boolean> isComplete(Goal ensure) {
+        return survey(List.of(), ensure.names()).thenApply(survey -> ensure.names().stream()
+                .allMatch(name -> CreationPlan.isComplete(ensure, survey, name)));
+    }
+
     /** Commits a command, after {@link #enrol}. Returns false if what it was to remove or cancel was gone. */
     public CompletableFuture<Boolean> commit(Command.OfClient command) {
         return hosts.run(() -> callAny(new Request.Commit(command), retryNanos()));
@@ -176,8 +216,12 @@ public final class FleetClient {
                     .orElseThrow(() -> new NotDoneException("The hosts have no fleet to rebuild."))
                     .fleet();
             List<HostInfo> members = census.found().stream()
-                    .filter(host -> host.fleet().equals(lost))
+                    .filter(host -> host.fleet().equals(lost) && !host.details().isCopy())
                     .toList();
+            if (members.isEmpty()) {
+                throw new NotDoneException(
+                        Formation.anchor(census).orElseThrow().problem());
+            }
             return Async.<HostInfo, Request.Directory>forAll(
                             members, host -> census.call(host, new Request.Read("", 0)))
                     .thenCompose(reads -> {

@@ -4,9 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import dev.pando.NoLeaderException;
+import dev.pando.NotDoneException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.fleet.metadata.Lineage;
 import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Request;
@@ -44,8 +46,12 @@ record Formation(Census census) {
                 .toList();
         List<HostInfo> waiting = found.stream()
                 .filter(host -> !(members.contains(host) && (host.isEnrolled() || isOverdue))
+                        && host.details().fence().isEmpty()
                         && (host.replicas() > 0 || !host.condition().equals("full")))
                 .toList();
+        if (anchor.details().fence().isPresent()) {
+            throw new NotDoneException(anchor.problem());
+        }
         if (waiting.isEmpty()) {
             return completedFuture(members);
         }
@@ -68,9 +74,11 @@ record Formation(Census census) {
         return found.stream()
                 .filter(host -> host.hasFleet() || !host.problem().isEmpty())
                 .min(Comparator.<HostInfo, Boolean>comparing(host -> !host.hasFleet())
+                        .thenComparing(host -> host.details().fence().isPresent())
                         .thenComparing(host -> host.lineage().isDissolved()
                                 || found.stream().anyMatch(other -> other.succeeds(host.fleet())))
                         .thenComparing(host -> !host.lineage().isDeclared())
+                        .thenComparing(host -> !host.details().isEstablished())
                         .thenComparing(host -> !host.hasQuorum())
                         .thenComparing(host -> found.stream()
                                 .noneMatch(other -> other.fleet().equals(host.fleet()) && other.replicas() > 0))
@@ -112,6 +120,9 @@ record Formation(Census census) {
                                             both.get(1).groups().stream()
                                                     .map(GroupRecord::name)
                                                     .collect(Collectors.toSet()));
+                            if (host.details().isEstablished()) {
+                                throw host.lineage().notMerged(anchor.lineage(), Lineage.ESTABLISHED);
+                            }
                             return census.call(
                                     anchor, new Request.Commit(new Command.Expect(host.address(), host.id())));
                         });

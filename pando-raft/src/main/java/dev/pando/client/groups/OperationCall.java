@@ -18,19 +18,16 @@ import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.loop.Async;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Submits an operation, or takes a recorded one, and follows it to its end. Blocks the calling thread. */
 final class OperationCall {
-    static final RandomGenerator IDS = new SecureRandom();
 
     private final FleetClient client;
     private final Consumer<Fleet.Operation> listener;
@@ -70,7 +67,7 @@ final class OperationCall {
 
     /** Returns the operation's result, or throws its failure. */
     Progress run(Goal goal) {
-        long token = IDS.nextLong() | Long.MIN_VALUE;
+        long token = client.ids.nextLong() | Long.MIN_VALUE;
         awaitChange(client.commit(new Command.Submit(token, goal)));
         Request.Update end = follow(token, client.timeoutNanos);
         Progress result = end.progress();

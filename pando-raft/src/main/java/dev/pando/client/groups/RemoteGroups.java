@@ -13,9 +13,7 @@ import dev.pando.RebalanceReport;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.Goal;
-import dev.pando.fleet.plan.CreationPlan;
 import dev.pando.fleet.plan.RebalancePlan;
-import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.fleet.survey.Census;
 import dev.pando.fleet.survey.Survey;
@@ -83,26 +81,17 @@ public final class RemoteGroups implements Groups {
     @Override
     public List<String> ensure(List<String> names, int replicas) {
         Goal goal = Goal.creation(Goal.Kind.ENSURE, names, replicas);
-        List<HostInfo> found = await(client().census(List.of(), false)).found();
-        // On full disks, the space that the metadata group has left is needed for deletions.
-        if ((found.stream().noneMatch(HostInfo::hasQuorum)
-                        || found.stream().anyMatch(host -> host.condition().equals("full")))
-                && isComplete(goal)) {
+        if (await(client().maySkip(goal))) {
             return List.of();
         }
         try {
             return goal.names().stream().filter(Set.copyOf(run(goal))::contains).toList();
         } catch (NoLeaderException e) {
-            if (isComplete(goal)) {
+            if (await(client().isComplete(goal))) {
                 return List.of();
             }
             throw e;
         }
-    }
-
-    private boolean isComplete(Goal goal) {
-        Survey survey = await(client().survey(List.of(), goal.names()));
-        return goal.names().stream().allMatch(name -> CreationPlan.isComplete(goal, survey, name));
     }
 
     @Override
@@ -147,12 +136,31 @@ public final class RemoteGroups implements Groups {
 
     @Override
     public void resume(String group, String host) {
-        new ReplicaRepair(client(), GroupNames.check(group), normalized(host)).resume();
+        awaitChange(client().repairs().resume(GroupNames.check(group), normalized(host)));
     }
 
     @Override
     public void replace(String group, String host) {
-        new ReplicaRepair(client(), GroupNames.check(group), normalized(host)).replace();
+        awaitChange(client().repairs().replace(GroupNames.check(group), normalized(host)));
+    }
+
+    @Override
+    public void adopt(String name, ClusterId cluster) {
+        if (Objects.requireNonNull(cluster, "cluster").equals(ClusterId.UNKNOWN)) {
+            throw new IllegalArgumentException(
+                    "The id " + cluster + " means an unknown cluster, which cannot be adopted.");
+        }
+        awaitChange(client().repairs().adopt(GroupNames.check(name), cluster));
+    }
+
+    @Override
+    public void merge(String host) {
+        awaitChange(client().repairs().merge(normalized(host)));
+    }
+
+    @Override
+    public boolean unfence(String host) {
+        return awaitChange(client().repairs().unfence(normalized(host)));
     }
 
     @Override
@@ -195,14 +203,7 @@ public final class RemoteGroups implements Groups {
 
     @Override
     public boolean removeHost(String host) {
-        Survey survey = surveyWith(host);
-        String address = resolve(survey, host);
-        await(client().enrol(List.of(), true));
-        if (survey.census().found().stream().anyMatch(each -> each.address().equals(address) && each.hasFleet())) {
-            throw new NotDoneException("Host " + address
-                    + " is running, and would rejoin the fleet. Drain it, stop it, and then remove it.");
-        }
-        return awaitChange(client().commit(new Command.RemoveHost(address)));
+        return awaitChange(client().repairs().removeHost(resolve(surveyWith(host), host)));
     }
 
     @Override

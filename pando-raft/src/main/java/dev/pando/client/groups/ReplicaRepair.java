@@ -1,9 +1,7 @@
 package dev.pando.client.groups;
 
-import static dev.pando.client.groups.OperationCall.await;
-import static dev.pando.client.groups.OperationCall.awaitChange;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.pando.GroupListing;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.UnknownGroupException;
@@ -16,44 +14,52 @@ import dev.pando.fleet.survey.Survey;
 import dev.pando.transport.HostPacket.Operate;
 import dev.pando.transport.HostPacket.Operation;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
-/** Resumes or replaces one replica, on its host. Neither changes where groups are, so neither needs a fleet. Blocks. */
+/** Resumes or replaces one replica, on its host. Neither changes where groups are, so neither needs a fleet. Runs on the client's loop. */
 record ReplicaRepair(FleetClient client, String name, String host) {
     private static final long SETTLE_NANOS = 3_000_000_000L;
 
-    void resume() {
-        Survey survey = survey();
-        run(
-                survey,
-                new Task.Step(
-                        survey.census().resolve(host),
-                        new Operate(0, Operation.RESUME, name, ClusterId.UNKNOWN, null, List.of())));
-        for (GroupListing.Group group : survey.listing(List.of()).groups()) {
-            if (group.isOrphan()
-                    && group.replicas().stream()
-                            .anyMatch(replica ->
-                                    replica.host().equals(survey.census().resolve(host))
-                                            && !replica.state().equals("missing"))) {
-                awaitChange(
-                        client.commit(new Command.Adopt(name, group.cluster().orElseThrow())));
+    /** An orphan is adopted instead if its name is free. Otherwise its host rejects the request, and says why. */
+    CompletableFuture<Boolean> resume() {
+        return survey().thenCompose(survey -> {
+            String address = survey.census().resolve(host);
+            ClusterId cluster = survey.reports(name).stream()
+                    .filter(report -> report.host().equals(address))
+                    .map(report -> report.replica().cluster())
+                    .findFirst()
+                    .orElse(ClusterId.UNKNOWN);
+            Task.Step step = new Task.Step(address, new Operate(0, Operation.RESUME, name, cluster, null, List.of()));
+            boolean isOrphan = survey.listing(List.of()).groups().stream()
+                    .anyMatch(group -> group.isOrphan() && group.cluster().equals(Optional.of(cluster)));
+            if (!isOrphan || !survey.named(name).isEmpty()) {
+                return run(survey, step);
             }
-        }
+            return client.commit(new Command.Adopt(name, cluster))
+                    .thenCompose(done -> client.repairs().awaitUnfenced(name, cluster))
+                    .thenCompose(done -> run(survey, step));
+        });
     }
 
-    void replace() {
-        long startNanos = client.async.loop().nanoTime();
-        Survey survey = survey();
-        while (survey.groups().stream().anyMatch(GroupView::isChanging) && client.elapsed(startNanos) < SETTLE_NANOS) {
-            await(client.hosts.run(() -> client.async.after(SETTLE_NANOS / 30)));
-            survey = survey();
-        }
+    CompletableFuture<Boolean> replace() {
+        return settledSurvey(client.async.loop().nanoTime()).thenCompose(this::replaceIn);
+    }
+
+    private CompletableFuture<Survey> settledSurvey(long startNanos) {
+        return survey().thenCompose(survey ->
+                survey.groups().stream().anyMatch(GroupView::isChanging) && client.elapsed(startNanos) < SETTLE_NANOS
+                        ? client.async.after(SETTLE_NANOS / 30).thenCompose(done -> settledSurvey(startNanos))
+                        : completedFuture(survey));
+    }
+
+    private CompletableFuture<Boolean> replaceIn(Survey survey) {
         String address = survey.census().resolve(host);
         for (GroupView group : survey.named(name)) {
             for (ReplicaState replica : group.replicas()) {
                 if (replica.host().equals(address) && (replica.role() != null || group.leader() == null)) {
-                    run(survey, replacement(group, replica));
-                    return;
+                    return run(survey, replacement(group, replica));
                 }
             }
         }
@@ -61,8 +67,8 @@ record ReplicaRepair(FleetClient client, String name, String host) {
                 "No group '" + name + "' has a member on host " + address + ". List the groups to see their hosts.");
     }
 
-    private Survey survey() {
-        return await(client.survey(List.of(host), Set.of(name)));
+    private CompletableFuture<Survey> survey() {
+        return client.survey(List.of(host), Set.of(name));
     }
 
     private Task.Step replacement(GroupView group, ReplicaState replica) {
@@ -88,16 +94,10 @@ record ReplicaRepair(FleetClient client, String name, String host) {
                 : Task.Step.joining(replica.host(), Operation.JOIN, group, replica.member());
     }
 
-    private void run(Survey survey, Task.Step step) {
-        Operate request = step.request();
-        awaitChange(client.hosts.run(() -> client.hosts.operate(
-                survey.census().route(step.host()),
-                new Operate(
-                        OperationCall.IDS.nextLong(),
-                        request.operation(),
-                        name,
-                        request.cluster(),
-                        request.member(),
-                        request.via()))));
+    private CompletableFuture<Boolean> run(Survey survey, Task.Step step) {
+        Operate planned = step.request();
+        Operate request = new Operate(
+                client.ids.nextLong(), planned.operation(), name, planned.cluster(), planned.member(), planned.via());
+        return client.hosts.operate(survey.census().route(step.host()), request).thenApply(done -> true);
     }
 }

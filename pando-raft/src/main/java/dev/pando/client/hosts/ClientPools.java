@@ -94,7 +94,7 @@ final class ClientPools {
 
         @Override
         public KnownAddresses addresses(EventLoop loop) {
-            return connections.addresses(group, loop);
+            return connections.addresses(group, loop, channels);
         }
 
         @Override

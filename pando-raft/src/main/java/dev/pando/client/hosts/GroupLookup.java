@@ -7,6 +7,7 @@ import dev.pando.client.connection.GroupLocator.Placement;
 import dev.pando.client.connection.GroupLocator.Request;
 import dev.pando.client.hosts.HostRequests.Located;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.protocol.Ownership;
 import dev.pando.internal.Failures;
 import dev.pando.internal.loop.EventLoop;
 import java.util.ArrayList;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * name that was started twice. Only if none runs the group does it ask all known hosts and those that they name. A
  * client that has a cluster asks all at once, and takes the first address that is new to it.
  *
- * <p>In a fleet, only the metadata group can tell that a group does not exist.
+ * <p>In a fleet, only the metadata group can tell that a group does not exist. Of two clusters, the lookup takes
+ * the one that a host records as the successor. Without such a record, it fails.
  */
 final class GroupLookup {
     /** How long an unresponsive host delays a lookup. It delays later ones only after it has responded again. */
@@ -45,6 +47,7 @@ final class GroupLookup {
     private final KnownHosts hosts;
     private final EventLoop loop;
     private final Function<String, CompletableFuture<Located>> ask;
+    private final Consumer<UsedClusters.Use> onChosen;
     private final Consumer<Placement> onResult;
 
     /** In the order in which they were asked, which is the order of preference. */
@@ -66,7 +69,9 @@ final class GroupLookup {
             KnownHosts hosts,
             EventLoop loop,
             Function<String, CompletableFuture<Located>> ask,
+            Consumer<UsedClusters.Use> onChosen,
             Consumer<Placement> onResult) {
+        this.onChosen = onChosen;
         this.group = group;
         this.wanted = request.cluster();
         this.tried = request.tried();
@@ -161,6 +166,35 @@ final class GroupLookup {
                                 && !other.recorded().contains(located.cluster()));
     }
 
+    /** Returns whether the client's own history, or another host's record, rules out a host's cluster. */
+    private boolean isSuperseded(Located located) {
+        ClusterId cluster = located.cluster();
+        if (cluster == null || hasCluster()) {
+            return false;
+        }
+        Ownership own = located.ownership();
+        return hosts.usedClusters()
+                        .successorOf(group, new UsedClusters.Use(cluster, own))
+                        .isPresent()
+                || responses.values().stream()
+                        .map(Located::ownership)
+                        .anyMatch(other -> other.superseded().contains(cluster) && !own.isNewerThan(other));
+    }
+
+    /** Returns the owners that the given hosts' fleets have confirmed, whether or not they run. */
+    private Set<ClusterId> recordedOwners() {
+        Set<ClusterId> owners = new LinkedHashSet<>();
+        for (Map.Entry<String, Located> response : responses.entrySet()) {
+            Located located = response.getValue();
+            boolean isLatest = responses.values().stream()
+                    .noneMatch(other -> other.ownership().isNewerThan(located.ownership()));
+            if (isLatest && hosts.given().contains(response.getKey())) {
+                owners.addAll(Objects.requireNonNullElse(located.recorded(), List.of()));
+            }
+        }
+        return owners;
+    }
+
     /** Returns whether the group's fleet has confirmed that the group is gone. */
     private boolean isRecordedAsAbsent() {
         List<Located> confirmed = responses.values().stream()
@@ -188,7 +222,8 @@ final class GroupLookup {
         return asked.stream()
                 .filter(address -> responses.containsKey(address)
                         && condition.test(responses.get(address))
-                        && !isOutdated(address, responses.get(address)))
+                        && !isOutdated(address, responses.get(address))
+                        && !isSuperseded(responses.get(address)))
                 .toList();
     }
 
@@ -196,16 +231,48 @@ final class GroupLookup {
         isDone = true;
         timer.cancel();
         Map<ClusterId, List<String>> clusters = clustersAt(found);
-        if (clusters.size() > 1) {
-            onResult.accept(failed(new GroupExistsException("Group '" + group + "' was started more than once: "
-                    + describe(clusters) + ". Connect only to the hosts of one cluster, and delete the group on the"
-                    + " others.")));
+        Map<ClusterId, List<String>> rivals = new LinkedHashMap<>(clusters);
+        if (!hasCluster()) {
+            recordedOwners().forEach(owner -> rivals.putIfAbsent(owner, List.of()));
+        }
+        if (rivals.size() > 1) {
+            onResult.accept(
+                    failed(
+                            new GroupExistsException(
+                                    "Group '" + group + "' was started more than once, or recovered twice: "
+                                            + describe(rivals)
+                                            + ". Connect only to the hosts of one cluster, or choose one: pando groups list shows how.")));
         } else if (clusters.size() == 1) {
+            if (!hasCluster()) {
+                onChosen.accept(
+                        new UsedClusters.Use(clusters.keySet().iterator().next(), newestOwnership(found)));
+            }
             RaftException replaced = tried.containsAll(found) ? replaced() : null;
             onResult.accept(new Placement(clusters.keySet().iterator().next(), found, "", null, replaced));
         } else {
             onResult.accept(notFound());
         }
+    }
+
+    private Ownership newestOwnership(List<String> addresses) {
+        return addresses.stream()
+                .map(address -> Objects.requireNonNull(responses.get(address)).ownership())
+                .reduce((first, second) -> second.isNewerThan(first) ? second : first)
+                .orElseThrow();
+    }
+
+    /** Returns why the hosts' replicas are of no use, as sentences that each start with a space. */
+    private String explanations() {
+        Set<String> sentences = new LinkedHashSet<>();
+        responses.forEach((address, located) -> {
+            if (isSuperseded(located)) {
+                sentences.add(" Host " + address + " runs cluster " + located.cluster()
+                        + ", which another cluster has replaced.");
+            } else if (!located.ownership().problem().isEmpty()) {
+                sentences.add(" " + located.ownership().problem());
+            }
+        });
+        return String.join("", sentences);
     }
 
     private Placement notFound() {
@@ -219,7 +286,11 @@ final class GroupLookup {
                     ? " No host that responded has group '" + group + "'."
                     : " The replica of group '" + group + "' on " + list(stopped) + " is not running.";
             return new Placement(
-                    ClusterId.UNKNOWN, List.of(), replicas + String.join("", errors.values()), null, replaced());
+                    ClusterId.UNKNOWN,
+                    List.of(),
+                    replicas + String.join("", errors.values()) + explanations(),
+                    null,
+                    replaced());
         }
         String responders = list(hostsWith(located -> true));
         if (!hasCluster()) {
@@ -286,7 +357,8 @@ final class GroupLookup {
 
     private static String describe(Map<ClusterId, List<String>> clusters) {
         return clusters.entrySet().stream()
-                .map(cluster -> "cluster " + cluster.getKey() + " on " + list(cluster.getValue()))
+                .map(cluster -> "cluster " + cluster.getKey()
+                        + (cluster.getValue().isEmpty() ? "" : " on " + list(cluster.getValue())))
                 .collect(Collectors.joining(" and "));
     }
 

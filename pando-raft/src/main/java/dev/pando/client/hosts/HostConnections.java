@@ -33,13 +33,14 @@ public final class HostConnections {
     /** Returns a client for the simulator. It finds the group on its first use. */
     public ThreadlessClient threadlessClient(String group, EventLoop loop, RandomGenerator random, long sessionTtlMs) {
         GroupNames.check(group);
-        return new ThreadlessClient(loop, channels(group), random, addresses(group, loop), sessionTtlMs);
+        Transport channels = channels(group);
+        return new ThreadlessClient(loop, channels, random, addresses(group, loop, channels), sessionTtlMs);
     }
 
     /** Returns a client of the fleet for the simulator. */
-    public FleetClient fleetClient(EventLoop loop, Duration timeout) {
+    public FleetClient fleetClient(EventLoop loop, Duration timeout, RandomGenerator ids) {
         return new FleetClient(
-                new HostRequests(channels(Multiplexer.ADMIN), loop), loop, hosts.given(), hosts::all, timeout);
+                new HostRequests(channels(Multiplexer.ADMIN), loop), loop, hosts.given(), hosts::all, timeout, ids);
     }
 
     /** Returns a new transport, whose connections are channels to a group's replicas or to the hosts themselves. */
@@ -47,12 +48,19 @@ public final class HostConnections {
         return multiplexer.channels(group);
     }
 
-    /** Returns the addresses for a group's client that runs on this loop. */
-    KnownAddresses addresses(String group, EventLoop loop) {
+    /** Returns the addresses for a group's client that runs on this loop. Its channels close if its cluster is superseded. */
+    KnownAddresses addresses(String group, EventLoop loop, Transport channels) {
         Transport admin = channels(Multiplexer.ADMIN);
         HostRequests requests = new HostRequests(admin, loop);
         return new KnownAddresses(
-                group, new HostsLocator(group, hosts, loop, address -> requests.locate(address, group), admin::close));
+                group,
+                new HostsLocator(
+                        group,
+                        hosts,
+                        loop,
+                        address -> requests.locate(address, group),
+                        admin::close,
+                        () -> loop.execute(channels::close)));
     }
 
     /** Closes the connections, but not the network transport. */

@@ -6,6 +6,7 @@ import dev.pando.client.groups.HostAccess;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.RecordCodec;
 import dev.pando.fleet.protocol.HostInfo;
+import dev.pando.fleet.protocol.Ownership;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.call.PendingCalls;
@@ -50,7 +51,18 @@ public final class HostRequests implements HostAccess {
             boolean hasReplica,
             List<String> otherHosts,
             boolean isInFleet,
-            @Nullable List<ClusterId> recorded) {
+            @Nullable List<ClusterId> recorded,
+            Ownership ownership) {
+        /** Creates the response of a host that reports no ownership. */
+        public Located(
+                @Nullable ClusterId cluster,
+                boolean hasReplica,
+                List<String> otherHosts,
+                boolean isInFleet,
+                @Nullable List<ClusterId> recorded) {
+            this(cluster, hasReplica, otherHosts, isInFleet, recorded, Ownership.NONE);
+        }
+
         /** Creates the response of a standalone host. */
         public Located(@Nullable ClusterId cluster, boolean hasReplica, List<String> otherHosts) {
             this(cluster, hasReplica, otherHosts, false, null);
@@ -78,7 +90,8 @@ public final class HostRequests implements HostAccess {
                     replica.hasReplica(),
                     replica.otherHosts(),
                     found.isInFleet(),
-                    found.clusters().orElse(null));
+                    found.clusters().orElse(null),
+                    found.ownership().orElse(Ownership.NONE));
         }));
     }
 

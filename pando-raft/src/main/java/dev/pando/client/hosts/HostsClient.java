@@ -12,6 +12,7 @@ import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.mux.Multiplexer;
 import dev.pando.transport.Transport;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -90,7 +91,7 @@ public final class HostsClient extends GrouplessClient {
         if (fleet == null) {
             EventLoop loop = pools().newLoop();
             requests = new HostRequests(pools().connections().channels(Multiplexer.ADMIN), loop);
-            fleet = new FleetClient(requests, loop, hosts.given(), hosts::all, timeout);
+            fleet = new FleetClient(requests, loop, hosts.given(), hosts::all, timeout, new SecureRandom());
         }
         return fleet;
     }

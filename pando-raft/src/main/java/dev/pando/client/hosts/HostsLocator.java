@@ -1,10 +1,15 @@
 package dev.pando.client.hosts;
 
+import dev.pando.RaftException;
 import dev.pando.UnknownGroupException;
 import dev.pando.client.connection.GroupLocator;
 import dev.pando.client.hosts.HostRequests.Located;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.placement.Placement;
+import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.loop.EventLoop;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -13,28 +18,66 @@ import java.util.function.Function;
  * Finds a group by asking the hosts. It reports the group as unknown only after two rounds in a row: a moving group can
  * elude one, if its new host is asked before the move and its old host after. Runs on the event loop of the group's
  * client.
- *
- * @param ask asks one host; its future completes in a later task of the loop
- * @param onClose closes the channels of the requests in flight
  */
-record HostsLocator(
-        String group,
-        KnownHosts hosts,
-        EventLoop loop,
-        Function<String, CompletableFuture<Located>> ask,
-        Runnable onClose)
-        implements GroupLocator {
+final class HostsLocator implements GroupLocator {
+    private final String group;
+    private final KnownHosts hosts;
+    private final EventLoop loop;
+    private final Function<String, CompletableFuture<Located>> ask;
+    private final Runnable onClose;
+    private final Runnable onSuperseded;
+
+    /** Whether another client of the same hosts has opened a successor of this client's cluster. Set by any thread. */
+    private volatile boolean isSuperseded;
+
+    private boolean isClosed;
+
+    /**
+     * @param ask asks one host; its future completes in a later task of the loop
+     * @param onClose closes the channels of the requests in flight
+     * @param disconnect closes the channels to the group's replicas; any thread may run it
+     */
+    HostsLocator(
+            String group,
+            KnownHosts hosts,
+            EventLoop loop,
+            Function<String, CompletableFuture<Located>> ask,
+            Runnable onClose,
+            Runnable disconnect) {
+        this.group = group;
+        this.hosts = hosts;
+        this.loop = loop;
+        this.ask = ask;
+        this.onClose = onClose;
+        this.onSuperseded = () -> {
+            isSuperseded = true;
+            disconnect.run();
+        };
+    }
 
     @Override
     public void locate(Request request, Consumer<Placement> onResult) {
+        if (isSuperseded) {
+            RaftException failure = new UnknownGroupException(
+                    "Group '" + group + "' (cluster " + request.cluster()
+                            + ") was deleted or replaced. The name now belongs to another cluster; open a new client to use that.");
+            loop.execute(() -> onResult.accept(new Placement(ClusterId.UNKNOWN, List.of(), "", failure)));
+            return;
+        }
         Consumer<Placement> onFirstRound = placement -> {
             if (placement.failure() instanceof UnknownGroupException) {
-                new GroupLookup(group, request, hosts, loop, ask, onResult).start();
+                new GroupLookup(group, request, hosts, loop, ask, this::onChosen, onResult).start();
             } else {
                 onResult.accept(placement);
             }
         };
-        new GroupLookup(group, request, hosts, loop, ask, onFirstRound).start();
+        new GroupLookup(group, request, hosts, loop, ask, this::onChosen, onFirstRound).start();
+    }
+
+    private void onChosen(UsedClusters.Use use) {
+        if (!isClosed) {
+            hosts.usedClusters().opened(group, use, onSuperseded);
+        }
     }
 
     @Override
@@ -49,6 +92,8 @@ record HostsLocator(
 
     @Override
     public void close() {
+        isClosed = true;
+        hosts.usedClusters().closed(group, onSuperseded);
         onClose.run();
     }
 }

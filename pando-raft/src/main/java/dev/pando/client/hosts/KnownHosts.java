@@ -30,6 +30,7 @@ final class KnownHosts {
     private static final long MAX_GAP_NANOS = TimeUnit.SECONDS.toNanos(6);
 
     private final List<String> given;
+    private final UsedClusters usedClusters = new UsedClusters();
 
     // Guarded by this.
     private final Set<String> learned = new LinkedHashSet<>();
@@ -49,6 +50,10 @@ final class KnownHosts {
 
     KnownHosts(List<String> given) {
         this.given = KnownAddresses.normalize(given);
+    }
+
+    UsedClusters usedClusters() {
+        return usedClusters;
     }
 
     List<String> given() {

@@ -2,6 +2,7 @@ package dev.pando.fleet.controller;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.Metadata;
 import dev.pando.internal.loop.SingleFlight;
@@ -18,6 +19,7 @@ public final class Controller {
     private final MetadataVoters voters;
     private final TaskRunner tasks;
     private final SingleFlight takeOver;
+    private final SingleFlight upgrade = new SingleFlight(this::upgrade);
     private final Set<Long> started = new HashSet<>();
     private boolean hasTakenOver;
 
@@ -50,6 +52,20 @@ public final class Controller {
                 }));
     }
 
+    /** Starts the ledger once every host is known to support it. The command raises the protocol level. */
+    private CompletableFuture<?> upgrade() {
+        Metadata state = mandate.state();
+        if (state.ledger().isPresent() || !state.whyIncomplete().isEmpty()) {
+            return completedFuture(true);
+        }
+        boolean isSupported = mandate.group().member().status().members().stream()
+                .allMatch(member -> member.protocolLevel() >= FeatureLevel.FLEET_LEDGER);
+        return isSupported
+                ? mandate.submit(new Command.Upgrade())
+                        .thenCompose(done -> mandate.group().refresh())
+                : completedFuture(true);
+    }
+
     /** Called once per election timeout. */
     public void tick() {
         if (hasTakenOver) {
@@ -63,6 +79,7 @@ public final class Controller {
     /** Called after the metadata has changed. */
     public void onChange() {
         if (hasTakenOver) {
+            upgrade.run();
             start(mandate.state(), false);
         }
     }

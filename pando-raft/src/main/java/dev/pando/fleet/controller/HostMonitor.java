@@ -1,9 +1,9 @@
 package dev.pando.fleet.controller;
 
-import dev.pando.NoLeaderException;
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.Goal;
 import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.fleet.metadata.HostRecord;
 import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
@@ -24,13 +24,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Polls the hosts that are not enrolled, or that the metadata group does not reach. It invites those that respond, and
- * replaces those that stay down. A healthy fleet causes no requests.
+ * replaces those that stay down. It also looks for lost hosts now and then, which may not know whom to ask
+ * when they return. Apart from that, a healthy fleet causes no requests.
  */
 final class HostMonitor {
     private static final int REPLACE_PARALLELISM = 2;
 
     /** The least time between two attempts to replace a host. */
     private static final int REPLACE_RETRY_ELECTIONS = 60;
+
+    private static final int LOST_POLL_ELECTIONS = 5;
 
     private final Mandate mandate;
     private final @Nullable Duration replaceAfter;
@@ -44,6 +47,8 @@ final class HostMonitor {
 
     /** When many hosts were last down. Those that return late get the whole time again. */
     private long outageNanos;
+
+    private long ticks;
 
     HostMonitor(Mandate mandate, @Nullable Duration replaceAfter) {
         this.mandate = mandate;
@@ -60,6 +65,10 @@ final class HostMonitor {
         downNanos.keySet().retainAll(suspects);
         attemptNanos.keySet().retainAll(downNanos.keySet());
         suspects.stream().filter(polled::add).forEach(this::poll);
+        if (ticks % LOST_POLL_ELECTIONS == 0) {
+            mandate.state().ledger().ifPresent(ledger -> ledger.lostHosts().forEach(this::pollLost));
+        }
+        ticks++;
         if (replaceAfter != null && !downNanos.isEmpty()) {
             replaceOverdue(Timeouts.toNanos(replaceAfter));
         }
@@ -77,20 +86,27 @@ final class HostMonitor {
     /** Asks all hosts about themselves, and waits only briefly for those that seem to be down. */
     CompletableFuture<Census> census() {
         Set<String> suspects = unreachable();
+        Hosts impatient = mandate.hosts().within(mandate.async(), mandate.electionNanos() / 2);
         Hosts withShortTimeout = new Hosts() {
             @Override
             public <T> CompletableFuture<T> call(String address, Request<T> request) {
-                CompletableFuture<T> response = mandate.hosts().call(address, request);
-                return suspects.remove(address)
-                        ? mandate.async()
-                                .within(
-                                        mandate.electionNanos() / 2,
-                                        response,
-                                        () -> new NoLeaderException("Host " + address + " did not respond."))
-                        : response;
+                boolean isSuspect = suspects.remove(address);
+                return (isSuspect ? impatient : mandate.hosts()).call(address, request);
             }
         };
         return Census.take(withShortTimeout, mandate.state().hosts().keySet(), host -> false);
+    }
+
+    private void pollLost(HostRecord lost) {
+        String address = lost.address();
+        if (mandate.state().hosts().containsKey(address) || polled.contains(address)) {
+            return;
+        }
+        polled.add(address);
+        mandate.hosts()
+                .call(address, new Request.Describe())
+                .thenCompose(host -> invitations.invite(address, host))
+                .whenComplete((done, failure) -> polled.remove(address));
     }
 
     private void poll(String address) {

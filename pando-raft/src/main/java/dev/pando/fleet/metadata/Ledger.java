@@ -71,6 +71,11 @@ public record Ledger(
 
     /** Notes that a host is enrolled. A host whose id was never known is recognized by its address. */
     void removeLostHost(String address, @Nullable MemberId id) {
+        if (origin.relocations().stream()
+                .anyMatch(moved ->
+                        moved.host().equals(id) && !moved.formerAddress().equals(address))) {
+            return; // the controller keeps looking for an original at the former address
+        }
         lostHosts.removeIf(lost ->
                 lost.id() == null ? lost.address().equals(address) : lost.id().equals(id));
     }

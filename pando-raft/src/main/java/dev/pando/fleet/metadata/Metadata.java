@@ -145,7 +145,7 @@ public record Metadata(
                 && (isRebuilt || hasCreatedGroups || whyIncomplete().isEmpty());
     }
 
-    /** Returns the names that have an orphan, a conflict, or a cluster that has replaced another. */
+    /** Returns the names that have an orphan, a conflict, or a cluster that has replaced another or left the trash. */
     public List<String> contestedNames() {
         return groups.values().stream()
                 .filter(this::isContested)
@@ -157,6 +157,7 @@ public record Metadata(
         GroupRecord first = clusters.get(0);
         return clusters.size() > 1
                 || first.isOrphan()
+                || hasTombstone(first.cluster())
                 || !successionOf(first.cluster()).predecessors().isEmpty();
     }
 

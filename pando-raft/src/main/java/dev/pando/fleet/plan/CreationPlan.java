@@ -69,11 +69,7 @@ public final class CreationPlan {
         return clusters.size() == 1
                 && !clusters.get(0).cluster().equals(ClusterId.UNKNOWN)
                 && (goal.kind() != Goal.Kind.ENSURE
-                        || (clusters.get(0).voters() >= goal.replicas() && !isLost(clusters.get(0))));
-    }
-
-    private static boolean isLost(GroupView group) {
-        return group.replicas().stream().allMatch(replica -> replica.state() == ReplicaState.State.MISSING);
+                        || (clusters.get(0).voters() >= goal.replicas() && !survey.isLost(clusters.get(0))));
     }
 
     /** @param names the incomplete groups */
@@ -94,6 +90,12 @@ public final class CreationPlan {
     private Task create(String name) {
         if (!state.whyIncomplete().isEmpty()) {
             throw new NoLeaderException(state.whyIncomplete());
+        }
+        for (GroupView.Report report : survey.reports(name)) {
+            if (state.isUnknown(name, report.replica().cluster())) {
+                throw new NoLeaderException("Host " + report.host() + " has a replica of group '" + name
+                        + "' that the fleet has not imported yet." + " Retry shortly, or list the groups to see why.");
+            }
         }
         Goal.Upload backup = goal.backups().get(name);
         List<String> hosts = new ArrayList<>();
@@ -128,7 +130,9 @@ public final class CreationPlan {
     private Task extend(GroupView group) {
         if (group.clusters() > 1 || group.leader() == null || group.isChanging()) {
             String message = "Group '" + group.name() + "' exists, but cannot be completed now. " + group.trouble()
-                    + (isLost(group) ? " Delete it, and then create or restore it." : "");
+                    + (survey.isLost(group)
+                            ? " All its replicas are lost. Restore it from a backup, or delete it."
+                            : "");
             throw goal.kind() == Goal.Kind.ENSURE ? new NotDoneException(message) : new GroupExistsException(message);
         }
         List<Task.Step> steps = group.replicas().stream()

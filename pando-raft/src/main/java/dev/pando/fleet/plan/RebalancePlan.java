@@ -102,6 +102,7 @@ public final class RebalancePlan {
     private @Nullable RaftException whyNotDrained() {
         for (String host : goal.hosts()) {
             List<GroupView> left = survey.groups().stream()
+                    .filter(group -> !survey.isLost(group))
                     .filter(group -> group.hosts(replica -> replica.role() != null || group.leader() == null)
                             .contains(host))
                     .toList();

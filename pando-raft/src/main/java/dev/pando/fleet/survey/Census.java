@@ -169,7 +169,9 @@ public final class Census {
                 new Request.Bootstrap(
                         replaced,
                         members.stream()
-                                .filter(host -> host.hasFleet() || host.replicas() > 0)
+                                .filter(host -> host.hasFleet()
+                                        || host.replicas() > 0
+                                        || !host.details().supportsLedger())
                                 .flatMap(host -> Stream.concat(
                                         Stream.of(host.address()),
                                         host.hasFleet() ? host.neighbours().stream() : Stream.empty()))

@@ -43,7 +43,7 @@ final class DirectCalls {
         ClusterId cluster =
                 group.state().lineage().issue(resources.environment().random());
         Supplier<CompletableFuture<Boolean>> clear =
-                () -> reconciler.collect(Stream.ofNullable(host.view(name)).toList());
+                () -> reconciler.collect(Stream.ofNullable(host.view(name)).toList(), true);
         starting.add(cluster);
         return clear.get()
                 .thenCompose(done -> group.submit(new Command.Bind(name, cluster, 0, resources.address())))

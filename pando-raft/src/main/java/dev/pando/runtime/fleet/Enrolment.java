@@ -21,8 +21,10 @@ import dev.pando.internal.loop.Async;
 import dev.pando.runtime.bootstrap.Discovered;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.PeerDiscovery;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.FleetMembership;
+import dev.pando.storage.host.HostFence;
 import dev.pando.transport.HostPacket.Operate;
 import dev.pando.transport.HostPacket.Operation;
 import java.io.IOException;
@@ -41,6 +43,8 @@ final class Enrolment {
     private final FleetHost.Resources resources;
     private final Hosts hosts;
     private final Async async;
+    private final Screening screening;
+    private final CopyDetector copies;
 
     /** The other peers, or the hosts to join. */
     private final List<String> seeds;
@@ -53,7 +57,15 @@ final class Enrolment {
     /** Read by any thread. */
     private volatile String problem = HostInfo.ENTERING;
 
-    Enrolment(FleetHost host, FleetHost.Resources resources, Hosts hosts, Async async) {
+    Enrolment(
+            FleetHost host,
+            FleetHost.Resources resources,
+            Hosts hosts,
+            Async async,
+            Screening screening,
+            CopyDetector copies) {
+        this.screening = screening;
+        this.copies = copies;
         this.host = host;
         this.resources = resources;
         this.hosts = hosts;
@@ -92,10 +104,26 @@ final class Enrolment {
         return resources.directory().fleet().contacts();
     }
 
+    /** Returns the host's address when it was last in contact with its fleet, if that differs. Called by any thread. */
+    String formerAddress() {
+        String saved = resources.directory().fleet().address();
+        return saved.equals(resources.address()) ? "" : saved;
+    }
+
+    /** Returns the addresses at which other hosts may know of this host's fleet, or of its successor. */
+    List<String> otherHosts() {
+        Stream<String> disputing = copies.fence().map(HostFence::otherHost).stream();
+        return Stream.of(seeds.stream(), contacts().stream(), Stream.of(formerAddress()), disputing)
+                .flatMap(addresses -> addresses)
+                .filter(address -> !address.isEmpty() && !address.equals(resources.address()))
+                .distinct()
+                .toList();
+    }
+
     /** Takes one step towards a replica that is in contact with its fleet. */
     CompletableFuture<?> advance() {
         ReplicaView replica = host.view(GroupNames.METADATA);
-        if (isBootstrapping) {
+        if (isBootstrapping || copies.stopsMetadata()) {
             return completedFuture(true);
         }
         if (replica != null
@@ -104,15 +132,12 @@ final class Enrolment {
                                 || replica.cluster().equals(ClusterId.UNKNOWN)))) {
             return async.onLoop(host.purge(replica));
         }
-        List<String> others = Stream.concat(seeds.stream(), contacts().stream())
-                .filter(address -> !address.equals(resources.address()))
-                .distinct()
-                .toList();
+        List<String> others = otherHosts();
         if (hasFleet()) {
             return Async.forAll(
                             others,
                             address -> Async.succeeds(
-                                    hosts.call(address, new Request.Describe()).thenApply(this::follow)))
+                                    hosts.call(address, new Request.Describe()).thenCompose(this::meet)))
                     .thenRun(() -> launch(List.of()));
         }
         return isStandalone()
@@ -127,9 +152,23 @@ final class Enrolment {
                         });
     }
 
+    /** Like {@link #follow}, once the replicas that the other host knows to be outdated have stopped. */
+    CompletableFuture<Boolean> meet(HostInfo other) {
+        ClusterId before = fleet();
+        return screening.meet(other).thenApply(mayFollow -> {
+            if (!mayFollow || !before.equals(fleet())) {
+                return false;
+            }
+            return follow(other);
+        });
+    }
+
     /** Enters another host's fleet, if this host has none or one that was succeeded. Returns whether both now share it. */
-    boolean follow(HostInfo other) {
-        if (isBootstrapping || !other.hasFleet() || other.lineage().isDissolved()) {
+    private boolean follow(HostInfo other) {
+        if (isBootstrapping
+                || other.details().isCopy()
+                || !other.hasFleet()
+                || other.lineage().isDissolved()) {
             return false;
         }
         List<String> via = Stream.concat(Stream.of(other.address()), other.neighbours().stream())
@@ -139,6 +178,7 @@ final class Enrolment {
         if (!hasFleet() || other.succeeds(fleet())) {
             stopDiscovery();
             save(other.fleet(), via);
+            copies.onFleetChanged();
             problem = HostInfo.ENTERING;
             resources.log().info("This host enters fleet {} through {}.", other.fleet(), other.address());
         }
@@ -160,7 +200,7 @@ final class Enrolment {
                                 || async.loop().nanoTime() - nextRepairNanos < 0)) {
             return;
         }
-        if (replica != null && !resources.directory().fleet().address().equals(resources.address())) {
+        if (replica != null && !formerAddress().isEmpty()) {
             // This may be a copy of another host's directory, which must not take the place of the original.
             problem = replica.problem();
             return;
@@ -207,9 +247,10 @@ final class Enrolment {
                                     resources.options().peers().stream()
                                             .map(HostRecord::expected)
                                             .toList(),
+                                    List.of(),
                                     List.of())
                             : hosts.call(found.via().get(0), new Request.Describe())
-                                    .thenApply(this::follow))
+                                    .thenCompose(this::meet))
                     .whenComplete((done, failure) -> discovery = null);
         }
         return completedFuture(true);
@@ -221,8 +262,13 @@ final class Enrolment {
         }
     }
 
-    /** Starts a new fleet. No other host learns of it until this host has recorded it, so a crash leaves nothing in use. */
-    CompletableFuture<Boolean> bootstrap(boolean isDeclared, List<HostRecord> expected, List<ClusterId> predecessors) {
+    /**
+     * Starts a new fleet. No other host learns of it until this host has recorded it, so a crash leaves nothing in use.
+     *
+     * @param inheritance the commands that carry over a predecessor's records
+     */
+    CompletableFuture<Boolean> bootstrap(
+            boolean isDeclared, List<HostRecord> expected, List<ClusterId> predecessors, List<Command> inheritance) {
         if (isBootstrapping) {
             return completedFuture(false);
         }
@@ -232,12 +278,13 @@ final class Enrolment {
         ReplicaView old = host.view(GroupNames.METADATA);
         return (old == null ? completedFuture(true) : async.onLoop(host.purge(old)))
                 .thenCompose(purged -> run(Operation.START, id, List.of()))
-                .thenCompose(started -> new MetadataGroup(
-                                Objects.requireNonNull(Objects.requireNonNull(host.view(GroupNames.METADATA))
-                                        .member()),
-                                async,
-                                resources.electionNanos())
-                        .submit(new Command.Init(Lineage.of(id, isDeclared, predecessors), expected)))
+                .thenCompose(started -> {
+                    LocalMember member = Objects.requireNonNull(Objects.requireNonNull(host.view(GroupNames.METADATA))
+                            .member());
+                    MetadataGroup group = new MetadataGroup(member, async, resources.electionNanos());
+                    return group.submit(new Command.Init(Lineage.of(id, isDeclared, predecessors), expected))
+                            .thenCompose(done -> Async.inOrder(inheritance, group::submit));
+                })
                 .thenApply(done -> {
                     save(id, expected.stream().map(HostRecord::address).toList());
                     resources.log().info("This host has formed fleet {}.", id);

@@ -7,6 +7,7 @@ import dev.pando.Member;
 import dev.pando.NoLeaderException;
 import dev.pando.RaftOptions;
 import dev.pando.client.hosts.HostRequests;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.controller.Controller;
 import dev.pando.fleet.controller.Mandate;
@@ -25,6 +26,7 @@ import dev.pando.internal.loop.SingleFlight;
 import dev.pando.mux.Multiplexer;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
+import dev.pando.storage.host.Standing;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -51,10 +53,14 @@ public final class FleetAgent implements Hosts {
     final FleetHost.Resources resources;
     final Async async;
     final Enrolment enrolment;
+    final CopyDetector copies;
+    final EmptyHosts emptyHosts;
     final Activations activations = new Activations();
 
     private final HostRequests requests;
     private final DirectCalls direct;
+    private final Screening screening;
+    private final SingleFlight reviewFence = new SingleFlight(this::reviewFence);
     private final FleetServer server;
     private final SingleFlight enrol;
     private final SingleFlight refresh = new SingleFlight(this::refresh);
@@ -81,7 +87,10 @@ public final class FleetAgent implements Hosts {
         this.resources = resources;
         this.async = new Async(loop);
         this.requests = new HostRequests(resources.mux().channels(Multiplexer.ADMIN), loop);
-        this.enrolment = new Enrolment(host, resources, this, async);
+        this.copies = new CopyDetector(host, resources, this, async, this::self);
+        this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
+        this.screening = new Screening(host, resources, this, async, copies, this::state);
+        this.enrolment = new Enrolment(host, resources, this, async, screening, copies);
         this.enrol = new SingleFlight(() -> enrolment.advance().thenRun(this::wake));
         this.direct = new DirectCalls(host, resources, async, activations);
         this.server = new FleetServer(this);
@@ -93,8 +102,32 @@ public final class FleetAgent implements Hosts {
 
     /** Returns the options of the metadata group's replica. */
     public RaftOptions metadataOptions() {
-        return MetadataGroup.options(this::wake)
+        RaftOptions options = MetadataGroup.options(this::wake)
                 .joinTimeout(Duration.ofNanos(Math.max(10_000_000_000L, 20 * resources.electionNanos())));
+        return supportsLedger() ? options : options.maxProtocolLevel(FeatureLevel.FLEET_LEDGER - 1);
+    }
+
+    /** Returns false if the host's options cap the protocol level, to keep a rollback possible. */
+    boolean supportsLedger() {
+        int cap = resources.options().maxProtocolLevel();
+        return cap == 0 || cap >= FeatureLevel.FLEET_LEDGER;
+    }
+
+    /** Returns whether the host runs at another address than when it was last in contact with its fleet. */
+    public boolean hasMoved() {
+        return !enrolment.formerAddress().isEmpty();
+    }
+
+    /** Asks the other hosts whether this host's replicas may run. It waits only briefly, and needs no quorum. */
+    public CompletableFuture<?> screenAtStart() {
+        return !enrolment.hasFleet()
+                ? completedFuture(true)
+                : requests.run(() -> Async.succeeds(screening.meetAll(enrolment.otherHosts())));
+    }
+
+    /** Returns why a cluster must not serve, if this host knows a reason. */
+    public Optional<Standing> objectionTo(String group, ClusterId cluster) {
+        return screening.objectionTo(group, cluster);
     }
 
     /** Called once the host has tried to resume each replica. */
@@ -197,6 +230,10 @@ public final class FleetAgent implements Hosts {
 
     // ---- on the loop ----
 
+    private HostInfo self() {
+        return server.describe();
+    }
+
     Optional<MetadataGroup> group() {
         return Optional.ofNullable(attachment).map(Attachment::group);
     }
@@ -218,6 +255,9 @@ public final class FleetAgent implements Hosts {
 
     /** Returns why the host is not enrolled; empty if it is, or is standalone. */
     String whyNotEnrolled() {
+        if (copies.fence().isPresent()) {
+            return copies.fence().orElseThrow().explain(resources.address());
+        }
         Attachment attached = attachment;
         if (attached == null || !state().lineage().id().equals(enrolment.fleet())) {
             return isStandalone()
@@ -257,6 +297,7 @@ public final class FleetAgent implements Hosts {
                 if (!isTicking && hasResumed) {
                     isTicking = true;
                     tick();
+                    claimEmptyHosts();
                 }
             });
         }
@@ -265,7 +306,9 @@ public final class FleetAgent implements Hosts {
     private void tick() {
         async.loop().schedule(resources.electionNanos(), this::tick);
         attach();
-        if (group().flatMap(MetadataGroup::controller).isEmpty() || lineage().isDissolved()) {
+        if (group().flatMap(MetadataGroup::controller).isEmpty()
+                || lineage().isDissolved()
+                || !whyNotEnrolled().isEmpty()) {
             enrol.run();
             askLeaders.run();
         }
@@ -273,6 +316,26 @@ public final class FleetAgent implements Hosts {
         if (controller != null) {
             controller.tick();
         }
+    }
+
+    /** The controller watches all hosts, and they watch the controller. Without one, each host watches all. */
+    private void claimEmptyHosts() {
+        async.loop().schedule(emptyHosts.intervalNanos(), this::claimEmptyHosts);
+        if (!enrolment.hasFleet() || hasMoved() || copies.fence().isPresent()) {
+            return;
+        }
+        Metadata state = state();
+        Collection<String> watched = group().flatMap(MetadataGroup::controller)
+                .filter(address -> !address.equals(resources.address()))
+                .<Collection<String>>map(List::of)
+                .orElseGet(this::hosts);
+        emptyHosts.claim(
+                watched.stream().filter(address -> !state.isDrained(address)).toList());
+    }
+
+    private CompletableFuture<?> reviewFence() {
+        return copies.reviewDispute()
+                .thenCompose(done -> group().map(copies::followMetadata).orElseGet(() -> completedFuture(true)));
     }
 
     private CompletableFuture<?> refresh() {
@@ -297,6 +360,8 @@ public final class FleetAgent implements Hosts {
     }
 
     private void react() {
+        screening.onChange();
+        reviewFence.run();
         activations.release(state(), lineage());
         server.onChange();
         reconcile.run();
@@ -323,6 +388,7 @@ public final class FleetAgent implements Hosts {
         Attachment attached = attachment;
         if (attached == null
                 || !hasResumed
+                || copies.fence().isPresent()
                 || standaloneStarts.get() > 0
                 || attached.group.controller().isEmpty()
                 || lineage().isDissolved()) {

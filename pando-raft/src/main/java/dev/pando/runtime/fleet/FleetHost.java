@@ -9,7 +9,9 @@ import dev.pando.mux.Multiplexer;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.Notices;
+import dev.pando.storage.directory.Ancestry;
 import dev.pando.storage.host.HostDirectory;
+import dev.pando.storage.host.Standing;
 import dev.pando.storage.host.TrashEntry;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Operate;
@@ -42,6 +44,17 @@ public interface FleetHost {
     HostPacket.Located locate(String group);
 
     boolean isDiskStalled();
+
+    Standing standingOf(String group);
+
+    /** Returns the record of the recovery that has created a replica's cluster on this host, if any. */
+    Ancestry ancestryOf(String group);
+
+    /** Records a standing, and stops or resumes the group's replica accordingly. Completes once it has stopped. */
+    CompletableFuture<?> setStanding(String group, Standing standing);
+
+    /** Stops or resumes all replicas, after the host's own fence has changed. */
+    CompletableFuture<?> applyHostFence();
 
     /** Runs an operation without consulting the fleet. A new replica gets the request's cluster id. */
     CompletableFuture<?> run(Operate operation);

@@ -6,25 +6,33 @@ import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.StaleRosterException;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.GroupRecord;
 import dev.pando.fleet.metadata.HostRecord;
+import dev.pando.fleet.metadata.Ledger;
 import dev.pando.fleet.metadata.Lineage;
 import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.metadata.OperationRecord;
+import dev.pando.fleet.metadata.Origin;
+import dev.pando.fleet.protocol.HostDetails;
 import dev.pando.fleet.protocol.HostInfo;
+import dev.pando.fleet.protocol.Ownership;
 import dev.pando.fleet.protocol.Request;
+import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
+import dev.pando.storage.host.HostFence;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Operate;
 import dev.pando.transport.HostPacket.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the requests of clients, other hosts and the controller. Runs on the fleet's loop. */
 final class FleetServer {
@@ -78,12 +86,28 @@ final class FleetServer {
         } else if (request instanceof Request.Bootstrap bootstrap) {
             return bootstrap(bootstrap).whenComplete((done, failure) -> agent.wake());
         } else if (request instanceof Request.Enrol enrol) {
-            return completedFuture(agent.enrolment.follow(enrol.with())).whenComplete((done, failure) -> agent.wake());
+            return enrol(enrol.with()).whenComplete((done, failure) -> agent.wake());
+        } else if (request instanceof Request.Export export) {
+            Metadata state = agent.state();
+            return completedFuture(
+                    state.excerpt(export.hasAllNames() ? state.groups().keySet() : state.contestedNames()));
+        } else if (request instanceof Request.ListTrash) {
+            return completedFuture(new Request.TrashListing(host.trashEntries()));
+        } else if (request instanceof Request.Untrash untrash) {
+            return untrash(untrash.group(), untrash.cluster());
+        } else if (request instanceof Request.Unfence unfence) {
+            return unfence(unfence.host()).whenComplete((done, failure) -> agent.wake());
         }
         MetadataGroup group = agent.metadata();
         if (request instanceof Request.Merge merge) {
             requireFleet(merge.fleet());
+            if (agent.state().isEstablished() && !agent.lineage().isDissolved()) {
+                throw agent.lineage().notMerged(merge.command().into(), Lineage.ESTABLISHED);
+            }
             return group.submit(merge.command()).thenCompose(done -> group.read());
+        } else if (request instanceof Request.Cede cede) {
+            requireFleet(cede.fleet());
+            return group.submit(new Command.Cede(cede.into())).thenCompose(done -> group.read());
         }
         // Without a quorum, the read fails first, and the caller knows that nothing has changed.
         return group.read().thenCompose(state -> {
@@ -91,8 +115,55 @@ final class FleetServer {
             if (command instanceof Command.Submit submit) {
                 state.requireCapacity(submit.token()); // keeps the retries of many callers out of the log
             }
+            if (command instanceof Command.OfLedger && state.ledger().isEmpty()) {
+                throw new NotDoneException(Ledger.REQUIRED);
+            }
             return group.submit(command);
         });
+    }
+
+    /** A fleet that does not list this host's address comes second to one that does. */
+    private CompletableFuture<Boolean> enrol(HostInfo inviter) {
+        boolean isListed = inviter.neighbours().contains(resources.address());
+        return (isListed ? completedFuture(true) : awaitClaims()).thenCompose(done -> agent.enrolment.meet(inviter));
+    }
+
+    /** Lets a host that may have lost its disk return to the fleet that had its address. */
+    private CompletableFuture<Boolean> awaitClaims() {
+        if (!agent.isStandalone() || !host.views().isEmpty()) {
+            return completedFuture(true);
+        }
+        return agent.emptyHosts.awaitClaims().thenCompose(claimants -> Async.inOrder(claimants, agent.enrolment::meet));
+    }
+
+    /** A replica that was fenced comes back fenced, and resumes when the host next compares it with the metadata. */
+    private CompletableFuture<Boolean> untrash(String name, ClusterId cluster) {
+        return agent.metadata().read().thenCompose(state -> {
+            if (!state.owners(name).equals(List.of(cluster))) {
+                throw new NotDoneException(
+                        "Cluster " + cluster + " does not own the name '" + name + "', so it stays in the trash.");
+            }
+            return agent.async.onLoop(host.untrash(name, cluster)).handle((done, failure) -> {
+                ReplicaView replica = host.view(name);
+                if (failure != null && (replica == null || !replica.cluster().equals(cluster))) {
+                    throw Failures.unchecked(failure);
+                }
+                return true;
+            });
+        });
+    }
+
+    private CompletableFuture<Boolean> unfence(MemberId expected) {
+        HostFence fence = agent.copies.fence().orElse(null);
+        if (fence == null || !expected.equals(resources.directory().id())) {
+            return completedFuture(false);
+        }
+        ClusterId fleet = agent.enrolment.fleet();
+        if (fence.kind() == HostFence.Kind.REBUILT_COPY) {
+            return agent.metadata().submit(new Command.MarkCopy(fleet, false));
+        }
+        agent.enrolment.save(fleet, agent.enrolment.contacts()); // the operator has confirmed the present address
+        return agent.copies.lift().thenApply(done -> true);
     }
 
     HostInfo describe() {
@@ -120,10 +191,28 @@ final class FleetServer {
                 condition(freeSlots),
                 replicas.size(),
                 freeSlots,
-                Optional.empty());
+                Optional.of(details()));
+    }
+
+    private HostDetails details() {
+        Metadata state = agent.state();
+        boolean isOwn = state.lineage().id().equals(agent.enrolment.fleet());
+        return new HostDetails(
+                agent.supportsLedger(),
+                isOwn ? state.index() : 0,
+                agent.group().flatMap(MetadataGroup::controller).equals(Optional.of(resources.address())),
+                isOwn ? state.origin() : Origin.NONE,
+                agent.copies.fence(),
+                agent.enrolment.formerAddress(),
+                false,
+                state.isEstablished(),
+                host.trashEntries().size());
     }
 
     private String condition(int freeSlots) {
+        if (agent.copies.fence().isPresent()) {
+            return "fenced";
+        }
         if (host.isDiskStalled()) {
             return "unhealthy";
         }
@@ -138,7 +227,7 @@ final class FleetServer {
         }
     }
 
-    /** Hides an orphan, and a replica that has missed its group's deletion. Without a quorum, responds with what it has. */
+    /** Hides a replica that is about to be stopped or deleted. Without a quorum, responds with what it has. */
     private CompletableFuture<Request.Location> find(String name) {
         HostPacket.Located local = host.locate(name);
         ReplicaView replica = host.view(name);
@@ -146,17 +235,40 @@ final class FleetServer {
             Metadata state = agent.state();
             boolean isHidden = replica != null
                     && ((isCurrent && state.isDeleted(name, replica.cluster()))
-                            || state.find(name, replica.cluster())
-                                    .filter(GroupRecord::isOrphan)
-                                    .isPresent());
-            List<GroupRecord> active = state.active(name);
+                            || state.superseded(name).contains(replica.cluster()));
+
             return new Request.Location(
                     isHidden ? new HostPacket.Located(ClusterId.UNKNOWN, false, local.otherHosts()) : local,
                     agent.enrolment.hasFleet(),
-                    Optional.of(active.stream().map(GroupRecord::cluster).toList())
-                            .filter(clusters ->
-                                    isCurrent && state.whyIncomplete().isEmpty()));
+                    Optional.of(state.owners(name))
+                            .filter(clusters -> isCurrent
+                                    && state.whyIncomplete().isEmpty()
+                                    && agent.copies.fence().isEmpty()
+                                    && !isAwaitingDecision(replica)),
+                    Optional.of(ownershipOf(name, replica)));
         });
+    }
+
+    private boolean isAwaitingDecision(@Nullable ReplicaView replica) {
+        return replica != null && agent.state().isUnknown(replica.group(), replica.cluster());
+    }
+
+    /** A fenced host's metadata is not to be believed. */
+    private Ownership ownershipOf(String name, @Nullable ReplicaView replica) {
+        if (agent.copies.fence().isPresent()) {
+            return new Ownership(Metadata.EMPTY.lineage(), 0, List.of(), agent.whyNotEnrolled());
+        }
+        Metadata state = agent.state();
+        Set<ClusterId> superseded = new LinkedHashSet<>(state.superseded(name));
+        if (replica != null && replica.member() != null) {
+            superseded.addAll(host.ancestryOf(name).predecessors());
+        }
+        String problem = replica == null ? "" : replica.problem();
+        if (problem.isEmpty() && state.active(name).stream().anyMatch(state::isLost)) {
+            problem = "Group '" + name
+                    + "' is lost: all its replicas were on hosts that were given up. Restore it from a backup, or delete it.";
+        }
+        return new Ownership(agent.lineage(), state.index(), List.copyOf(superseded), problem);
     }
 
     private CompletableFuture<Request.Directory> read(Request.Read request) {
@@ -168,7 +280,8 @@ final class FleetServer {
                                 .dropWhile(name -> name.getKey().compareTo(request.after()) <= 0)
                                 .limit(request.limit())
                                 .flatMap(name -> name.getValue().stream())
-                                .toList()));
+                                .toList(),
+                        agent.state().ledger().map(Ledger::withoutTombstones)));
     }
 
     private CompletableFuture<Boolean> confirm() {
@@ -255,14 +368,12 @@ final class FleetServer {
     private CompletableFuture<Boolean> bootstrap(Request.Bootstrap request) {
         Enrolment enrolment = agent.enrolment;
         if (request.replaced().equals(ClusterId.UNKNOWN)) {
-            return agent.isStandalone()
-                    ? enrolment.bootstrap(
-                            false,
-                            request.expected().stream()
-                                    .map(HostRecord::expected)
-                                    .toList(),
-                            List.of())
-                    : completedFuture(false);
+            List<HostRecord> expected =
+                    request.expected().stream().map(HostRecord::expected).toList();
+            return awaitClaims()
+                    .thenCompose(done -> agent.isStandalone()
+                            ? enrolment.bootstrap(false, expected, List.of(), List.of())
+                            : completedFuture(false));
         }
         return Async.succeeds(Async.start(() -> agent.metadata().read())).thenCompose(hasQuorum -> {
             if (!request.replaced().equals(enrolment.fleet())) {
@@ -271,15 +382,10 @@ final class FleetServer {
             if (hasQuorum) {
                 throw new NotDoneException(MetadataGroup.HAS_QUORUM);
             }
-            Lineage lost = agent.lineage();
-            return enrolment.bootstrap(
-                    lost.isDeclared(),
-                    Stream.concat(
-                                    agent.state().hosts().values().stream().map(HostRecord::unenrolled),
-                                    request.expected().stream().map(HostRecord::expected))
-                            .toList(),
-                    Stream.concat(lost.predecessors().stream(), Stream.of(lost.id()))
-                            .toList());
+            if (agent.copies.stopsMetadata()) {
+                throw new NotDoneException(agent.whyNotEnrolled());
+            }
+            return new Rebuilder(enrolment, agent).rebuild(request.replaced(), agent.state(), request.expected());
         });
     }
 }

@@ -2,11 +2,11 @@ package dev.pando.runtime.fleet;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.pando.HostedGroup;
 import dev.pando.NotDoneException;
 import dev.pando.Peer;
 import dev.pando.Readiness;
 import dev.pando.Roster;
-import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.GroupRecord;
@@ -18,6 +18,7 @@ import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
+import dev.pando.storage.host.Standing;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -26,8 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Compares a host's replicas with the metadata. It reports those that the fleet does not know or whose members have
- * changed, enrols the host, and deletes replicas on evidence. Runs on the fleet's loop.
+ * Compares a host's replicas with the metadata. It reports those whose members have changed, submits the {@link Claims}
+ * of unknown ones, enrols the host, and deletes obsolete replicas or moves them to the trash. Runs on the fleet's loop.
  */
 final class Reconciler {
     private static final int REPORTS_PER_COMMAND = 1_024;
@@ -40,6 +41,7 @@ final class Reconciler {
     private final MetadataGroup group;
     private final Hosts hosts;
     private final Async async;
+    private final Claims claims;
 
     /** The {@link Metadata#removals} up to which all replicas have been checked; -1 if they must be checked again. */
     private long checkedRemovals = -1;
@@ -52,6 +54,7 @@ final class Reconciler {
         this.group = group;
         this.hosts = hosts;
         this.async = async;
+        this.claims = new Claims(host, resources, group, hosts, async);
     }
 
     /** Returns whether the fleet has recorded this host as it is, and the replicas with which it started. */
@@ -75,16 +78,42 @@ final class Reconciler {
                 : changed.stream().map(host::view).filter(Objects::nonNull).toList();
         checkedRemovals = -1;
         changed.stream().map(host::view).filter(Objects::nonNull).forEach(this::wakeGroupIfLeftBehind);
-        CompletableFuture<?> reported = isEnrolled()
-                ? report(replicas)
-                : group.read()
-                        .thenCompose(state -> report(replicas))
-                        .thenCompose(done -> requireOriginal())
-                        .thenCompose(done -> register());
-        return reported.thenCompose(done -> collect(replicas.stream()
-                        .filter(replica -> isObsolete(replica, group.state()))
+        boolean wasEnrolled = isEnrolled();
+        CompletableFuture<?> reported =
+                wasEnrolled ? claims.submit(replicas, false).thenCompose(done -> report(replicas)) : enrol(replicas);
+        return reported.thenCompose(done -> collect(
+                        replicas.stream()
+                                .filter(replica -> isObsolete(replica, group.state()))
+                                .toList(),
+                        wasEnrolled))
+                .thenCompose(done -> fence(replicas.stream()
+                        .filter(replica -> objectionTo(replica).isPresent())
                         .toList()))
+                .thenCompose(done -> claims.liftFences())
                 .thenRun(() -> checkedRemovals = removals);
+    }
+
+    private CompletableFuture<Boolean> enrol(List<ReplicaView> replicas) {
+        return group.read()
+                .thenCompose(state -> requireOriginal())
+                .thenCompose(done -> claims.submit(replicas, true))
+                .thenCompose(done -> report(replicas))
+                .thenCompose(done -> register());
+    }
+
+    /** {@link Screening} ignores metadata that seems outdated. A linearizable read overrules any earlier standing. */
+    private CompletableFuture<?> fence(List<ReplicaView> replicas) {
+        if (replicas.isEmpty()) {
+            return completedFuture(true);
+        }
+        return group.read()
+                .thenRun(() -> replicas.forEach(replica ->
+                        objectionTo(replica).ifPresent(objection -> host.setStanding(replica.group(), objection))));
+    }
+
+    private Optional<Standing> objectionTo(ReplicaView replica) {
+        return Objections.recorded(group.state(), replica.group(), replica.cluster())
+                .filter(objection -> !host.standingOf(replica.group()).isFenced());
     }
 
     /** An idle leader waits for a lost member to dial it, which a member that has missed the leader's joining cannot. */
@@ -112,20 +141,14 @@ final class Reconciler {
         GroupRecord known =
                 group.state().find(replica.group(), replica.cluster()).orElse(null);
         LocalMember member = replica.member();
-        boolean isNews = known == null
-                ? !replica.cluster().equals(ClusterId.UNKNOWN) && !group.state().hasRegistered(replica.cluster())
-                : member != null
-                        && member.roster().index() > known.rosterIndex()
-                        && !GroupRecord.membersOf(member.roster()).equals(known.members());
-        if (!isNews) {
+        if (known == null
+                || member == null
+                || member.roster().index() <= known.rosterIndex()
+                || GroupRecord.membersOf(member.roster()).equals(known.members())) {
             return Optional.empty();
         }
-        GroupRecord seen = member == null
-                ? GroupRecord.withoutMembers(replica.group(), replica.cluster())
-                : describe(replica.group(), member);
-        return known != null && seen.rosterIndex() == 0
-                ? Optional.empty()
-                : Optional.of(new Command.Sighting(seen, replica.id()));
+        GroupRecord seen = describe(replica.group(), member);
+        return seen.rosterIndex() == 0 ? Optional.empty() : Optional.of(new Command.Sighting(seen, replica.id()));
     }
 
     /** Gives the index 0 to a roster that is not known to be committed, so that it is no evidence of a removal. */
@@ -175,8 +198,12 @@ final class Reconciler {
                 .thenApply(state -> hasReportedAll = true);
     }
 
-    /** Deletes those of the replicas that are obsolete according to a read that begins now. */
-    CompletableFuture<Boolean> collect(List<ReplicaView> replicas) {
+    /**
+     * Removes those of the replicas that are obsolete according to a read that begins now.
+     *
+     * @param wasInContact false if the host is catching up with what it has missed
+     */
+    CompletableFuture<Boolean> collect(List<ReplicaView> replicas, boolean wasInContact) {
         return replicas.isEmpty()
                 ? completedFuture(true)
                 : group.read().thenCompose(state -> {
@@ -185,11 +212,33 @@ final class Reconciler {
                             .toList();
                     return Async.inOrder(
                             batches(obsolete, PURGES_AT_ONCE),
-                            batch -> Async.forAll(batch, replica -> Async.succeeds(async.onLoop(host.purge(replica)))));
+                            batch -> Async.forAll(
+                                    batch,
+                                    replica -> Async.succeeds(async.onLoop(remove(replica, state, wasInContact)))));
                 });
     }
 
-    private static <T> List<List<T>> batches(List<T> all, int size) {
+    /** Frees the space at once only for a deletion that the host takes part in, or a replica that has never served. */
+    private CompletableFuture<?> remove(ReplicaView replica, Metadata state, boolean wasInContact) {
+        if (!state.isDeleted(replica.group(), replica.cluster())) {
+            return host.trash(replica, "The replica was removed from its group while this host was out of contact.");
+        }
+        boolean isBeingDeleted = state.running()
+                .anyMatch(operation -> operation.goal().deletes()
+                        && operation.goal().clusters().contains(replica.cluster()));
+        boolean isRecorded = state.hasTombstone(replica.cluster());
+        boolean isAbandoned = replica.state() == HostedGroup.State.STARTING && (isRecorded || wasInContact);
+        if (isBeingDeleted || isAbandoned) {
+            return host.purge(replica);
+        }
+        return host.trash(
+                replica,
+                isRecorded
+                        ? "The group was deleted while this host was out of contact."
+                        : "The fleet's metadata no longer lists the group.");
+    }
+
+    static <T> List<List<T>> batches(List<T> all, int size) {
         return IntStream.iterate(0, from -> from < all.size(), from -> from + size)
                 .mapToObj(from -> all.subList(from, Math.min(all.size(), from + size)))
                 .toList();

@@ -6,6 +6,8 @@ import dev.pando.fleet.protocol.Request;
 import dev.pando.runtime.fleet.FleetHost;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
+import dev.pando.storage.directory.Ancestry;
+import dev.pando.storage.host.Standing;
 import dev.pando.storage.host.TrashEntry;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Operate;
@@ -70,5 +72,25 @@ record FleetAccess(HostRuntime host) implements FleetHost {
     @Override
     public <T> CompletableFuture<T> serve(Request<T> request) {
         return host.admin.serve(request);
+    }
+
+    @Override
+    public Standing standingOf(String group) {
+        return host.replicas.fenceOf(group).map(ReplicaFence::standing).orElse(Standing.UNCONTESTED);
+    }
+
+    @Override
+    public Ancestry ancestryOf(String group) {
+        return host.replicas.fenceOf(group).map(ReplicaFence::ancestry).orElse(Ancestry.NONE);
+    }
+
+    @Override
+    public CompletableFuture<?> setStanding(String group, Standing standing) {
+        return host.replicas.<Void>submit(group, (replica, result) -> replica.setStanding(standing, result));
+    }
+
+    @Override
+    public CompletableFuture<?> applyHostFence() {
+        return host.replicas.submitToAll(Replica::applyFence);
     }
 }

@@ -54,7 +54,7 @@ public final class HostRuntime {
         replicas.load();
         admin = new AdminServer(this);
         isLoaded = true;
-        resumed = replicas.recoverAll();
+        resumed = replicas.recoverAll(resources.fleet.screenAtStart());
         admin.listen(resources.mux);
         resumed.whenComplete((done, failure) -> resources.fleet.onResumed());
         // A replica that is awake may be acknowledging writes to deleted files, so it is checked more often.
@@ -222,7 +222,7 @@ public final class HostRuntime {
         String state =
                 switch (view.state()) {
                     case STARTING, RUNNING -> "is starting or stopping. Retry shortly.";
-                    case STOPPED -> "is closed.";
+                    case STOPPED -> view.problem().isEmpty() ? "is closed." : "is stopped. " + view.problem();
                     case FAILED -> "has failed: " + view.problem();
                 };
         return new Verdict.Refusal(

@@ -1,5 +1,6 @@
 package dev.pando.runtime.host;
 
+import dev.pando.ClosedException;
 import dev.pando.GroupExistsException;
 import dev.pando.InvalidDataException;
 import dev.pando.NotDoneException;
@@ -17,6 +18,7 @@ import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.host.ReplicaRecord.State;
+import dev.pando.storage.host.Standing;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +41,10 @@ final class Replica {
     private final ReplicaFiles files;
     private final EventLoop loop;
     private final ReplicaRunner runner;
+    private final ReplicaFence fence;
+
+    /** Whether a fence has stopped the replica, which therefore resumes when that is lifted. */
+    private boolean isHeldByFence;
 
     /** An operation that runs on the replica's loop and completes the result, at once or later. */
     interface Operation<T extends @Nullable Object> {
@@ -51,7 +57,12 @@ final class Replica {
         this.group = group;
         this.files = new ReplicaFiles(host, group, records);
         this.loop = host.loop(LoopKind.DISK, "pando-host-replica-reader");
-        this.runner = new ReplicaRunner(host, table, group, files, loop);
+        this.fence = new ReplicaFence(host, group, files);
+        this.runner = new ReplicaRunner(host, table, group, files, fence, loop);
+    }
+
+    ReplicaFence fence() {
+        return fence;
     }
 
     String group() {
@@ -348,6 +359,42 @@ final class Replica {
         result.complete(null);
     }
 
+    /** Records the fleet's verdict on a cluster, unless the replica now belongs to another, and acts on it. */
+    void setStanding(Standing standing, CompletableFuture<Void> result) throws IOException {
+        ReplicaView current = view();
+        if (current != null && current.cluster().equals(standing.cluster())) {
+            fence.record(standing);
+        }
+        applyFence(result);
+    }
+
+    /** Stops the replica if it is fenced, and resumes it if its fence was lifted. Does not wait for the start. */
+    void applyFence(CompletableFuture<Void> result) throws IOException {
+        String reason = fence.reason();
+        if (!reason.isEmpty() && runner.isInUse()) {
+            holdBack(reason);
+            runner.stop(new ClosedException(reason));
+            runner.idle().thenRun(() -> submit(result, this::applyFence));
+            return;
+        }
+        if (!reason.isEmpty()) {
+            holdBack(reason);
+        } else if (isHeldByFence && files.hasReplica() && !runner.isInUse()) {
+            host.log.logLimited(Level.INFO, "The replica of group '{}' is no longer fenced.", group);
+            runner.publishStopped("");
+            recover(new CompletableFuture<>());
+        }
+        result.complete(null);
+    }
+
+    private void holdBack(String reason) {
+        if (!isHeldByFence) {
+            host.log.logLimited(Level.WARN, "The replica of group '{}' is stopped. {}", group, reason);
+        }
+        isHeldByFence = true;
+        runner.publishStopped("");
+    }
+
     // ---- checks ----
 
     /**
@@ -409,7 +456,10 @@ final class Replica {
         if (files.is(State.DELETED)) {
             files.finishDeletion();
         }
+        fence.checkMayRun();
         runner.takeSlot();
+        fence.reset();
+        isHeldByFence = false;
         files.create();
         runner.setCluster(cluster);
     }
@@ -417,6 +467,14 @@ final class Replica {
     private void restart(CompletableFuture<LocalMember> result, Runnable waitsForOthers) throws IOException {
         Identity identity = files.checkedIdentity();
         runner.setCluster(identity.cluster());
+        fence.load(identity);
+        String fenced = fence.reason();
+        if (!fenced.isEmpty()) {
+            holdBack(fenced);
+            result.completeExceptionally(new NotDoneException(fenced));
+            return;
+        }
+        isHeldByFence = false;
         host.log.reportIfMovedFrom(identity.advertised());
         if (identity.state() == Identity.State.REMOVED) {
             files.bury(/* hasLeft= */ false);

@@ -38,6 +38,7 @@ final class ReplicaRunner {
     private final ReplicaFiles files;
     private final EventLoop loop;
     private final ReplicaRestarter restarter;
+    private final ReplicaFence fence;
 
     /** Null unless the member is starting. */
     private @Nullable ReplicaLaunch launch;
@@ -61,7 +62,14 @@ final class ReplicaRunner {
     /** Null if there is no replica. */
     private volatile @Nullable ReplicaView view;
 
-    ReplicaRunner(HostResources host, ReplicaTable table, String group, ReplicaFiles files, EventLoop loop) {
+    ReplicaRunner(
+            HostResources host,
+            ReplicaTable table,
+            String group,
+            ReplicaFiles files,
+            ReplicaFence fence,
+            EventLoop loop) {
+        this.fence = fence;
         this.host = host;
         this.table = table;
         this.group = group;
@@ -145,6 +153,7 @@ final class ReplicaRunner {
             CompletableFuture<LocalMember> result,
             Runnable onWait) {
         table.checkOpen();
+        fence.checkMayRun();
         ReplicaLaunch attempt = new ReplicaLaunch(
                 host, loop, files.current(), cluster, options, intent, via, new ReplicaLaunch.Listener() {
                     @Override
@@ -349,7 +358,7 @@ final class ReplicaRunner {
 
     void reportFailure(Throwable cause) {
         String problem = Failures.messageOf(cause);
-        if (files.hasReplica()) {
+        if (files.hasReplica() && fence.reason().isEmpty()) {
             host.log.log(Level.ERROR, null, "The replica of group '{}' is not running: {}", group, problem);
         }
         publishStopped(problem);
@@ -361,8 +370,11 @@ final class ReplicaRunner {
             return;
         }
         if (files.hasReplica()) {
-            HostedGroup.State state = problem.isEmpty() ? HostedGroup.State.STOPPED : HostedGroup.State.FAILED;
-            view = new ReplicaView(group, state, problem, files.member(), cluster, launchNanos, null);
+            String fenced = fence.reason();
+            boolean hasFailed = fenced.isEmpty() && !problem.isEmpty();
+            HostedGroup.State state = hasFailed ? HostedGroup.State.FAILED : HostedGroup.State.STOPPED;
+            view = new ReplicaView(
+                    group, state, hasFailed ? problem : fenced, files.member(), cluster, launchNanos, null);
             host.fleet.check(group, /* atOnce= */ false);
         } else {
             view = null;

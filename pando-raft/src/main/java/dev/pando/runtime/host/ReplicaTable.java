@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -65,16 +66,25 @@ final class ReplicaTable {
      * Recovers every listed name, a few at a time, so that the replicas that already run and the journal's checkpoints
      * also get turns in the disk pool. A {@link RecoveryPacer} times each next recovery. Any other operation for a name
      * lets its recovery skip the queue.
+     *
+     * @param screened completes when the host has asked the others whether its replicas may run
      */
-    synchronized CompletableFuture<Void> recoverAll() {
+    synchronized CompletableFuture<Void> recoverAll(CompletableFuture<?> screened) {
         replicas.keySet().forEach(group -> unrecovered.put(group, new CompletableFuture<>()));
         CompletableFuture<Void> all =
                 CompletableFuture.allOf(unrecovered.values().toArray(CompletableFuture<?>[]::new));
+        if (!host.fleet.hasMoved()) {
+            recoverIfDue(GroupNames.METADATA, () -> {}); // hosts that start together need each other's metadata
+        }
+        screened.whenComplete((done, failure) -> startRecoveries());
+        return all;
+    }
+
+    private synchronized void startRecoveries() {
         recoverIfDue(GroupNames.METADATA, () -> {});
         for (int i = 0; i < host.hostOptions.diskThreads() + QUEUED_RECOVERIES; i++) {
             recoverNext();
         }
-        return all;
     }
 
     private synchronized void recoverNext() {
@@ -141,6 +151,10 @@ final class ReplicaTable {
     @Nullable ReplicaView view(String group) {
         Replica replica = replicas.get(group);
         return replica == null ? null : replica.view();
+    }
+
+    Optional<ReplicaFence> fenceOf(String group) {
+        return Optional.ofNullable(replicas.get(group)).map(Replica::fence);
     }
 
     /** Returns the application's replicas whose names sort after the given one, in order. */

@@ -64,7 +64,7 @@ final class HostsLocatorTest {
     private Placement locate(ClusterId cluster, String... tried) {
         List<Placement> results = new ArrayList<>();
         long startNanos = scheduler.nowNanos();
-        new HostsLocator("g", hosts, loop, this::ask, () -> {})
+        new HostsLocator("g", hosts, loop, this::ask, () -> {}, () -> {})
                 .locate(new Request(cluster, List.of(tried), List.of(tried)), placement -> {
                     tookMs = TimeUnit.NANOSECONDS.toMillis(scheduler.nowNanos() - startNanos);
                     results.add(placement);
@@ -127,7 +127,7 @@ final class HostsLocatorTest {
 
     /** Retries as a client with a pending call does. Returns after how many seconds it fails; -1 if not in 10 min. */
     private long secondsUntilUnknown(ClusterId cluster, String... members) {
-        HostsLocator locator = new HostsLocator("g", hosts, loop, this::ask, () -> {});
+        HostsLocator locator = new HostsLocator("g", hosts, loop, this::ask, () -> {}, () -> {});
         Request request = new Request(cluster, List.of(members), List.of(members));
         List<Placement> results = new ArrayList<>();
         int started = 0;

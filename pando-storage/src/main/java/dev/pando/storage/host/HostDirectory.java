@@ -30,6 +30,8 @@ import java.util.function.Supplier;
  * host-identity                  the directory's format, and the host's ID and fleet
  * catalog/NUMBER-GROUP.replica   a replica's record, and later its tombstone
  * catalog/NUMBER.forgotten       keeps the number of a forgotten record from being reused
+ * catalog/NUMBER.standing        whether the replica is fenced; see {@link Fences}
+ * catalog/host.fence             why all replicas are fenced
  * replicas/NUMBER-GROUP/         the replica's {@link DataDirectory}
  * journal/                       the journal that the replicas share
  * trash/                         see {@link Trash}
@@ -46,6 +48,7 @@ public final class HostDirectory implements AutoCloseable {
     private final Disk.Lock lock;
     private final Catalog catalog;
     private final Trash trash;
+    private final Fences fences;
     private final Disk replicaDisk;
 
     /** Guarded by its own monitor. */
@@ -81,6 +84,7 @@ public final class HostDirectory implements AutoCloseable {
         watched.add(directory.resolve(HostLayout.IDENTITY));
         this.catalog = Catalog.open(disk, records, replicas, notices);
         this.trash = new Trash(this, disk, catalog, notices);
+        this.fences = new Fences(this, disk, records, catalog.records());
         this.replicaDisk = new ReplicaDisk(disk, ReplicaDisk.MAX_DESCRIPTORS);
         this.placement = new DirectoryCheck(disk, directory, lock);
         placement.run(watched, List.of()); // records the file keys
@@ -193,6 +197,10 @@ public final class HostDirectory implements AutoCloseable {
         return replicaDisk;
     }
 
+    public Fences fences() {
+        return fences;
+    }
+
     public Trash trash() {
         return trash;
     }
@@ -259,6 +267,7 @@ public final class HostDirectory implements AutoCloseable {
             catalog.forget(record);
             return record;
         });
+        fences.forget(record);
     }
 
     /**

@@ -22,6 +22,11 @@ public record HostFence(Kind kind, String otherHost, List<MemberId> originals) {
         UNREADABLE
     }
 
+    /** Returns whether the replica of the metadata group stops too, because another host may run the same member. */
+    public boolean stopsMetadata() {
+        return kind == Kind.COPY || kind == Kind.UNREADABLE;
+    }
+
     /** Returns why the host at an address runs no replicas, and what to do. */
     public String explain(String address) {
         String unfence = "pando groups unfence " + address + " --via " + address;

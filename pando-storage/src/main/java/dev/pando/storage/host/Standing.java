@@ -35,6 +35,17 @@ public record Standing(Kind kind, ClusterId cluster, ClusterId rival, ClusterId 
         return kind != Kind.OWNER;
     }
 
+    /**
+     * Returns whether metadata that may be outdated is a reason to fence a replica that has this standing. A recovered
+     * replica is expected to have a rival, so a conflict adds nothing to its fence.
+     */
+    public boolean yieldsTo(Standing objection) {
+        boolean isOutdated = objection.fleet.equals(fleet) && objection.index <= index;
+        boolean isKnown = objection.kind == kind && objection.rival.equals(rival);
+        boolean addsNothing = objection.kind == Kind.CONFLICT && kind == Kind.RECOVERED;
+        return !isOutdated && !isKnown && !addsNothing;
+    }
+
     /** Returns why a replica of the group does not run, and what to do; empty if it may run. */
     public String explain(String group) {
         String subject = "Cluster " + cluster + " of group '" + group + "'";

@@ -38,7 +38,7 @@ final class FleetCaller {
                 process.transport(),
                 this::newLoop,
                 via.stream().map(SimulatedHost::address).toList());
-        client = connections.fleetClient(newLoop(), TIMEOUT);
+        client = connections.fleetClient(newLoop(), TIMEOUT, process::random);
     }
 
     /** The machine's owner receives the loop's failures. */

@@ -1,0 +1,175 @@
+package dev.pando.runtime.fleet;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.pando.NoLeaderException;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.metadata.Metadata;
+import dev.pando.fleet.protocol.HostInfo;
+import dev.pando.fleet.protocol.Hosts;
+import dev.pando.fleet.protocol.Request;
+import dev.pando.fleet.survey.Census;
+import dev.pando.internal.loop.Async;
+import dev.pando.runtime.local.ReplicaView;
+import dev.pando.storage.host.Standing;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Fences the replicas whose clusters have lost their names, as soon as any metadata shows that. A host that was given
+ * up for lost has only outdated metadata, so it also reads that of the hosts that it meets. This needs no quorum;
+ * only lifting a fence does. Runs on the fleet's loop.
+ */
+final class Screening {
+    private final FleetHost host;
+    private final FleetHost.Resources resources;
+    private final Hosts hosts;
+    private final Async async;
+    private final CopyDetector copies;
+    private final Supplier<Metadata> ownState;
+
+    /** By fleet, the newest metadata of other hosts. Replicas read it when they start. */
+    private volatile Map<ClusterId, Metadata> learned = Map.of();
+
+    private long screenedOwnIndex;
+
+    Screening(
+            FleetHost host,
+            FleetHost.Resources resources,
+            Hosts hosts,
+            Async async,
+            CopyDetector copies,
+            Supplier<Metadata> ownState) {
+        this.host = host;
+        this.resources = resources;
+        this.hosts = hosts;
+        this.async = async;
+        this.copies = copies;
+        this.ownState = ownState;
+    }
+
+    /** Meets the hosts that respond within an election timeout, and those that they name. */
+    CompletableFuture<?> meetAll(List<String> addresses) {
+        long endNanos = async.loop().nanoTime() + resources.electionNanos();
+        Supplier<CompletableFuture<Census>> attempt = () -> Census.take(
+                        hosts.within(
+                                async, Math.max(endNanos - async.loop().nanoTime(), resources.electionNanos() / 4)),
+                        addresses,
+                        other -> true)
+                .thenApply(census -> {
+                    if (async.loop().nanoTime() - endNanos < 0
+                            && census.found().stream().anyMatch(this::isLoading)) {
+                        throw new NoLeaderException("A host is still loading its metadata.");
+                    }
+                    return census;
+                });
+        return async.retry(attempt, Hosts::isTransient)
+                .thenCompose(census -> Async.inOrder(
+                        census.found().stream()
+                                .sorted(Comparator.comparingLong(
+                                        other -> -other.details().metadataIndex()))
+                                .toList(),
+                        other -> Async.succeeds(meet(other))));
+    }
+
+    private boolean isLoading(HostInfo other) {
+        return other.extension().isPresent()
+                && other.hasFleet()
+                && other.details().metadataIndex() == 0
+                && !other.details().hasMoved()
+                && other.details().fence().isEmpty()
+                && !other.address().equals(resources.address());
+    }
+
+    /** Acts on what another host knows. Returns false if this host must not follow it into its fleet. */
+    CompletableFuture<Boolean> meet(HostInfo other) {
+        if (ownFleet().equals(ClusterId.UNKNOWN) || other.address().equals(resources.address())) {
+            return completedFuture(
+                    !other.details().isCopy() && !other.details().origin().isCopy());
+        }
+        return copies.examine(other).thenCompose(isTrusted -> {
+            if (!isTrusted || !hasNews(other)) {
+                return completedFuture(isTrusted);
+            }
+            return hosts.call(other.address(), new Request.Export(!other.fleet().equals(ownFleet())))
+                    .thenCompose(state ->
+                            state.lineage().id().equals(other.fleet()) ? learn(state) : completedFuture(false));
+        });
+    }
+
+    private boolean hasNews(HostInfo other) {
+        Metadata own = ownState.get();
+        long index = other.details().metadataIndex();
+        if (index <= learned.getOrDefault(other.fleet(), Metadata.EMPTY).index()) {
+            return false;
+        }
+        if (other.fleet().equals(ownFleet())) {
+            return index > own.index();
+        }
+        boolean mayBeCopy =
+                !other.details().origin().relocationsSince(own.lineage()).isEmpty();
+        return other.succeeds(ownFleet()) || (other.lineage().isSiblingOf(own.lineage()) && !mayBeCopy);
+    }
+
+    private CompletableFuture<Boolean> learn(Metadata state) {
+        Map<ClusterId, Metadata> all = new LinkedHashMap<>(learned);
+        all.put(state.lineage().id(), state);
+        learned = all;
+        return fence(host.views());
+    }
+
+    /** Called after the host's own metadata may have changed. */
+    void onChange() {
+        Metadata own = ownState.get();
+        if (own.index() == screenedOwnIndex) {
+            return;
+        }
+        screenedOwnIndex = own.index();
+        Map<ClusterId, Metadata> newer = new LinkedHashMap<>(learned);
+        newer.values().removeIf(other -> covers(own, other));
+        learned = newer;
+        fence(own.contestedNames().stream()
+                .map(host::view)
+                .filter(Objects::nonNull)
+                .toList());
+    }
+
+    private static boolean covers(Metadata own, Metadata other) {
+        ClusterId fleet = other.lineage().id();
+        return own.lineage().id().equals(fleet)
+                ? own.index() >= other.index()
+                : own.lineage().predecessors().contains(fleet);
+    }
+
+    private CompletableFuture<Boolean> fence(List<ReplicaView> replicas) {
+        return Async.succeeds(Async.forAll(replicas, replica -> objectionTo(replica.group(), replica.cluster())
+                .filter(host.standingOf(replica.group())::yieldsTo)
+                .map(objection -> Async.succeeds(async.onLoop(host.setStanding(replica.group(), objection))))
+                .orElseGet(() -> completedFuture(true))));
+    }
+
+    /** Returns why a cluster must not serve, according to any metadata that this host has. Called by any thread. */
+    Optional<Standing> objectionTo(String name, ClusterId cluster) {
+        Metadata own = ownState.get();
+        for (Metadata other : learned.values()) {
+            // A second rebuild of the fleet can reveal a rival, but it cannot overrule this fleet's decisions.
+            boolean isSibling = other.lineage().isSiblingOf(own.lineage());
+            Optional<Standing> objection = Objections.ofOtherHost(other, ownFleet(), name, cluster)
+                    .filter(found -> !isSibling || Objections.hasUnknownRival(found, own, name));
+            if (objection.isPresent() && !covers(own, other)) {
+                return objection;
+            }
+        }
+        return Objections.recorded(own, name, cluster);
+    }
+
+    private ClusterId ownFleet() {
+        return resources.directory().fleet().id();
+    }
+}
