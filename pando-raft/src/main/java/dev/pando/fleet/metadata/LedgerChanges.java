@@ -77,6 +77,7 @@ record LedgerChanges(Metadata state, GroupChanges groups) {
         if (own.isDissolved()) {
             return state;
         }
+        own.checkHasNotAbsorbed(into);
         if (!ledger.invitations().isEmpty() && own.id().high() <= into.id().high()) {
             throw new NoLeaderException("Fleet " + own.id() + " is absorbing another fleet. Retry shortly.");
         }

@@ -1,5 +1,6 @@
 package dev.pando.fleet.metadata;
 
+import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.core.membership.ClusterId;
 import java.util.Collections;
@@ -62,6 +63,13 @@ public record Lineage(
                     into,
                     shared.map(name -> "both have a group '" + name + "'")
                             .orElse("one was started with a list of peers"));
+        }
+    }
+
+    /** Rejects the late request of a fleet that this one has absorbed meanwhile, which would leave both dissolved. */
+    public void checkHasNotAbsorbed(Lineage other) {
+        if (predecessors.contains(other.id)) {
+            throw new NoLeaderException("Fleet " + id + " has already absorbed fleet " + other.id + ".");
         }
     }
 

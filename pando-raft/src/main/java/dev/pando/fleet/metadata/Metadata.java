@@ -145,6 +145,14 @@ public record Metadata(
                 && (isRebuilt || hasCreatedGroups || whyIncomplete().isEmpty());
     }
 
+    /** Checks a merge that no operator has requested. Below protocol level 4, only the host can apply this check. */
+    public void checkMayDissolveInto(Lineage into) {
+        lineage.checkHasNotAbsorbed(into);
+        if (isEstablished() && !lineage.isDissolved()) {
+            throw lineage.notMerged(into, Lineage.ESTABLISHED);
+        }
+    }
+
     /** Returns the names that have an orphan, a conflict, or a cluster that has replaced another or left the trash. */
     public List<String> contestedNames() {
         return groups.values().stream()

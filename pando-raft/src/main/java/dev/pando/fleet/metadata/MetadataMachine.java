@@ -172,8 +172,8 @@ public final class MetadataMachine
             return;
         }
         own.checkMayMerge(state.groups().keySet(), into, names);
-        if (state.ledger().isPresent() && state.isEstablished()) {
-            throw own.notMerged(into, Lineage.ESTABLISHED);
+        if (state.ledger().isPresent()) {
+            state.checkMayDissolveInto(into);
         }
         if (!state.whyIncomplete().isEmpty() && own.id().high() <= into.id().high()) {
             throw new NoLeaderException(state.whyIncomplete());

@@ -11,7 +11,6 @@ import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.GroupRecord;
 import dev.pando.fleet.metadata.HostRecord;
 import dev.pando.fleet.metadata.Ledger;
-import dev.pando.fleet.metadata.Lineage;
 import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.metadata.OperationRecord;
@@ -101,10 +100,11 @@ final class FleetServer {
         MetadataGroup group = agent.metadata();
         if (request instanceof Request.Merge merge) {
             requireFleet(merge.fleet());
-            if (agent.state().isEstablished() && !agent.lineage().isDissolved()) {
-                throw agent.lineage().notMerged(merge.command().into(), Lineage.ESTABLISHED);
-            }
-            return group.submit(merge.command()).thenCompose(done -> group.read());
+            return group.read()
+                    .thenAccept(
+                            state -> state.checkMayDissolveInto(merge.command().into()))
+                    .thenCompose(checked -> group.submit(merge.command()))
+                    .thenCompose(done -> group.read());
         } else if (request instanceof Request.Cede cede) {
             requireFleet(cede.fleet());
             return group.submit(new Command.Cede(cede.into())).thenCompose(done -> group.read());

@@ -63,12 +63,19 @@ final class FleetFormationTest {
     }
 
     @Test
-    void fleetsOfCallersWithDisjointHostsMergeWhenACallNamesBoth() {
+    void fleetsThatBothHaveGroupsMergeOnlyOnRequest() {
         FleetScenario fleet = FleetScenario.standalone(6, 1);
         List.of(ensure(fleet, 0, "a"), ensure(fleet, 3, "b")).forEach(call -> assertDone(fleet.await(call)));
         fleet.writeName("a");
         fleet.writeName("b");
 
+        assertThat(fleet.failureOf(ensure(fleet, 2, "c")))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("pando groups merge");
+        fleet.await(fleet.callerOf(List.of(fleet.host(0)))
+                .client()
+                .repairs()
+                .merge(fleet.host(3).address()));
         assertDone(fleet.await(ensure(fleet, 2, "c")));
 
         fleet.awaitEnrolled(fleet.hosts());

@@ -196,7 +196,8 @@ final class FleetObstaclesTest {
         fleet.restart(fleet.host(0));
         fleet.runFor(10_000);
 
-        assertThat(run(fleet, fleet.hosts(), single("g")).message()).contains("is missing", "Delete it");
+        assertThat(run(fleet, fleet.hosts(), single("g")).message())
+                .contains("is missing", "Restore it from a backup, or delete it");
     }
 
     @Test
