@@ -3,6 +3,7 @@ package dev.pando;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Creates a new cluster from one member's data after a quorum is permanently lost. Obtain an instance from
@@ -31,6 +32,15 @@ public interface Recovery extends AutoCloseable {
 
     /** Returns the highest index known to be committed. Later entries may have been committed too. */
     long commitIndex();
+
+    /**
+     * Returns the members that the recovery gives up: all others in this member's latest configuration.
+     *
+     * @since 0.4
+     */
+    default List<Peer> givenUp() {
+        return List.of();
+    }
 
     /**
      * Copies the data to a sibling directory, then makes this member the only member of a cluster with a new id. If the

@@ -1,11 +1,18 @@
 package dev.pando.internal;
 
+import dev.pando.InvalidDataException;
+
 /** A cause that tells apart failures of one public exception class. It is never sent to another process. */
 public final class FailureCause extends Exception {
     private static final long serialVersionUID = 1L;
 
     public enum Kind {
         MEMBER_REMOVED,
+        /** After a recovery, the member's cluster has given way to another one. */
+        DISPLACED,
+        /** The data directory is an earlier copy, a second copy, or that of another cluster. */
+        UNUSABLE_DATA,
+        SEVERAL_CLUSTERS,
         VOTE_AND_LOG_END_LOST,
         UNANSWERED_ATTEMPT,
         JOIN_TIMEOUT,
@@ -17,6 +24,18 @@ public final class FailureCause extends Exception {
     public FailureCause(Kind kind, String message) {
         super(message, null, false, false);
         this.kind = kind;
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    public static InvalidDataException invalidData(Kind kind, String message) {
+        return new InvalidDataException(message, new FailureCause(kind, message));
+    }
+
+    public static InvalidDataException unusableData(String message) {
+        return invalidData(Kind.UNUSABLE_DATA, message);
     }
 
     public static boolean is(Throwable failure, Kind kind) {

@@ -48,7 +48,7 @@ final class IdentityResolver {
         }
         String refusal = found.refusal(directory.path());
         if (refusal != null) {
-            throw found.state() == Identity.State.REMOVED ? removed(refusal) : new InvalidDataException(refusal);
+            throw found.state() == Identity.State.REMOVED ? removed(refusal) : FailureCause.unusableData(refusal);
         }
         boolean isRejoining = found.state() == Identity.State.JOINING && intent == Intent.JOIN;
         boolean lacksCluster = found.cluster().equals(ClusterId.UNKNOWN);
@@ -79,7 +79,7 @@ final class IdentityResolver {
     }
 
     private static InvalidDataException removed(String message) {
-        return new InvalidDataException(message, new FailureCause(FailureCause.Kind.MEMBER_REMOVED, message));
+        return FailureCause.invalidData(FailureCause.Kind.MEMBER_REMOVED, message);
     }
 
     private Identity newIdentity(DataDirectory directory, Intent intent, String advertised, List<String> via) {

@@ -2,6 +2,7 @@ package dev.pando.runtime.bootstrap;
 
 import dev.pando.ClosedException;
 import dev.pando.InvalidDataException;
+import dev.pando.Peer;
 import dev.pando.RaftOptions;
 import dev.pando.Recovery;
 import dev.pando.Recovery.Recovered;
@@ -51,8 +52,8 @@ import org.jspecify.annotations.Nullable;
 public final class LocalRecovery implements Recovery {
     private static final int READ_BYTES = 1 << 20;
 
-    /** Keeps the recovery of a host from preallocating a full segment for each of its groups. */
-    private static final int REPLICA_SEGMENT_BYTES = 64 << 10;
+    /** A recovery appends one entry, and need not preallocate a full segment for it. */
+    private static final int FIRST_SEGMENT_BYTES = 64 << 10;
 
     private final RandomGenerator random;
     private final Opener onDisk;
@@ -138,7 +139,7 @@ public final class LocalRecovery implements Recovery {
     private static Recovery open(
             Disk disk, CustomLogStore.@Nullable Factory logStore, RandomGenerator random, Path path, int highestLevel) {
         try {
-            LogOptions options = LogOptions.defaults().withHighestLevel(highestLevel);
+            LogOptions options = LogOptions.defaults().withHighestLevel(highestLevel).withRandom(random).withFirstSegmentBytes(FIRST_SEGMENT_BYTES);
             Opened opened = Opened.of(ReplayedDirectory.inMemory(disk, path), options, logStore);
             try {
                 rejectMetadata(opened.replayed().path());
@@ -183,7 +184,7 @@ public final class LocalRecovery implements Recovery {
 
     /** Opens a replica of a host that the caller keeps locked. {@link #run} requires that it was replayed on disk. */
     public static LocalRecovery ofReplica(ReplayedDirectory replica, RandomGenerator random) throws IOException {
-        LogOptions options = LogOptions.defaults().withFirstSegmentBytes(REPLICA_SEGMENT_BYTES);
+        LogOptions options = LogOptions.defaults().withFirstSegmentBytes(FIRST_SEGMENT_BYTES);
         Opened opened = Opened.of(replica, options, null);
         try {
             Opener never = () -> {
@@ -253,16 +254,16 @@ public final class LocalRecovery implements Recovery {
         return commitIndex;
     }
 
-    /** Returns the addresses of the other members in the latest configuration. */
-    public List<String> otherAddresses() {
+    @Override
+    public List<Peer> givenUp() {
         return servers().stream()
                 .filter(server -> !server.id().equals(member()))
-                .map(Server::address)
+                .map(server -> new Peer(server.id(), server.address()))
                 .toList();
     }
 
     /** Returns the address at which the old cluster knows this member. */
-    private String formerAddress() {
+    public String formerAddress() {
         return servers().stream()
                 .filter(server -> server.id().equals(member()))
                 .map(Server::address)
@@ -278,7 +279,7 @@ public final class LocalRecovery implements Recovery {
 
     @Override
     public Recovered run() {
-        return run(otherAddresses());
+        return run(givenUp().stream().map(Peer::address).toList());
     }
 
     /** Like {@link #run()}, but declares only the members at these addresses lost. */

@@ -1,6 +1,7 @@
 package dev.pando.runtime.membership;
 
 import dev.pando.InvalidDataException;
+import dev.pando.internal.FailureCause;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.peer.AddressProbe;
 import dev.pando.storage.directory.Identity;
@@ -107,13 +108,13 @@ public final class DuplicateMemberCheck {
     }
 
     private InvalidDataException wrongCluster(String hint, String detail) {
-        return new InvalidDataException("The data directory belongs to member " + self.member() + " of cluster "
+        return FailureCause.unusableData("The data directory belongs to member " + self.member() + " of cluster "
                 + self.cluster() + ", but " + hint + " belongs to another cluster: " + detail
                 + " To enter that cluster, join with an empty directory.");
     }
 
     private InvalidDataException duplicateMember() {
-        return new InvalidDataException("Member " + self.member() + " is already running at " + address
+        return FailureCause.unusableData("Member " + self.member() + " is already running at " + address
                 + ". A data directory must not be used twice or copied. To move the member, stop it there first."
                 + " To add another member, join with an empty directory.");
     }

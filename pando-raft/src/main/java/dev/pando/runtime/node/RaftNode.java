@@ -1,7 +1,6 @@
 package dev.pando.runtime.node;
 
 import dev.pando.ClosedException;
-import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
 import dev.pando.core.Event;
 import dev.pando.core.FollowerStatus;
@@ -18,6 +17,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
+import dev.pando.internal.FailureCause;
 import dev.pando.internal.Failures;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeConfig;
@@ -219,7 +219,7 @@ public final class RaftNode implements NodeContext {
         }
         if (core.lackingIndex() != 0 && !stopped) {
             resources.identity().lostEntries();
-            fail(new InvalidDataException("Member " + self() + " has acknowledged entries up to " + core.lackingIndex()
+            fail(FailureCause.unusableData("Member " + self() + " has acknowledged entries up to " + core.lackingIndex()
                     + ", but its log ends at " + core.lastIndex()
                     + ". Its data was restored from an earlier copy, or its disk lost synced"
                     + " writes. The data can't be used again: replace this member by joining as a"

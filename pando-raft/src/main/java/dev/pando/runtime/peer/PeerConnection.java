@@ -1,10 +1,10 @@
 package dev.pando.runtime.peer;
 
-import dev.pando.InvalidDataException;
 import dev.pando.core.Event;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
+import dev.pando.internal.FailureCause;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.LogThrottle;
@@ -12,6 +12,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
+import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
 import java.util.LinkedHashSet;
@@ -320,7 +321,7 @@ final class PeerConnection implements ConnectionHandler {
         }
         peers.incarnations.disconnected(server.id());
         if (reason.refusal() == Verdict.Code.COPY) {
-            node.fail(new InvalidDataException(reason.detail()
+            node.fail(FailureCause.unusableData(reason.detail()
                     + " This process has stopped. To add another member, join with an empty data directory."));
             return;
         }

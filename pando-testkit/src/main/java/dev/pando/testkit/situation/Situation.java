@@ -251,12 +251,23 @@ public enum Situation {
 
     /** The operator recovered a cluster or a group, or rebuilt a fleet. */
     RECOVERY_RAN,
+    /** The operator recovered a copy of a member's directory on another machine. */
+    COPY_RECOVERED,
+    /** A member stopped because its cluster gave way to a successor or an original. */
+    MEMBER_DISPLACED,
+    /** The operator started a cluster from a backup. */
+    BACKUP_RESTORED,
+    /** A member got an earlier copy of its directory. */
+    DISK_ROLLED_BACK,
+    /** A client found several clusters and no record, so the operator had to choose. */
+    CLUSTER_CHOSEN,
     /** A machine that a recovery had declared lost ran again with its data. */
     LOST_HOST_RETURNED;
 
-    private static final Set<Situation> OF_ALL_OPERATORS = EnumSet.range(RECOVERY_RAN, LOST_HOST_RETURNED);
+    private static final Set<Situation> OF_ALL_OPERATORS = EnumSet.of(RECOVERY_RAN, LOST_HOST_RETURNED);
 
-    private static final Set<Situation> OF_CLUSTER_OPERATORS = EnumSet.noneOf(Situation.class);
+    private static final Set<Situation> OF_CLUSTER_OPERATORS = EnumSet.of(
+            COPY_RECOVERED, MEMBER_DISPLACED, BACKUP_RESTORED, DISK_ROLLED_BACK, CLUSTER_CHOSEN, COMMAND_SKIPPED, MACHINE_RETIRED);
 
     private static final Set<Situation> OF_FLEET_OPERATORS = EnumSet.noneOf(Situation.class);
 

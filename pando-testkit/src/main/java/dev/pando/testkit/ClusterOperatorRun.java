@@ -1,0 +1,79 @@
+package dev.pando.testkit;
+
+import dev.pando.testkit.fault.Faults;
+import dev.pando.testkit.fault.OperatorFaults;
+import dev.pando.testkit.recovery.Callers;
+import dev.pando.testkit.recovery.ClusterOperator;
+import dev.pando.testkit.recovery.Runbook;
+import dev.pando.testkit.recovery.Site;
+import dev.pando.testkit.trace.Trace;
+
+/** A run in which a simulated operator loses and recovers a cluster without hosts. */
+final class ClusterOperatorRun extends Run {
+    private static final long SLICE_NANOS = 50_000_000;
+    private static final long GROW_NANOS = 60_000_000_000L;
+
+    private final Site site;
+    private final ClusterOperator operator;
+    private final Callers callers;
+    private final Faults faults;
+
+    ClusterOperatorRun(SimulationOptions options, long seed, Trace trace) {
+        super(options, seed, trace);
+        site = new Site(world, plan.electionTimeoutMs(), reporter, reporter::machine, reached, this::violated);
+        operator = new ClusterOperator(site);
+        callers = new Callers(site, options.plan().operations(), this::fingerprint);
+        faults = new OperatorFaults(world, site, site, plan.workload(), operator);
+    }
+
+    @Override
+    Faults faults() {
+        return faults;
+    }
+
+    @Override
+    long completedOperations() {
+        return callers.completed();
+    }
+
+    @Override
+    void start() {
+        for (int i = 0; i < plan.members(); i++) {
+            operator.addMember();
+            while (!operator.areAllReady()) {
+                if (world.nowNanos() > GROW_NANOS) {
+                    throw new Violation("Liveness", "the cluster did not reach its planned size");
+                }
+                pass(SLICE_NANOS);
+            }
+        }
+        operator.backUp();
+    }
+
+    @Override
+    void runWorkload() {
+        callers.run();
+        pass(plan.faultNanos());
+    }
+
+    @Override
+    void heal() {
+        reporter.happened(null, "all faults end");
+        callers.stop();
+        faults.healAll();
+        operator.end();
+    }
+
+    @Override
+    void verify() {
+        new Runbook(site, operator, callers, this::pass).follow();
+    }
+
+    private void pass(long nanos) {
+        for (long left = nanos; left > 0; left -= SLICE_NANOS) {
+            world.time().runFor(Math.min(left, SLICE_NANOS));
+            site.observe();
+            throwViolation();
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package dev.pando.testkit.recovery;
+
+import dev.pando.InvalidDataException;
+import dev.pando.MachinesStatus;
+import dev.pando.Peer;
+import dev.pando.Recovery;
+import dev.pando.backup.BackupReader;
+import dev.pando.backup.BackupWriter;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.runtime.bootstrap.BackupRestorer;
+import dev.pando.runtime.bootstrap.LocalRecovery;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.storage.LogOptions;
+import dev.pando.storage.LogStore;
+import dev.pando.storage.directory.DataDirectory;
+import dev.pando.testkit.situation.Situation;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The operator's commands, run through the library calls behind the CLI. The oracle learns each confirmed plan. */
+final class Commands {
+    private final Site site;
+    private @Nullable StoredBackup backup;
+
+    private record StoredBackup(ByteArrayOutputStream bytes, Generation source, long lastIndex)
+            implements BackupReader.Source {
+        @Override
+        public InputStream open() {
+            return new ByteArrayInputStream(bytes.toByteArray());
+        }
+
+        @Override
+        public String name() {
+            return "the backup";
+        }
+    }
+
+    private record Candidate(Node node, long lastTerm, long lastIndex) {}
+
+    Commands(Site site) {
+        this.site = site;
+    }
+
+    /** Stops the survivors, and returns the one with the latest log; null if none can be recovered. */
+    @Nullable Node bestOf(List<Node> survivors) {
+        List<Candidate> candidates = new ArrayList<>();
+        for (Node node : survivors) {
+            node.stop();
+            try (Recovery plan = node.openRecovery(Node.DATA)) {
+                candidates.add(new Candidate(node, plan.lastTerm(), plan.lastIndex()));
+            } catch (InvalidDataException e) {
+                site.note(node, "cannot be recovered: " + e.getMessage());
+            }
+        }
+        return candidates.stream()
+                .max(Comparator.comparingLong(Candidate::lastTerm).thenComparingLong(Candidate::lastIndex))
+                .map(Candidate::node)
+                .orElse(null);
+    }
+
+    /** Stops a member, runs {@code pando recover --yes}, and starts it. Returns false if the command is rejected. */
+    boolean recover(Node node) {
+        node.stop();
+        try (LocalRecovery plan = (LocalRecovery) node.openRecovery(Node.DATA)) {
+            Generation.Confirmed confirmed = new Generation.Confirmed(
+                    site.oracle.generation(plan.cluster()), new Peer(plan.member(), plan.formerAddress()), plan.givenUp());
+            Recovery.Recovered done = plan.run();
+            node.generation = site.oracle.recovered(done.cluster(), confirmed, plan.commitIndex());
+            site.oracle.checkHolds(node, done.aside(), plan.cluster(), plan.lastIndex());
+            site.note(node, "is recovered as " + node.generation + ", giving up " + plan.givenUp());
+        } catch (InvalidDataException e) {
+            site.note(node, "cannot be recovered: " + e.getMessage());
+            return false;
+        }
+        site.reached.reached(Situation.RECOVERY_RAN);
+        node.isCopy = false;
+        node.start();
+        return true;
+    }
+
+    /** Starts a new member with an empty directory at a machine's address. */
+    void rejoin(Node node) {
+        site.note(node, "starts with an empty directory");
+        node.wipe();
+        node.isAway = false;
+        node.start();
+    }
+
+    /** Backs up a serving member, unless it has compacted its log. */
+    void backUp(Node node) {
+        LocalMember member = Objects.requireNonNull(node.serving());
+        LogStore store = node.store();
+        long lastIndex = Math.min(member.briefStatus().appliedIndex(), store.lastIndex());
+        if (store.baseIndex() > 0 || lastIndex == 0) {
+            return;
+        }
+        node.machine.disk().recover();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            BackupWriter writer = new BackupWriter(bytes, member.cluster());
+            while (writer.lastIndex() < lastIndex) {
+                writer.write(store.read(writer.lastIndex() + 1, Long.MAX_VALUE, 1).get(0));
+            }
+            writer.finish();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        backup = new StoredBackup(bytes, site.oracle.generation(member.cluster()), lastIndex);
+    }
+
+    /** Empties a machine, and starts a new cluster there from the latest backup. */
+    void restore(Node node) {
+        StoredBackup source = Objects.requireNonNull(backup);
+        node.wipe();
+        node.isAway = false;
+        ClusterId cluster = new ClusterId(site.ids.nextLong(), site.ids.nextLong());
+        MemberId member = new MemberId(site.ids.nextLong(), site.ids.nextLong());
+        LogOptions options = LogOptions.defaults().withRandom(site.ids).withFirstSegmentBytes(16 << 10);
+        try (DataDirectory directory = DataDirectory.open(node.machine.disk(), Node.DATA, options, null);
+                BackupRestorer restorer = new BackupRestorer(directory, source, ProtocolLevel.HIGHEST)) {
+            restorer.run(member, cluster, node.address());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Generation restored = site.oracle.generation(cluster);
+        restored.inherit(source.source, source.lastIndex);
+        node.generation = restored;
+        site.note(node, "is restored as " + restored);
+        site.reached.reached(Situation.BACKUP_RESTORED);
+        node.start();
+    }
+
+    /** Skips the command at which a state machine has halted, or retires the state machine if it is the spare one. */
+    void endHalts(LocalMember member) {
+        for (var machine : member.status().machines().map(MachinesStatus::details).orElse(List.of())) {
+            if (machine.haltedIndex() == 0) {
+                continue;
+            }
+            if (machine.name().equals(IdSet.SPARE.name())) {
+                member.retireAsync(machine.name()).thenRun(() -> site.reached.reached(Situation.MACHINE_RETIRED));
+            } else {
+                member.skipAsync(machine.haltedIndex()).thenRun(() -> site.reached.reached(Situation.COMMAND_SKIPPED));
+            }
+        }
+    }
+}

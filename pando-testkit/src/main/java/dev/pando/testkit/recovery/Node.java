@@ -1,0 +1,247 @@
+package dev.pando.testkit.recovery;
+
+import dev.pando.Readiness;
+import dev.pando.Recovery;
+import dev.pando.Status;
+import dev.pando.core.RaftCore;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.runtime.bootstrap.LocalRecovery;
+import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import dev.pando.runtime.env.CoreObserver;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.storage.Disk;
+import dev.pando.storage.LogStore;
+import dev.pando.storage.directory.Admission;
+import dev.pando.testkit.Violation;
+import dev.pando.testkit.world.SimulatedMachine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One machine of the operator, with its data directory and the command that its supervisor repeats. */
+final class Node implements SimulatedMachine.Owner {
+    static final Path DATA = Path.of("/data");
+    static final long NEVER = Long.MAX_VALUE;
+
+    final SimulatedMachine machine;
+    private final Site site;
+
+    /** Whether the machine is lost or switched off, so that its supervisor does not restart it. */
+    boolean isAway;
+
+    /** Whether the data is a copy of a member that may also run elsewhere. */
+    boolean isCopy;
+
+    /** The cluster of the data; null if there is no data, or the member has not learned its cluster. */
+    @Nullable Generation generation;
+
+    /** The latest status of the member that has this data. */
+    @Nullable Status status;
+
+    /** Why the latest process ended by itself; null if it did not. */
+    @Nullable Throwable failure;
+
+    /** The cluster in which this data has stopped because of a recovery. */
+    @Nullable Generation displacedIn;
+
+    /** The addresses that the latest process was given, and when it started. */
+    List<String> via = List.of();
+
+    long startedNanos;
+
+    /** Since when the member has been serving without interruption. */
+    long servingSinceNanos = NEVER;
+
+    private @Nullable LogStore store;
+
+    /** A copy of a data directory, with what is known about it. */
+    record Image(Map<Path, byte[]> files, Generation generation, Status status) {}
+
+    Node(Site site) {
+        this.site = site;
+        this.machine = site.newMachine(this);
+    }
+
+    String address() {
+        return machine.address();
+    }
+
+    /** Returns the member if it has joined or resumed, and has not stopped. */
+    @Nullable LocalMember serving() {
+        LocalMember member = machine.member();
+        boolean isServing =
+                member != null && machine.isReady() && member.readiness().state() != Readiness.State.STOPPED;
+        return isServing ? member : null;
+    }
+
+    boolean hasServedSince(long nanos) {
+        return servingSinceNanos <= nanos && serving() != null;
+    }
+
+    boolean canCommit() {
+        LocalMember member = serving();
+        return member != null && member.briefStatus().canCommit();
+    }
+
+    boolean is(MemberId member) {
+        return status != null && status.self().equals(member);
+    }
+
+    void bootstrap() {
+        prepare(List.of());
+        failed(machine.start(Intent.START, List.of()));
+    }
+
+    /** Runs the usual command: {@code pando run}, or else {@code pando resume} or {@code pando join}. */
+    void start() {
+        if (machine.isUp() || isAway) {
+            return;
+        }
+        if (site.usesPeers) {
+            prepare(site.addresses());
+            machine.run(this::failed);
+        } else if (status != null) {
+            prepare(List.of());
+            failed(machine.start(Intent.RESUME, List.of()));
+        } else {
+            join(site.memberListedAt(address()));
+        }
+    }
+
+    /** Runs {@code pando replace}, or {@code pando join} if no member is named. */
+    void join(@Nullable MemberId replaced) {
+        prepare(List.of());
+        failed(machine.start(Intent.JOIN, new Admission(via, false, replaced)));
+    }
+
+    private void prepare(List<String> peers) {
+        failure = null;
+        startedNanos = site.world.nowNanos();
+        via = site.addresses().stream().filter(each -> !each.equals(address())).toList();
+        machine.tune(base -> (peers.isEmpty() ? base : base.peers(peers))
+                .dataDir(DATA)
+                .segmentBytes(16 << 10)
+                .scrubBytesPerSecond(0)
+                .machine(IdSet.DATA, IdSet::new)
+                .machine(IdSet.SPARE, IdSet::new));
+    }
+
+    /** Ends the process, and cancels any disk fault that waits for the next write. */
+    void stop() {
+        machine.kill();
+        machine.disk().recover();
+    }
+
+    void wipe() {
+        stop();
+        machine.disk().wipe();
+        generation = null;
+        status = null;
+        failure = null;
+        displacedIn = null;
+        isCopy = false;
+    }
+
+    /** Copies the data directory as a volume snapshot would. Returns null if no member has served from it. */
+    @Nullable Image image() {
+        if (generation == null || status == null) {
+            return null;
+        }
+        Map<Path, byte[]> files = new TreeMap<>(machine.disk().files());
+        files.keySet().removeIf(path -> !path.startsWith(DATA));
+        return new Image(files, generation, status);
+    }
+
+    void load(Image image) {
+        wipe();
+        image.files.forEach(this::write);
+        generation = image.generation;
+        status = image.status;
+    }
+
+    private void write(Path path, byte[] bytes) {
+        Disk disk = machine.disk();
+        try {
+            disk.createDirectories(Objects.requireNonNull(path.getParent()));
+            try (Disk.File file = disk.create(path)) {
+                file.write(ByteBuffer.wrap(bytes), 0);
+                file.sync();
+            }
+            for (Path parent = path.getParent(); parent != null; parent = parent.getParent()) {
+                disk.syncDirectory(parent);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Opens a stopped member's directory as {@code pando recover} does. */
+    Recovery openRecovery(Path directory) {
+        return LocalRecovery.open(machine.disk(), site.ids, directory, ProtocolLevel.HIGHEST);
+    }
+
+    /** Returns the log of the running member. */
+    LogStore store() {
+        return Objects.requireNonNull(store);
+    }
+
+    @Override
+    public CoreObserver coreObserver(SimulatedMachine starting) {
+        return new CoreObserver() {
+            @Override
+            public void onStart(RaftCore core, LogStore opened) {
+                store = opened;
+            }
+        };
+    }
+
+    @Override
+    public void ended(SimulatedMachine ended) {
+        servingSinceNanos = NEVER;
+    }
+
+    @Override
+    public void notReady(SimulatedMachine rejected, @Nullable Throwable cause) {
+        LocalMember member = machine.member();
+        if (member != null) {
+            CompletableFuture<?> unused = member.stopAsync(cause);
+        }
+    }
+
+    @Override
+    public void stopped(SimulatedMachine stopped, @Nullable Throwable cause) {
+        int process = machine.processes();
+        site.world.time().schedule(0, () -> {
+            if (machine.isUp() && machine.processes() == process) {
+                stop();
+                failed(cause);
+            }
+        });
+    }
+
+    @Override
+    public void broke(SimulatedMachine broken, Throwable thrown) {
+        site.violated(new Violation("Simulation", "a task on " + this + " threw " + thrown, thrown));
+    }
+
+    private void failed(@Nullable Throwable cause) {
+        if (cause != null) {
+            failure = cause;
+            site.note(this, "has stopped: " + cause.getMessage());
+            site.oracle.stopped(this, cause);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return address();
+    }
+}

@@ -1,0 +1,176 @@
+package dev.pando.testkit.recovery;
+
+import dev.pando.InvalidDataException;
+import dev.pando.Recovery;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.internal.FailureCause;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.testkit.fault.OperatorCheck;
+import dev.pando.testkit.situation.Situation;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Checks {@code NoSilentLoss}, {@code NoWayBack} and {@code TheLastCopy}. It knows the acknowledged writes and the
+ * confirmed plans, and never reads the members' own records of recoveries.
+ */
+final class RecoveryOracle {
+    /** After this many election timeouts without a fault, two members have met if one knows the other's address. */
+    private static final int MEETING_TIMEOUTS = 6;
+
+    private final Site site;
+    private final Map<ClusterId, Generation> generations = new LinkedHashMap<>();
+
+    RecoveryOracle(Site site) {
+        this.site = site;
+    }
+
+    Generation generation(ClusterId cluster) {
+        return generations.computeIfAbsent(cluster, id -> new Generation(id, null));
+    }
+
+    /** Returns all clusters, oldest first. */
+    List<Generation> generations() {
+        return List.copyOf(generations.values());
+    }
+
+    Generation recovered(ClusterId cluster, Generation.Confirmed plan, long commitIndex) {
+        Generation successor = new Generation(cluster, plan);
+        successor.inherit(plan.predecessor(), commitIndex);
+        generations.put(cluster, successor);
+        return successor;
+    }
+
+    /** @param acknowledged the writes that were acknowledged when the read began */
+    void checkRead(Generation source, BitSet acknowledged, BitSet found) {
+        List<Integer> missing =
+                source.required(acknowledged).stream().filter(id -> !found.get(id)).toList();
+        if (!missing.isEmpty()) {
+            fail(OperatorCheck.NO_SILENT_LOSS, "a read from " + source + " misses the acknowledged writes " + missing);
+        }
+    }
+
+    /** Checks the cluster that a new client or an empty member has chosen among those at its addresses. */
+    void checkChoice(String who, List<String> via, long sinceNanos, Generation chosen) {
+        for (Node node : site.nodes(each -> via.contains(each.address()) && each.hasServedSince(sinceNanos))) {
+            Generation other = Objects.requireNonNull(node.generation);
+            if (other.recoveredFrom(chosen) != null) {
+                fail(OperatorCheck.NO_WAY_BACK, who + " uses " + chosen + ", but could see its successor at " + node);
+            } else if (other != chosen && chosen.recoveredFrom(other) == null) {
+                fail(OperatorCheck.NO_SILENT_LOSS, who + " guessed " + chosen + ", but " + other + " runs at " + node);
+            }
+        }
+    }
+
+    void observe(Node node) {
+        LocalMember member = node.machine.member();
+        if (member == null || member.cluster().equals(ClusterId.UNKNOWN)) {
+            return;
+        }
+        Generation generation = generation(member.cluster());
+        if (node.generation == null && site.isConnectedSince(node.startedNanos - site.electionTimeoutNanos)) {
+            checkChoice("the empty member at " + node, node.via, node.startedNanos, generation);
+        }
+        node.generation = generation;
+        if (node.serving() == null) {
+            return;
+        }
+        node.status = member.briefStatus();
+        generation.ran(member.self().id(), site.world.nowNanos());
+        if (node.servingSinceNanos == Node.NEVER) {
+            node.servingSinceNanos = site.world.nowNanos();
+            beganToServe(node, generation);
+        }
+    }
+
+    private void beganToServe(Node node, Generation generation) {
+        site.note(node, "serves in " + generation);
+        generation.isCompromised |= node.isCopy;
+        if (node.displacedIn == generation) {
+            fail(OperatorCheck.NO_WAY_BACK, node + " had stopped after a recovery, but serves " + generation + " again");
+        }
+        Generation.Confirmed plan = generation.recovery;
+        if (plan == null || generation.hasStarted) {
+            return;
+        }
+        generation.hasStarted = true;
+        generation.isInPlace = plan.recovered().address().equals(node.address());
+        long sinceNanos = node.startedNanos - site.electionTimeoutNanos;
+        boolean predecessorWorks = site.membersOf(plan.predecessor()).stream()
+                .filter(old -> plan.names(old.address()) && old.hasServedSince(sinceNanos))
+                .anyMatch(old -> site.hasMajority(old, sinceNanos));
+        if (predecessorWorks && site.isConnectedSince(sinceNanos)) {
+            fail(OperatorCheck.NO_SILENT_LOSS, "the recovery at " + node + " displaces the working " + plan.predecessor());
+        }
+    }
+
+    /** Checks that a successor and its predecessor do not both go on after they have met. */
+    void checkMeetings() {
+        long sinceNanos = meetingStartNanos();
+        if (generations.size() < 2 || !site.isConnectedSince(sinceNanos)) {
+            return;
+        }
+        List<Node> steady = site.nodes(node -> node.hasServedSince(sinceNanos));
+        for (Node successor : steady) {
+            for (Node old : steady) {
+                checkMeeting(successor, old, sinceNanos);
+            }
+        }
+    }
+
+    private long meetingStartNanos() {
+        return site.world.nowNanos() - MEETING_TIMEOUTS * site.electionTimeoutNanos;
+    }
+
+    private void checkMeeting(Node successor, Node old, long sinceNanos) {
+        Generation predecessor = Objects.requireNonNull(old.generation);
+        Generation recovered = Objects.requireNonNull(successor.generation).recoveredFrom(predecessor);
+        if (recovered == null) {
+            return;
+        }
+        Generation.Confirmed plan = Objects.requireNonNull(recovered.recovery);
+        if (!plan.names(old.address())) {
+            return;
+        }
+        MemberId original = plan.recovered().id();
+        if (recovered.isInPlace || !predecessor.hasRunSince(original, sinceNanos)) {
+            fail(OperatorCheck.NO_WAY_BACK, old + " still serves " + predecessor + " beside its successor at " + successor);
+        } else if (old.is(original) && site.hasMajority(old, sinceNanos)) {
+            fail(OperatorCheck.NO_SILENT_LOSS, successor + " serves a recovered copy, while the original works at " + old);
+        }
+    }
+
+    void stopped(Node node, Throwable cause) {
+        Generation generation = node.generation;
+        if (generation == null || node.displacedIn == generation || !FailureCause.is(cause, FailureCause.Kind.DISPLACED)) {
+            return;
+        }
+        node.displacedIn = generation;
+        site.reached.reached(Situation.MEMBER_DISPLACED);
+        if (node.status != null && !generation.isCompromised && !generation.hasRolledBack) {
+            checkHolds(node, Node.DATA, generation.cluster, node.status.appliedIndex());
+        }
+    }
+
+    /** Checks that an operator could still recover a cluster's entries from a directory. */
+    void checkHolds(Node node, Path directory, ClusterId cluster, long index) {
+        String problem = directory + " on " + node + " no longer holds cluster " + cluster + " up to entry " + index;
+        node.stop();
+        try (Recovery data = node.openRecovery(directory)) {
+            if (!data.cluster().equals(cluster) || data.lastIndex() < index) {
+                fail(OperatorCheck.THE_LAST_COPY, problem);
+            }
+        } catch (InvalidDataException e) {
+            fail(OperatorCheck.THE_LAST_COPY, problem + ": " + e.getMessage());
+        }
+    }
+
+    void fail(OperatorCheck check, String detail) {
+        site.violated(check.violation(detail));
+    }
+}

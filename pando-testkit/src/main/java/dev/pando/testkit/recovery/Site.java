@@ -1,0 +1,201 @@
+package dev.pando.testkit.recovery;
+
+import dev.pando.Peer;
+import dev.pando.Status;
+import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.testkit.Violation;
+import dev.pando.testkit.cluster.FaultTargets;
+import dev.pando.testkit.fault.FaultListener;
+import dev.pando.testkit.situation.SituationCounter;
+import dev.pando.testkit.world.SeededRandom;
+import dev.pando.testkit.world.SimulatedMachine;
+import dev.pando.testkit.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The operator's machines. They may run members of several clusters at once. */
+public final class Site implements FaultTargets, FaultListener {
+    private static final int MAX_NODES = 12;
+
+    final World world;
+    final SituationCounter reached;
+    final RecoveryOracle oracle = new RecoveryOracle(this);
+    final long electionTimeoutNanos;
+
+    /** Whether members start with {@code pando run --peers}. */
+    final boolean usesPeers;
+
+    /** Generates the ids of recovered and restored clusters. */
+    final SeededRandom ids;
+
+    private final FaultListener trace;
+ private final Consumer<SimulatedMachine> onMachine;
+    private final Consumer<Violation> onViolation;
+    private final List<Node> nodes = new ArrayList<>();
+
+    /** When the latest process or network fault ends. */
+    private long calmFromNanos;
+
+    /** When the firewall between returned members and the others goes. It does not affect clients. */
+    long firewallUntilNanos;
+
+    public Site(
+            World world,
+            int electionTimeoutMs,
+            FaultListener trace,
+ Consumer<SimulatedMachine> onMachine,
+            SituationCounter reached,
+            Consumer<Violation> onViolation) {
+        this.world = world;
+        this.electionTimeoutNanos = electionTimeoutMs * 1_000_000L;
+        this.trace = trace;
+ this.onMachine = onMachine;
+        this.reached = reached;
+        this.onViolation = onViolation;
+        this.usesPeers = world.newRandom("start command").nextBoolean();
+        this.ids = world.newRandom("recovered ids");
+    }
+
+    SimulatedMachine newMachine(SimulatedMachine.Owner owner) {
+        SimulatedMachine machine = world.machine(owner);
+        onMachine.accept(machine);
+        return machine;
+    }
+
+    Node add() {
+        Node node = new Node(this);
+        nodes.add(node);
+        return node;
+    }
+
+    boolean isFull() {
+        return nodes.size() >= MAX_NODES;
+    }
+
+    List<Node> nodes(Predicate<Node> filter) {
+        return nodes.stream().filter(filter).toList();
+    }
+
+    List<Node> serving() {
+        return nodes(node -> node.serving() != null && node.generation != null);
+    }
+
+    List<Node> membersOf(@Nullable Generation generation) {
+        return nodes(node -> node.generation == generation);
+    }
+
+    /** Returns all addresses, including those of lost machines: the operator never tidies the list. */
+    List<String> addresses() {
+        return nodes.stream().map(Node::address).toList();
+    }
+
+    /** Returns the member that a working cluster lists at an address, or null. */
+    @Nullable MemberId memberListedAt(String address) {
+        return nodes(Node::canCommit).stream()
+                .flatMap(node -> Objects.requireNonNull(node.serving()).briefStatus().members().stream())
+                .filter(member -> member.address().equals(address))
+                .map(Status.MemberStatus::id)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns whether a majority of the voters that a member knows have been serving at their listed addresses. */
+    boolean hasMajority(Node node, long sinceNanos) {
+        LocalMember member = node.serving();
+        if (member == null) {
+            return false;
+        }
+        List<Peer> voters = member.roster().voters();
+        long present = membersOf(node.generation).stream()
+                .filter(each -> each.hasServedSince(sinceNanos))
+                .filter(each -> voters.contains(Objects.requireNonNull(each.serving()).self()))
+                .count();
+        return present > voters.size() / 2;
+    }
+
+    boolean isCalmSince(long nanos) {
+        return calmFromNanos < nanos;
+    }
+
+    /** Returns whether all members could reach one another since then. */
+    boolean isConnectedSince(long nanos) {
+        return isCalmSince(nanos) && firewallUntilNanos < nanos;
+    }
+
+    /** Lets the oracle look at every member. Call it after each slice of virtual time. */
+    public void observe() {
+        for (Node node : nodes) {
+            if (node.machine.isStalled()) {
+                disturbFor(0);
+            }
+            oracle.observe(node);
+        }
+        oracle.checkMeetings();
+    }
+
+    private void disturbFor(long nanos) {
+        calmFromNanos = Math.max(calmFromNanos, world.nowNanos() + nanos);
+    }
+
+    void note(Node node, String what) {
+        trace.happened(node.machine, what);
+    }
+
+    void violated(Violation violation) {
+        onViolation.accept(violation);
+    }
+
+    @Override
+    public void happened(@Nullable SimulatedMachine machine, String what) {
+        disturbFor(0);
+        trace.happened(machine, what);
+    }
+
+    @Override
+    public void lasting(@Nullable SimulatedMachine machine, String what, long nanos, Runnable heal) {
+        disturbFor(nanos);
+        trace.lasting(machine, what, nanos, heal);
+    }
+
+    @Override
+    public List<SimulatedMachine> running() {
+        return nodes.stream()
+                .map(node -> node.machine)
+                .filter(machine -> machine.member() != null)
+                .toList();
+    }
+
+    @Override
+    public List<SimulatedMachine> runningWithClients() {
+        return world.machines().stream().filter(SimulatedMachine::isUp).toList();
+    }
+
+    @Override
+    public @Nullable SimulatedMachine leader() {
+        return serving().stream()
+                .filter(node -> node.status != null && node.status.leader().filter(node::is).isPresent())
+                .map(node -> node.machine)
+                .findFirst()
+                .orElse(null);
+    }
+
+    @Override
+    public void start(SimulatedMachine machine) {
+        nodes(node -> node.machine == machine).forEach(Node::start);
+    }
+
+    @Override
+    public void noteFailing(SimulatedMachine machine) {
+        // These runs have no I/O errors.
+    }
+
+    @Override
+    public void noteFull(SimulatedMachine machine, boolean isFull) {
+        // These runs have no full disks.
+    }
+}
