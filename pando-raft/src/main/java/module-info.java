@@ -16,6 +16,8 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.client to
             dev.pando.testkit;
+    exports dev.pando.client.connection to
+            dev.pando.testkit;
     exports dev.pando.client.groups to
             dev.pando.testkit;
     exports dev.pando.client.hosts to

@@ -3,7 +3,8 @@ package dev.pando;
 /**
  * Another cluster runs at the addresses of the client's cluster, as after a restore or a forced recovery. The call had no
  * effect. A client never continues with another cluster, whose state may differ: open a new client, and read the state
- * again. The old client works again only if its own cluster returns.
+ * again. The old client works again only if its own cluster returns, and the client has not learned that a recovery
+ * replaced that cluster.
  *
  * <p>A group's client reports {@link UnknownGroupException} instead.
  *

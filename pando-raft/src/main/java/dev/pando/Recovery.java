@@ -4,6 +4,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Creates a new cluster from one member's data after a quorum is permanently lost. Obtain an instance from
@@ -40,6 +41,16 @@ public interface Recovery extends AutoCloseable {
      */
     default List<Peer> givenUp() {
         return List.of();
+    }
+
+    /**
+     * Returns the cluster to which this member's cluster has given way after an earlier recovery, if any. That cluster
+     * may have newer data, which this recovery gives up. Stop its members first.
+     *
+     * @since 0.4
+     */
+    default Optional<ClusterId> displacedBy() {
+        return Optional.empty();
     }
 
     /**

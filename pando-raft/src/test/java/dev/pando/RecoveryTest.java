@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.testsupport.RealClock;
 import dev.pando.testsupport.ReservedPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,9 +14,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,11 +74,14 @@ final class RecoveryTest {
         Member grown = options("4").join(":0", List.of(address));
         assertThat(grown.roster().voters()).containsExactlyInAnyOrder(alone.self(), grown.self());
         assertThat(GrowingTest.read(grown, 2)).containsExactly("before", "afterwards");
-        assertThat(old.term().leader()).isEqualTo(Optional.empty());
-        assertThat(old.log().appendAsync("lost".getBytes(UTF_8)))
-                .failsWithin(1, TimeUnit.MILLISECONDS)
-                .withThrowableOfType(Exception.class);
-        old.close();
+        assertThat(old.closed())
+                .failsWithin(RealClock.TIMEOUT)
+                .withThrowableThat()
+                .withMessageContaining("replaced by cluster " + alone.status().cluster());
+        assertThatThrownBy(() -> options("2").resume(secondAddress))
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContaining("has stopped permanently");
+        assertThat(Files.readString(dir.resolve("2/identity"))).contains("state REMOVED", "displaced-by ");
         grown.close();
         alone.close();
     }

@@ -47,6 +47,7 @@ final class RuntimeArchitectureTest {
         usesBaseAnd("leadership", "peer", "append");
         usesBaseAnd("membership", "peer", "catalog", "append", "leadership");
         usesBaseAnd("repair", "peer", "snapshot", "statemachine");
+        usesBaseAnd("recovery", "peer");
         usesBaseAnd("quiescence");
         usesAllAbove("node");
         usesAllAbove("local");

@@ -1,6 +1,7 @@
 package dev.pando.transport;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param incarnation a random number generated at process start, which distinguishes two processes that claim the same
  *     member id; 0 for a client
  * @param address the address at which the sender accepts connections; empty if it does not state one
+ * @param descent the clusters from which the sender's cluster was recovered
  * @apiNote Extension point.
  * @since 0.1
  */
@@ -30,10 +32,17 @@ public record Hello(
         int maxEntryBytes,
         int electionTimeoutMs,
         long incarnation,
-        String address) {
+        String address,
+        Descent descent) {
 
     /** The highest protocol level that this version supports. */
     public static final int LEVEL = ProtocolLevel.HIGHEST;
+
+    /** Creates the hello of a sender whose cluster was not created by a recovery. */
+    public Hello(int minLevel, int maxLevel, ClusterId cluster, @Nullable MemberId sender, @Nullable MemberId expected,
+            int maxEntryBytes, int electionTimeoutMs, long incarnation, String address) {
+        this(minLevel, maxLevel, cluster, sender, expected, maxEntryBytes, electionTimeoutMs, incarnation, address, Descent.NONE);
+    }
 
     /** Creates a hello that does not state the sender's address. */
     public Hello(

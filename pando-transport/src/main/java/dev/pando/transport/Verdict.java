@@ -1,6 +1,7 @@
 package dev.pando.transport;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 
 /**
@@ -21,6 +22,7 @@ public sealed interface Verdict {
      * @param incarnation a random number generated when its process started
      * @param priority its leader priority, 0 to 100
      * @param electionTimeoutMs its election timeout, or 0 if it does not state one
+     * @param descent the clusters from which its cluster was recovered
      */
     record Welcome(
             int level,
@@ -29,8 +31,13 @@ public sealed interface Verdict {
             int maxEntryBytes,
             long incarnation,
             int priority,
-            int electionTimeoutMs)
+            int electionTimeoutMs, Descent descent)
             implements Verdict {
+        /** Creates the welcome of a member whose cluster was not created by a recovery. */
+        public Welcome(int level, ClusterId cluster, MemberId member, int maxEntryBytes, long incarnation, int priority, int electionTimeoutMs) {
+            this(level, cluster, member, maxEntryBytes, incarnation, priority, electionTimeoutMs, Descent.NONE);
+        }
+
         /** Creates a welcome that does not state the election timeout. */
         public Welcome(
                 int level, ClusterId cluster, MemberId member, int maxEntryBytes, long incarnation, int priority) {
@@ -39,7 +46,7 @@ public sealed interface Verdict {
 
         /** Returns a copy with the agreed protocol level. */
         public Welcome atLevel(int agreed) {
-            return new Welcome(agreed, cluster, member, maxEntryBytes, incarnation, priority, electionTimeoutMs);
+            return new Welcome(agreed, cluster, member, maxEntryBytes, incarnation, priority, electionTimeoutMs, descent);
         }
     }
 
@@ -69,6 +76,13 @@ public sealed interface Verdict {
         /** One side is a host of many groups, and the other a single-group member or a client that names no group. */
         HOST,
         /** The host has no replica of the group. */
-        UNKNOWN_GROUP
+        UNKNOWN_GROUP,
+        /**
+         * A recovery has replaced the connecting side's cluster by the member's. Older versions read this code as
+         * {@link #OTHER_CLUSTER}.
+         *
+         * @since 0.4
+         */
+        SUPERSEDED
     }
 }

@@ -224,11 +224,11 @@ final class MembershipMutants {
                     "s10-recovery-changes-the-log-first",
                     "Recovery writes the single-member configuration before the new cluster id.",
                     RAFT.edit("runtime/bootstrap/LocalRecovery", """
-                            directory.save(identity.withCluster(cluster).withAdmission(Admission.NONE));
+                            directory.save(recoveredIdentity(cluster, lostAddresses));
                             store.write(List.of(singleMemberWrite(store)));
                             """, """
                             store.write(List.of(singleMemberWrite(store)));
-                            directory.save(identity.withCluster(cluster).withAdmission(Admission.NONE));
+                            directory.save(recoveredIdentity(cluster, lostAddresses));
                             """)),
             Mutant.of(
                     "s10-copies-are-welcome",

@@ -1,6 +1,8 @@
 package dev.pando.cli.offline;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Peer;
 import dev.pando.Recovery;
 import dev.pando.Recovery.Recovered;
 import dev.pando.cli.options.ReplicaSelector;
@@ -10,6 +12,7 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Failures;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.runtime.bootstrap.HostRecovery;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
@@ -33,14 +36,15 @@ import picocli.CommandLine.Option;
             "The old data is kept next to the directory, or inside it if it is a mount point or its parent"
                     + " is not writable. Other surviving members cannot reuse their"
                     + " data: they must join as new members with empty directories.",
-            "With --json: one object with member, cluster, lastIndex, lastTerm, commitIndex, recovered"
+            "With --json: one object with member, cluster, lastIndex, lastTerm, commitIndex, givenUp (each with id"
+ + " and address), displacedBy (a cluster to which this member gave way, or null), recovered"
                     + " (true or false), newCluster and aside (the old data's path). The last two are null"
                     + " without --yes.",
             "Given a stopped host's directory and --lost, recovers every group that has no majority without those"
                     + " hosts, and prints the commands that follow. Running it again is harmless. With --json: one"
                     + " object with lost, next (the commands), failed (each with group and problem) and groups, each with"
                     + " group, action (keep, recover, done, shared, elsewhere, excepted or fenced), survivors, and the fields above"
-                    + " except member."
+                    + " except member, givenUp and displacedBy."
         })
 public final class RecoverCommand implements Callable<Integer> {
     private final CliContext environment;
@@ -184,6 +188,11 @@ public final class RecoverCommand implements Callable<Integer> {
         node.put("lastIndex", recovery.lastIndex());
         node.put("lastTerm", recovery.lastTerm());
         node.put("commitIndex", recovery.commitIndex());
+        ArrayNode givenUp = node.putArray("givenUp");
+        for (Peer peer : recovery.givenUp()) {
+            givenUp.addObject().put("id", peer.id().toString()).put("address", peer.address());
+        }
+        node.put("displacedBy", recovery.displacedBy().map(ClusterId::toString).orElse(null));
         node.put("recovered", done != null);
         node.put("newCluster", done == null ? null : done.cluster().toString());
         node.put("aside", done == null ? null : done.aside().toString());
@@ -203,6 +212,12 @@ public final class RecoverCommand implements Callable<Integer> {
         environment.println("any entries that the lost members committed after " + last
                 + " are lost: recover from the member with the highest last term, then the"
                 + " highest last index");
+        for (Peer peer : recovery.givenUp()) {
+            environment.println("gives up member " + peer + ", which can return only as a new member");
+        }
+        recovery.displacedBy()
+                .ifPresent(other -> environment.println("gives up cluster " + other
+                        + ", which has displaced this member and may have newer data: stop its members first"));
         if (done == null) {
             environment.println("nothing was changed; add --yes to create a new cluster from this data");
         } else {

@@ -2,6 +2,7 @@ package dev.pando.client.connection;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.descent.ClusterChoice;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
@@ -343,6 +344,9 @@ public final class FailoverConnection {
         private EventLoop.Timer connectTimer = () -> {};
         private final long startNanos = loop.nanoTime();
 
+        /** Set while, and after, the client's first handshake is compared with those of its other addresses. */
+        private @Nullable ClusterChoice choice;
+
         /** Set when the handshake succeeds. */
         private @Nullable MemberMonitor monitor;
 
@@ -381,6 +385,9 @@ public final class FailoverConnection {
         /** Cancels the timers and probes that belong to this connection. */
         void stop() {
             connectTimer.cancel();
+ if (choice != null) {
+ choice.cancel();
+ }
             if (monitor != null) {
                 monitor.stop();
             }
@@ -420,6 +427,30 @@ public final class FailoverConnection {
         }
 
         private void onHandshake(Verdict.Welcome welcome) {
+            long handshakeNanos = loop.nanoTime() - startNanos;
+            if (!addresses.mustChooseCluster() || welcome.cluster().equals(ClusterId.UNKNOWN)) {
+                accept(welcome, handshakeNanos);
+                return;
+            }
+            connectTimer.cancel();
+            choice = new ClusterChoice(loop, transport, address, welcome, handshakeNanos, addresses.successors(), objection -> {
+                if (objection == null) {
+                    accept(welcome, handshakeNanos);
+                } else {
+                    onObjection(objection);
+                }
+            });
+            choice.start(addresses.all());
+        }
+
+        private void onObjection(ClusterChoice.Objection objection) {
+            if (objection.isConflict()) {
+                addresses.reportConflict(loop, objection.detail());
+            }
+            drop(objection.detail());
+        }
+
+        private void accept(Verdict.Welcome welcome, long handshakeNanos) {
             ClusterId known = addresses.cluster();
             ClusterId found = welcome.cluster();
             if (found.equals(ClusterId.UNKNOWN)) {
@@ -431,6 +462,10 @@ public final class FailoverConnection {
                 reject(null, "The member at " + address + " belongs to cluster " + found + ", not to " + known + ".");
                 return;
             }
+            if (addresses.isSuperseded()) {
+                dropSuperseded();
+                return;
+            }
             addresses.learn(welcome);
             peer = new Peer(address, welcome.member(), welcome.maxEntryBytes(), welcome.level());
             addresses.identify(address, welcome.member());
@@ -439,7 +474,7 @@ public final class FailoverConnection {
             }
             stop();
             monitor = new MemberMonitor(
-                    loop, connection(), welcome, loop.nanoTime() - startNanos, addresses.isOfGroup(), this);
+                    loop, connection(), welcome, handshakeNanos, addresses.isOfGroup(), this);
             monitor.start();
             owner.onConnected();
         }
@@ -449,8 +484,19 @@ public final class FailoverConnection {
             onClosed(this, new CloseReason(CloseReason.Kind.REFUSED, why, code));
         }
 
+        private void dropSuperseded() {
+            drop("The member at " + address + " still runs the replaced cluster.");
+        }
+
         private void onPacket(Packet packet) {
-            MemberMonitor open = Objects.requireNonNull(monitor);
+            MemberMonitor open = monitor;
+            if (open == null) {
+                return; // a roster that the member has pushed while the client chooses its cluster
+            }
+            if (addresses.isSuperseded()) {
+                dropSuperseded();
+                return;
+            }
             open.onPacket(packet);
             consecutiveFailures = 0;
             backoff.reset();

@@ -1,9 +1,11 @@
 package dev.pando.client.connection;
 
 import dev.pando.ClusterReplacedException;
+import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.FailureCause;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Address;
@@ -47,6 +49,12 @@ public final class KnownAddresses {
     private final Map<String, MemberId> owners = new HashMap<>();
 
     private ClusterId cluster = ClusterId.UNKNOWN;
+
+    /** The successor of each cluster that the client saw to be replaced, before it chose its own. */
+    private final Map<ClusterId, Verdict.Welcome> successors = new HashMap<>();
+
+    /** Where the client has met the successor of its cluster; null if it has not. Never reset. */
+    private @Nullable String successorAddress;
 
     /** The index of the roster that {@link #learned} came from. */
     private long rosterIndex;
@@ -139,7 +147,34 @@ public final class KnownAddresses {
         }
     }
 
+    /** Returns whether the next handshake decides which cluster the client uses. A group's locator decides that itself. */
+    boolean mustChooseCluster() {
+        return locator == null && cluster.equals(ClusterId.UNKNOWN);
+    }
+
+    Map<ClusterId, Verdict.Welcome> successors() {
+        return successors;
+    }
+
+    /** Returns whether a recovery has replaced the client's cluster, which must then never serve the client again. */
+    boolean isSuperseded() {
+        return successorAddress != null;
+    }
+
+    /** Fails the pending calls, in a later task, because the addresses lead to several clusters. */
+    void reportConflict(EventLoop loop, String detail) {
+        RaftException failure = new NotDoneException(detail, new FailureCause(FailureCause.Kind.SEVERAL_CLUSTERS, detail));
+        loop.execute(() -> onLookupFailure.accept(failure));
+    }
+
     private void checkReplacement(EventLoop loop) {
+        if (isSuperseded()) {
+            RaftException failure = new ClusterReplacedException("Cluster " + cluster
+                    + " was replaced in a recovery, and its successor runs at " + successorAddress
+                    + ". Open a new client to use that." + errors);
+            loop.execute(() -> onLookupFailure.accept(failure));
+            return;
+        }
         if (cluster.equals(ClusterId.UNKNOWN)) {
             return;
         }
@@ -299,6 +334,9 @@ public final class KnownAddresses {
     void recordFailure(String address, CloseReason reason) {
         if (reason.refusal() == Verdict.Code.HOST) {
             hasFoundHost = true;
+        }
+        if (reason.refusal() == Verdict.Code.SUPERSEDED) {
+            successorAddress = address;
         }
         failures.put(address, reason);
         updateErrors();

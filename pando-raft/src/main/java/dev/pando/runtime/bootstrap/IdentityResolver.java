@@ -10,6 +10,7 @@ import dev.pando.internal.FailureCause;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
+import dev.pando.runtime.recovery.Displacement;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
@@ -45,6 +46,9 @@ final class IdentityResolver {
         }
         if (found.mayRejoin() && options.leavesOnClose()) {
             return rejoin(directory, found, intent, advertised, via);
+        }
+        if (found.isDisplaced()) {
+            throw Displacement.failure(found, directory.path());
         }
         String refusal = found.refusal(directory.path());
         if (refusal != null) {

@@ -39,6 +39,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -164,7 +165,7 @@ public final class LocalRecovery implements Recovery {
         Disk disk = opened.replayed().disk();
         DataDirectory directory = opened.directory();
         Identity identity = directory.identity().orElseThrow();
-        if (identity.state() != Identity.State.ESTABLISHED) {
+        if (identity.state() != Identity.State.ESTABLISHED && !identity.isDisplaced()) {
             String why =
                     switch (identity.state()) {
                         case REMOVED -> " was removed from its cluster, or left it, so its data lacks later commits.";
@@ -177,6 +178,10 @@ public final class LocalRecovery implements Recovery {
         directory.checkInPlace();
         try (DataDirectory overlay = TrialStart.openOverlay(disk, directory.path(), options, logStore)) {
             LogStore preview = overlay.openGroup(NodeConfig.GROUP);
+            if (identity.isDisplaced() && preview.lastIndex() == 0) {
+                throw new InvalidDataException("Member " + identity.member() + " in " + directory.path()
+                        + " has no data to recover. Run the recovery on another member's data directory instead.");
+            }
             readAll(preview);
             return new LocalRecovery(random, opened, onDisk, identity, preview);
         }
@@ -255,6 +260,11 @@ public final class LocalRecovery implements Recovery {
     }
 
     @Override
+    public Optional<ClusterId> displacedBy() {
+        return Optional.ofNullable(identity.ancestry().displacedBy());
+    }
+
+    @Override
     public List<Peer> givenUp() {
         return servers().stream()
                 .filter(server -> !server.id().equals(member()))
@@ -300,8 +310,7 @@ public final class LocalRecovery implements Recovery {
                 store = directory.openGroup(NodeConfig.GROUP);
             }
             ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
-            Ancestry ancestry = identity.ancestry().afterRecoveryOf(identity.cluster(), formerAddress(), lostAddresses);
-            directory.save(identity.withCluster(cluster).withAdmission(Admission.NONE).withAncestry(ancestry));
+            directory.save(recoveredIdentity(cluster, lostAddresses));
             store.write(List.of(singleMemberWrite(store)));
             return new Recovered(cluster, aside);
         } catch (IOException e) {
@@ -310,6 +319,14 @@ public final class LocalRecovery implements Recovery {
                             + " Check the disk, then try again.",
                     e);
         }
+    }
+
+    private Identity recoveredIdentity(ClusterId cluster, List<String> lostAddresses) {
+        Server recovered = new Server(member(), formerAddress());
+        return identity.withCluster(cluster)
+                .withState(Identity.State.ESTABLISHED)
+                .withAdmission(Admission.NONE)
+                .withAncestry(identity.ancestry().afterRecoveryOf(identity.cluster(), recovered, lostAddresses));
     }
 
     /** Builds the write of a configuration with only this member, in a new term. */

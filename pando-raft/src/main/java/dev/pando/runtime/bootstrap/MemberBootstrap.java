@@ -27,6 +27,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.membership.DuplicateMemberCheck;
 import dev.pando.runtime.node.ConnectionAcceptor;
 import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.recovery.FirstStartCheck;
 import dev.pando.runtime.repair.StartupRepair;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogOptions;
@@ -364,21 +365,23 @@ public final class MemberBootstrap {
                 }
             });
         }
-        String former = IdentityResolver.formerAddress(identity, resources.store());
-        node.loop()
-                .execute(
-                        former == null
-                                ? begin
-                                : () -> new DuplicateMemberCheck(
-                                                node.loop(),
-                                                environment.transport(),
-                                                identity,
-                                                former,
-                                                resources.hints(),
-                                                resources.incarnation(),
-                                                config.electionTimeoutNanos())
-                                        .start(begin, node::fail));
+        node.loop().execute(afterChecks(node, resources, identity, begin));
         return resumed || isTogether ? participating : resources.voting();
+    }
+
+    /** Returns a task that runs {@code begin} once a member that has moved, or was recovered, has proved to be no copy. */
+    private Runnable afterChecks(RaftNode node, NodeResources resources, Identity identity, Runnable begin) {
+        String former = IdentityResolver.formerAddress(identity, resources.store());
+        // The peers of a recovered cluster may still belong to its predecessor.
+        List<String> hints = resources.descent().isEmpty() ? resources.hints() : List.of();
+        Runnable unlessDuplicate = former == null
+                ? begin
+                : () -> new DuplicateMemberCheck(node.loop(), environment.transport(), identity, former, hints,
+                        resources.incarnation(), config.electionTimeoutNanos()).start(begin, node::fail);
+        if (environment.groupName() != null || identity.ancestry().unchecked() == 0) {
+            return unlessDuplicate;
+        }
+        return () -> FirstStartCheck.run(node, resources, identity.ancestry(), unlessDuplicate);
     }
 
     /** Runs a task on the node's loop, unless a state machine's factory stops the member first. */

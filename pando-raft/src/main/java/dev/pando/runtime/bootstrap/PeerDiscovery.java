@@ -3,6 +3,7 @@ package dev.pando.runtime.bootstrap;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.argument.PeerList;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -86,6 +88,9 @@ public final class PeerDiscovery {
 
     /** The unlisted addresses that are being polled, and the cluster that is expected at each. */
     private final Map<String, ClusterId> unlisted = new HashMap<>();
+
+    /** The descent of the cluster at each unlisted address that responds. */
+    private final SortedMap<String, Descent> unlistedDescents = new TreeMap<>();
 
     /** The latest probe of each address. */
     private final SortedMap<String, StatusProbe> probes = new TreeMap<>();
@@ -223,8 +228,10 @@ public final class PeerDiscovery {
                 }
             } else if (status != null && status.cluster().equals(unlisted.get(peer))) {
                 acceptor.claimedBy(status.cluster());
+                unlistedDescents.put(peer, Objects.requireNonNull(result.welcome()).descent());
             } else {
                 unlisted.remove(peer);
+ unlistedDescents.remove(peer);
                 probes.remove(peer);
                 return;
             }
@@ -271,6 +278,11 @@ public final class PeerDiscovery {
         Set<String> via = new LinkedHashSet<>(List.of(source));
         via.addAll(others);
         members.stream().filter(this::isUnlisted).forEach(via::add);
+        unlistedDescents.forEach((member, descent) -> {
+            if (descent.includes(status.cluster())) {
+                via.add(member); // the join then chooses this successor
+            }
+        });
         decide(Intent.JOIN, List.copyOf(via));
     }
 

@@ -1,10 +1,12 @@
 package dev.pando.runtime.context;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.storage.StorageFullException;
+import dev.pando.storage.directory.Ancestry;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import java.io.IOException;
@@ -58,6 +60,22 @@ public final class IdentityStore {
         }
     }
 
+    Descent descent() {
+        return identity.ancestry().descent();
+    }
+
+    /** Saves the record of recoveries, and then runs a task. If the disk is full, the next start renews the record. */
+    public void setAncestry(Ancestry ancestry, Runnable then) {
+        save(identity.withAncestry(ancestry), then, full -> then.run());
+    }
+
+    /** Records that the member's cluster has given way to another one, and returns the new identity. */
+    public Identity displacedBy(ClusterId other) {
+        Identity displaced = identity.asDisplacedBy(other);
+        save(displaced, () -> {}, full -> warnOfResuming("its cluster has given way to cluster " + other, full));
+        return displaced;
+    }
+
     boolean isLoneSeed() {
         return identity.isLoneSeed();
     }
@@ -109,13 +127,11 @@ public final class IdentityStore {
         save(
                 identity.withState(Identity.State.LACKING),
                 () -> {},
-                full -> log.log(
-                        Level.ERROR,
-                        null,
-                        "Never resume the member in {}: it has lost entries that it acknowledged, and the disk was too"
-                                + " full to record that. {}",
-                        directory.path(),
-                        full.getMessage()));
+                full -> warnOfResuming("it has lost entries that it acknowledged", full));
+    }
+
+    private void warnOfResuming(String why, IOException full) {
+        log.log(Level.ERROR, null, "Never resume the member in {}: {}, and the disk was too full to record that. {}", directory.path(), why, full.getMessage());
     }
 
     private void save(Identity changed, Runnable then, Consumer<IOException> onDiskFull) {

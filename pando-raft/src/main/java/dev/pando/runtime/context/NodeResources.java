@@ -1,5 +1,6 @@
 package dev.pando.runtime.context;
 
+import dev.pando.core.membership.Descent;
 import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
@@ -42,5 +43,10 @@ public record NodeResources(
     public long snapshotIndex() {
         SnapshotStore.Snapshot current = store.snapshots().current();
         return current == null ? 0 : current.point().index();
+    }
+
+    /** Returns the record that the member sends in its handshakes. A host's replica sends none. Any thread. */
+    public Descent descent() {
+        return environment.groupName() == null ? identity.descent() : Descent.NONE;
     }
 }

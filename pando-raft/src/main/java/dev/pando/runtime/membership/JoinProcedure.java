@@ -5,6 +5,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
+import dev.pando.internal.descent.ClusterChoice;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
@@ -17,9 +18,11 @@ import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -51,6 +54,9 @@ final class JoinProcedure {
 
     /** The addresses whose latest response showed that the group is not there, with the rejection code. */
     private final Map<String, Verdict.Code> withoutGroup = new LinkedHashMap<>();
+
+    /** The successor of each cluster that this member has seen to be replaced. */
+    private final Map<ClusterId, Verdict.Welcome> successors = new HashMap<>();
 
     private @Nullable StatusProbe lookup;
     private @Nullable MemberId predecessor;
@@ -225,6 +231,8 @@ final class JoinProcedure {
         private final @Nullable MemberId replaced;
         private @Nullable Connection connection;
         private EventLoop.@Nullable Timer timeout;
+        private @Nullable ClusterChoice choice;
+        private final long startNanos = node.loop().nanoTime();
         private boolean isFinished;
 
         Attempt(String address, @Nullable MemberId replaced) {
@@ -242,6 +250,9 @@ final class JoinProcedure {
 
         void stop() {
             isFinished = true;
+ if (choice != null) {
+ choice.cancel();
+ }
             if (timeout != null) {
                 timeout.cancel();
             }
@@ -266,6 +277,27 @@ final class JoinProcedure {
                 fail("The node at this address does not belong to a cluster yet.", null);
                 return;
             }
+            if (node.cluster().equals(ClusterId.UNKNOWN) && resources.environment().groupName() == null) {
+                choose(opened, welcome);
+            } else {
+                enter(opened, welcome);
+            }
+        }
+
+        private void choose(Connection opened, Verdict.Welcome welcome) {
+            Transport transport = resources.environment().transport();
+            long handshakeNanos = node.loop().nanoTime() - startNanos;
+            choice = new ClusterChoice(node.loop(), transport, address, welcome, handshakeNanos, successors, objection -> {
+                if (objection == null) {
+                    enter(opened, welcome);
+                } else {
+                    fail(objection.detail(), null);
+                }
+            });
+            choice.start(admission.via());
+        }
+
+        private void enter(Connection opened, Verdict.Welcome welcome) {
             // Record the cluster id before sending the request, so that the leader's connection is accepted.
             resources
                     .identity()

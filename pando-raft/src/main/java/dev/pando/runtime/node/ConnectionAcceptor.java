@@ -3,10 +3,12 @@ package dev.pando.runtime.node;
 import dev.pando.Roster;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.mux.ClientShare;
 import dev.pando.mux.ClientShare.Resource;
 import dev.pando.runtime.peer.LoopHandlers;
+import dev.pando.runtime.recovery.RecoveryGuard;
 import dev.pando.runtime.session.ClientConnection;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -56,6 +58,10 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
         if (target == null) {
             return new Verdict.Refusal(Verdict.Code.CLOSED, "The member is still starting. Retry shortly.");
         }
+        RecoveryGuard guard = target.components().recoveryGuard;
+        if (guard != null) {
+            guard.received(hello);
+        }
         Verdict.Refusal refusal = check(target, hello);
         return refusal != null
                 ? refusal
@@ -66,12 +72,19 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
                         target.config().maxEntryBytes(),
                         incarnation,
                         target.config().options().priority(),
-                        target.config().electionTimeoutMs());
+                        target.config().electionTimeoutMs(), target.descent());
     }
 
     private static Verdict.@Nullable Refusal check(RaftNode target, Hello hello) {
         ClusterId cluster = target.cluster();
         MemberId sender = hello.sender();
+        Descent descent = target.descent();
+        if (descent.includes(hello.cluster())) {
+            return new Verdict.Refusal(
+                    descent.supersedes(hello.cluster()) ? Verdict.Code.SUPERSEDED : Verdict.Code.OTHER_CLUSTER,
+                    "Member " + target.self().brief() + " belongs to cluster " + cluster + ", not to cluster "
+                            + hello.cluster() + ", from which that was recovered.");
+        }
         if (hello.expected() != null && !hello.expected().equals(target.self())) {
             return new Verdict.Refusal(
                     Verdict.Code.OTHER_MEMBER,

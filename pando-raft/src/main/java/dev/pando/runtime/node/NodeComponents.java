@@ -37,6 +37,7 @@ import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.runtime.quiescence.Quiescence;
+import dev.pando.runtime.recovery.RecoveryGuard;
 import dev.pando.runtime.repair.HaltedCompaction;
 import dev.pando.runtime.repair.RepairCoordinator;
 import dev.pando.runtime.session.SessionTable;
@@ -54,6 +55,7 @@ import dev.pando.storage.LogStore;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Verdict;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +89,9 @@ public final class NodeComponents {
 
     /** Null unless the member is a host's replica. */
     public final @Nullable Quiescence quiescence;
+
+    /** Null if the member is a host's replica. */
+    final @Nullable RecoveryGuard recoveryGuard;
 
     final LogUsage usage;
     final SeedWriteGate seedGate;
@@ -156,7 +161,7 @@ public final class NodeComponents {
                 this::connect,
                 this::committedLevel,
                 event -> onConnectionEvent(node, event),
-                this::onResponse,
+                this::onResponse, this::onRejected,
                 member -> {
                     sendRegistrations(member);
                     reconnected(member);
@@ -172,6 +177,7 @@ public final class NodeComponents {
         level = new ProtocolLevelManager(node, peers, config.highestLevel());
         validator = new CommandValidator(node, registry, registrations, usage, health, level::demand);
         dialer = new PeerDialer(node, resources, level);
+        recoveryGuard = resources.environment().groupName() == null ? new RecoveryGuard(node, resources, dialer, peers::isOpen) : null;
         repairCoordinator = new RepairCoordinator(node, resources, monitor, dialer, pipeline, this::machines);
         applier = new Applier(
                 loops.node,
@@ -273,6 +279,12 @@ public final class NodeComponents {
             configChanges.retry();
         } else {
             packetRouter.onResponse(from, packet);
+        }
+    }
+
+    private void onRejected(String address, Verdict.Code code) {
+        if (recoveryGuard != null) {
+            recoveryGuard.rejectedAt(address, code);
         }
     }
 

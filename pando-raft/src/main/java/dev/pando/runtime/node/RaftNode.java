@@ -15,6 +15,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import dev.pando.internal.FailureCause;
@@ -123,6 +124,9 @@ public final class RaftNode implements NodeContext {
         }
         components.stateChanges.notifyChanges();
         components.repairCoordinator.begin();
+        if (components.recoveryGuard != null) {
+            components.recoveryGuard.start();
+        }
     }
 
     // Inputs
@@ -417,6 +421,10 @@ public final class RaftNode implements NodeContext {
     @Override
     public EventLoop loop() {
         return resources.loops().node;
+    }
+
+    Descent descent() {
+        return resources.descent();
     }
 
     public NodeComponents components() {

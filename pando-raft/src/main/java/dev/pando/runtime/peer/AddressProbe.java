@@ -89,7 +89,7 @@ public final class AddressProbe implements ConnectionHandler {
         finish(new Answer(
                 isItself ? ownIncarnation : null,
                 reason.refusal() == Verdict.Code.CLOSED,
-                reason.refusal() == Verdict.Code.OTHER_CLUSTER,
+                reason.refusal() == Verdict.Code.OTHER_CLUSTER || reason.refusal() == Verdict.Code.SUPERSEDED,
                 reason.refusal() == Verdict.Code.OTHER_MEMBER,
                 reason.detail()));
     }

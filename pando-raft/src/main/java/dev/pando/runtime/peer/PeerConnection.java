@@ -325,6 +325,10 @@ final class PeerConnection implements ConnectionHandler {
                     + " This process has stopped. To add another member, join with an empty data directory."));
             return;
         }
+        Verdict.Code code = reason.refusal();
+        if (code != null) {
+            peers.onRejected.accept(dialledAddress, code);
+        }
         isDisplaced |= dialledAddress.equals(server.address())
                 && (reason.refusal() == Verdict.Code.OTHER_MEMBER || reason.refusal() == Verdict.Code.ITSELF);
         rejection = needsOperator(reason) ? reason.detail() : null;

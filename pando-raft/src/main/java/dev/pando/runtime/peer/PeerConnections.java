@@ -10,6 +10,7 @@ import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,10 @@ public final class PeerConnections {
     final Consumer<Event> step;
     final BiConsumer<MemberId, Packet> onResponse;
     final Consumer<MemberId> onConnected;
+
+    /** Receives the address and the code of each rejected handshake. */
+    final BiConsumer<String, Verdict.Code> onRejected;
+
     boolean isPaused;
 
     /** Dials the address where a member is expected. The handler runs on the node's loop. */
@@ -72,7 +77,7 @@ public final class PeerConnections {
             IntSupplier committedLevel,
             Consumer<Event> step,
             BiConsumer<MemberId, Packet> onResponse,
-            Consumer<MemberId> onConnected) {
+            BiConsumer<String, Verdict.Code> onRejected, Consumer<MemberId> onConnected) {
         this.node = node;
         this.incarnations = incarnations;
         this.hints = hints;
@@ -82,6 +87,7 @@ public final class PeerConnections {
         this.step = step;
         this.onResponse = onResponse;
         this.onConnected = onConnected;
+ this.onRejected = onRejected;
         this.commitUpdates = new CommitIndexCoalescer(node.loop(), node.config().electionTimeoutNanos(), this::sendNow);
     }
 

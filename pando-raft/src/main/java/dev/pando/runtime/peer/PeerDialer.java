@@ -8,6 +8,8 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
+import dev.pando.transport.Packet;
+import dev.pando.transport.Verdict;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +55,24 @@ public final class PeerDialer {
                 node.config().maxEntryBytes(),
                 node.config().electionTimeoutMs(),
                 resources.incarnation(),
-                resources.environment().groupName() == null ? node.advertised() : ""); // hosts discover no peers
+                resources.environment().groupName() == null ? node.advertised() : "", // hosts discover no peers
+ resources.descent());
+    }
+
+    /** Sends this member's handshake to a member of another cluster, which reads it and then rejects it. */
+    public void announce(String address) {
+        connect(address, hello(null, null), new ConnectionHandler() {
+            @Override
+            public void opened(Connection connection, Verdict.Welcome welcome) {
+                connection.close(); // a member of this cluster has just taken the address
+            }
+
+            @Override
+            public void received(Connection from, long group, Packet packet) {}
+
+            @Override
+            public void closed(Connection connection, ConnectionHandler.CloseReason reason) {}
+        });
     }
 
     /** Checks whether the server's process is at its address. The result arrives on the node's loop. */

@@ -110,6 +110,10 @@ public record Identity(
      * @param directory its data directory, for the message
      */
     public @Nullable String refusal(Path directory) {
+        ClusterId other = ancestry.displacedBy();
+        if (other != null) {
+            return displacement(other, directory);
+        }
         return switch (state) {
             case REMOVED ->
                 "Member " + member + " was removed from its cluster, or left it; its data in " + directory
@@ -124,6 +128,34 @@ public record Identity(
                         + " data directory.";
             default -> null;
         };
+    }
+
+    private String displacement(ClusterId other, Path directory) {
+        String why = ancestry.descent().includes(other)
+                ? " was recovered from cluster " + other + ", which is still running: the recovery was made from a"
+                        + " copy, or was not needed."
+                : " was replaced by cluster " + other + " in a recovery.";
+        return "Member " + member + " has stopped permanently, because its cluster " + cluster + why + " Its data in "
+                + directory + " is kept, and may hold writes that the other cluster lacks; `pando dump` prints them.";
+    }
+
+    /**
+     * Returns a copy for a member whose cluster has given way to another one. For older versions, which know no such
+     * state, the member is simply removed.
+     *
+     * @since 0.4
+     */
+    public Identity asDisplacedBy(ClusterId other) {
+        return asRemoved(false).withAncestry(ancestry.withDisplacedBy(other));
+    }
+
+    /**
+     * Returns whether the member's cluster has given way to another one.
+     *
+     * @since 0.4
+     */
+    public boolean isDisplaced() {
+        return ancestry.displacedBy() != null;
     }
 
     /** Returns a copy with another state. */

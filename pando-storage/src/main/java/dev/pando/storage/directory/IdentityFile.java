@@ -1,6 +1,7 @@
 package dev.pando.storage.directory;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.StorageException;
@@ -10,6 +11,7 @@ import dev.pando.storage.internal.Failures;
 import dev.pando.storage.internal.Remedies;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -35,6 +37,10 @@ final class IdentityFile {
     private static final String PREDECESSOR = "predecessor";
     private static final String FORMER_ADDRESS = "recovered-at";
     private static final String LOST = "lost";
+    private static final String ORIGINAL = "original";
+    private static final String WATCHED = "watch";
+    private static final String UNCHECKED = "unchecked";
+    private static final String DISPLACED_BY = "displaced-by";
 
     private IdentityFile() {}
 
@@ -85,6 +91,15 @@ final class IdentityFile {
             text.append(FORMER_ADDRESS + " " + ancestry.formerAddress() + "\n");
         }
         ancestry.lostAddresses().forEach(address -> text.append(LOST + " " + address + "\n"));
+        Descent descent = ancestry.descent();
+        descent.originals().forEach((cluster, member) -> text.append(ORIGINAL + " " + cluster + " " + member + "\n"));
+        descent.addresses().forEach(address -> text.append(WATCHED + " " + address + "\n"));
+        if (ancestry.unchecked() != 0) {
+            text.append(UNCHECKED + " " + ancestry.unchecked() + "\n");
+        }
+        if (ancestry.displacedBy() != null) {
+            text.append(DISPLACED_BY + " " + ancestry.displacedBy() + "\n");
+        }
     }
 
     /**
@@ -126,10 +141,22 @@ final class IdentityFile {
     }
 
     private static Ancestry ancestry(ChecksummedText text) {
+        String displacedBy = text.optional(DISPLACED_BY);
         return new Ancestry(
-                text.values(PREDECESSOR).stream().map(ClusterId::parse).toList(),
+                descent(text),
                 Objects.requireNonNullElse(text.optional(FORMER_ADDRESS), ""),
-                text.values(LOST));
+                text.values(LOST),
+                Integer.parseInt(Objects.requireNonNullElse(text.optional(UNCHECKED), "0")),
+                displacedBy == null ? null : ClusterId.parse(displacedBy));
+    }
+
+    private static Descent descent(ChecksummedText text) {
+        Map<ClusterId, MemberId> originals = new LinkedHashMap<>();
+        for (String value : text.values(ORIGINAL)) {
+            int space = Math.max(0, value.indexOf(' '));
+            originals.put(ClusterId.parse(value.substring(0, space)), MemberId.parse(value.substring(space + 1)));
+        }
+        return new Descent(text.values(PREDECESSOR).stream().map(ClusterId::parse).toList(), originals, text.values(WATCHED));
     }
 
     private static Map<Integer, Long> wrongSnapshots(ChecksummedText text) {

@@ -56,6 +56,7 @@ final class Node implements SimulatedMachine.Owner {
     List<String> via = List.of();
 
     long startedNanos;
+    boolean hasStartedEmpty;
 
     /** Since when the member has been serving without interruption. */
     long servingSinceNanos = NEVER;
@@ -124,6 +125,7 @@ final class Node implements SimulatedMachine.Owner {
 
     private void prepare(List<String> peers) {
         failure = null;
+        hasStartedEmpty = machine.disk().used() == 0;
         startedNanos = site.world.nowNanos();
         via = site.addresses().stream().filter(each -> !each.equals(address())).toList();
         machine.tune(base -> (peers.isEmpty() ? base : base.peers(peers))

@@ -73,7 +73,7 @@ final class RecoveryOracle {
             return;
         }
         Generation generation = generation(member.cluster());
-        if (node.generation == null && site.isConnectedSince(node.startedNanos - site.electionTimeoutNanos)) {
+        if (node.generation == null && node.hasStartedEmpty && site.isConnectedSince(node.startedNanos - site.electionTimeoutNanos)) {
             checkChoice("the empty member at " + node, node.via, node.startedNanos, generation);
         }
         node.generation = generation;

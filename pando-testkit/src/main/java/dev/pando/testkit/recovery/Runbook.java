@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Runbook {
     private static final int MAX_ROUNDS = 12;
     private static final int ROUND_TIMEOUTS = 8;
+    private static final int JOIN_TIMEOUTS = 20;
 
     private final Site site;
     private final Commands commands;
@@ -76,7 +77,7 @@ public final class Runbook {
             site.nodes(node -> node.generation != null && node.generation != kept).forEach(commands::rejoin);
         }
         members.stream().filter(Node::canCommit).findFirst().ifPresent(this::tidy);
-        site.nodes(node -> !node.machine.isUp()).forEach(this::remedy);
+        site.nodes(node -> node.serving() == null).forEach(this::remedy);
     }
 
     /** Prefers a cluster that works, then one that runs, and among equals the newest. */
@@ -120,8 +121,9 @@ public final class Runbook {
 
     private void remedy(Node node) {
         Throwable failure = node.failure;
-        boolean hasNoData = node.status == null;
-        if (failure != null && (hasNoData || MemberRemedy.of(failure) == MemberRemedy.REJOIN)) {
+        boolean hasTimedOut = site.world.nowNanos() - node.startedNanos > JOIN_TIMEOUTS * site.electionTimeoutNanos;
+        boolean hasFailedToJoin = node.status == null && (failure != null || hasTimedOut);
+        if (hasFailedToJoin || (failure != null && MemberRemedy.of(failure) == MemberRemedy.REJOIN)) {
             commands.rejoin(node);
         } else {
             node.start();

@@ -22,6 +22,10 @@ public final class Handshake {
     private static final int WELCOME = 2;
     private static final int REJECTION = 3;
 
+    /** Follows the reason of a rejection that has the code of {@code OTHER_CLUSTER}, which older versions know. */
+    private static final int SUPERSEDED = 1;
+
+
     private static final byte[] MAGIC = "PANDO\r\n\0".getBytes(StandardCharsets.US_ASCII);
 
     private Handshake() {}
@@ -46,9 +50,10 @@ public final class Handshake {
             out.u32(hello.maxEntryBytes());
             out.u32(hello.electionTimeoutMs());
             out.u64(hello.incarnation());
-            if (!hello.address().isEmpty()) {
+            if (!hello.address().isEmpty() || !hello.descent().isEmpty()) {
                 out.text(hello.address());
             }
+            DescentField.write(hello.descent(), out);
         });
     }
 
@@ -62,15 +67,19 @@ public final class Handshake {
                 out.u32(welcome.maxEntryBytes());
                 out.u64(welcome.incarnation());
                 out.u8(welcome.priority());
-                if (welcome.electionTimeoutMs() != 0) {
+                if (welcome.electionTimeoutMs() != 0 || !welcome.descent().isEmpty()) {
                     out.u32(welcome.electionTimeoutMs());
                 }
+                DescentField.write(welcome.descent(), out);
             });
         }
         Verdict.Refusal rejection = (Verdict.Refusal) verdict;
         return encode(REJECTION, out -> {
             out.u8(code(rejection.code()));
             out.message(rejection.reason());
+            if (rejection.code() == Verdict.Code.SUPERSEDED) {
+                out.u8(SUPERSEDED);
+            }
         });
     }
 
@@ -108,7 +117,8 @@ public final class Handshake {
                 maxEntryBytes(in),
                 in.u31(),
                 in.i64(),
-                in.remaining() < Short.BYTES ? "" : in.text());
+                in.remaining() < Short.BYTES ? "" : in.text(),
+ DescentField.read(in));
         if (hello.minLevel() > hello.maxLevel()) {
             throw new WireFormatException("The hello's lowest protocol level is above its highest.");
         }
@@ -122,11 +132,19 @@ public final class Handshake {
         int type = in.u8();
         return switch (type) {
             case WELCOME -> welcome(hello, in);
-            case REJECTION -> new Verdict.Refusal(ofCode(in.u8()), in.text());
+            case REJECTION -> rejection(in);
             default ->
                 throw new WireFormatException(
                         "The first frame is of type " + type + ", neither a welcome nor a rejection.");
         };
+    }
+
+    private static Verdict.Refusal rejection(Input in) throws WireFormatException {
+        Verdict.Code code = ofCode(in.u8());
+        String reason = in.text();
+        int refinement = in.remaining() == 0 ? 0 : in.u8();
+        boolean isSuperseded = code == Verdict.Code.OTHER_CLUSTER && refinement == SUPERSEDED;
+        return new Verdict.Refusal(isSuperseded ? Verdict.Code.SUPERSEDED : code, reason);
     }
 
     private static Verdict.Welcome welcome(Hello hello, Input in) throws WireFormatException {
@@ -137,7 +155,8 @@ public final class Handshake {
                 maxEntryBytes(in),
                 in.i64(),
                 in.u8(),
-                in.remaining() < Integer.BYTES ? 0 : in.u31());
+                in.remaining() < Integer.BYTES ? 0 : in.u31(),
+ DescentField.read(in));
         if (welcome.level() < hello.minLevel() || welcome.level() > hello.maxLevel()) {
             throw new WireFormatException("The peer chose protocol level " + welcome.level() + "; "
                     + levels(hello.minLevel(), hello.maxLevel()) + " had been offered.");
@@ -179,7 +198,7 @@ public final class Handshake {
     private static int code(Verdict.Code code) {
         return switch (code) {
             case LEVEL -> 0;
-            case OTHER_CLUSTER -> 1;
+            case OTHER_CLUSTER, SUPERSEDED -> 1;
             case OTHER_MEMBER -> 2;
             case OPTIONS -> 3;
             case CLOSED -> 4;
@@ -196,7 +215,7 @@ public final class Handshake {
     private static Verdict.Code ofCode(int code) {
         return Arrays.stream(Verdict.Code.values())
                 .filter(known -> code(known) == code)
-                .findAny()
+                .findFirst()
                 .orElse(Verdict.Code.OPTIONS);
     }
 }

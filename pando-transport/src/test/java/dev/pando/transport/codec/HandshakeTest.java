@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import dev.pando.transport.testing.RecordingAcceptor;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the encoding of handshake messages and the negotiation of the protocol level. */
@@ -56,6 +60,32 @@ final class HandshakeTest {
             assertThat(Handshake.decodeVerdict(OFFER, Arrays.copyOf(content, content.length + 10)))
                     .isEqualTo(verdict);
         }
+    }
+
+    @Test
+    void largestDescentFitsIntoAHandshake() throws WireFormatException {
+        MemberId member = new MemberId(1, 2);
+        List<ClusterId> clusters = IntStream.range(1, 40).mapToObj(i -> new ClusterId(i, i)).toList();
+        Descent descent = new Descent(
+                clusters,
+                clusters.stream().collect(Collectors.toMap(cluster -> cluster, cluster -> member)),
+                IntStream.range(1, 900).mapToObj(port -> "host:" + port).toList());
+        Hello hello = new Hello(1, 1, new ClusterId(0, 7), member, member, 1, 1, 1, "h".repeat(260), descent);
+        Verdict welcome = new Verdict.Welcome(1, hello.cluster(), member, 1, 1, 1, 0, descent);
+
+        assertThat(Handshake.encode(hello)).hasSizeLessThan(FrameBound.HANDSHAKE_BYTES);
+        assertThat(Handshake.decodeHello(content(Handshake.encode(hello)))).isEqualTo(hello);
+        assertThat(Handshake.decodeVerdict(hello, content(Handshake.encode(welcome)))).isEqualTo(welcome);
+    }
+
+    @Test
+    void supersededIsOtherClusterForAVersionThatIgnoresItsLastByte() throws WireFormatException {
+        Verdict superseded = new Verdict.Refusal(Verdict.Code.SUPERSEDED, "Replaced.");
+        byte[] content = content(Handshake.encode(superseded));
+
+        assertThat(Handshake.decodeVerdict(OFFER, content)).isEqualTo(superseded);
+        assertThat(Handshake.decodeVerdict(OFFER, Arrays.copyOf(content, content.length - 1)))
+                .isEqualTo(new Verdict.Refusal(Verdict.Code.OTHER_CLUSTER, "Replaced."));
     }
 
     @Test

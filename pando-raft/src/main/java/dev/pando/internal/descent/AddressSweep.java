@@ -1,0 +1,138 @@
+package dev.pando.internal.descent;
+
+import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.UnknownAddress;
+import dev.pando.internal.loop.EventLoop;
+import dev.pando.transport.Connection;
+import dev.pando.transport.ConnectionHandler;
+import dev.pando.transport.Hello;
+import dev.pando.transport.Packet;
+import dev.pando.transport.Transport;
+import dev.pando.transport.Verdict;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Connects once to each of some addresses, in parallel and as a client, to learn which clusters run there. Runs on the
+ * given event loop, including the callbacks.
+ */
+public final class AddressSweep {
+    private static final int MAX_ADDRESSES = 100;
+
+    /** Marked as forwarded, so that the member responds without asking its leader. */
+    private static final Packet STATUS = new Packet.Status(1, true);
+
+    private final EventLoop loop;
+    private final Transport transport;
+    private final long timeoutNanos;
+    private final Listener listener;
+    private final Set<String> visited = new HashSet<>();
+    private final Set<Probe> probes = new LinkedHashSet<>();
+    private boolean isOver;
+
+    /** Receives the results. It may add addresses, or cancel the sweep. */
+    public interface Listener {
+        /** Called for each member that belongs to a cluster. */
+        default void onMember(String address, Verdict.Welcome welcome) {}
+
+        default boolean wantsStatusOf(ClusterId cluster) {
+            return false;
+        }
+
+        default void onStatus(String address, Packet.StatusReply status) {}
+
+        /** Called when every address has responded, failed or timed out. */
+        void onDone();
+    }
+
+    /** @param timeoutNanos how long to wait for each address */
+    public AddressSweep(EventLoop loop, Transport transport, long timeoutNanos, Listener listener) {
+        this.loop = loop;
+        this.transport = transport;
+        this.timeoutNanos = timeoutNanos;
+        this.listener = listener;
+    }
+
+    /** Probes the addresses that are new to this sweep. If nothing is left to wait for, the sweep ends at once. */
+    public void visit(Collection<String> addresses) {
+        for (String address : addresses) {
+            if (!isOver && visited.size() < MAX_ADDRESSES && !visited.contains(address) && !UnknownAddress.is(address)) {
+                visited.add(address);
+                probes.add(new Probe(address));
+            }
+        }
+        finishIfIdle();
+    }
+
+    /** Ends the sweep without further callbacks. */
+    public void cancel() {
+        isOver = true;
+        List.copyOf(probes).forEach(Probe::end);
+    }
+
+    private void finishIfIdle() {
+        if (probes.isEmpty() && !isOver) {
+            isOver = true;
+            listener.onDone();
+        }
+    }
+
+    private final class Probe implements ConnectionHandler {
+        private final String address;
+        private final EventLoop.Timer timeout;
+        private final Connection connection;
+
+        Probe(String address) {
+            this.address = address;
+            this.timeout = loop.schedule(timeoutNanos, this::end);
+            this.connection = transport.connect(address, Hello.client(ClusterId.UNKNOWN), this);
+        }
+
+        void end() {
+            timeout.cancel();
+            connection.close();
+            probes.remove(this);
+            finishIfIdle();
+        }
+
+        @Override
+        public void opened(Connection opened, Verdict.Welcome welcome) {
+            unlessEnded(() -> {
+                if (!welcome.cluster().equals(ClusterId.UNKNOWN)) {
+                    listener.onMember(address, welcome);
+                }
+                if (listener.wantsStatusOf(welcome.cluster())) {
+                    opened.send(0, STATUS);
+                } else {
+                    end();
+                }
+            });
+        }
+
+        @Override
+        public void received(Connection from, long group, Packet packet) {
+            unlessEnded(() -> {
+                if (packet instanceof Packet.StatusReply status) {
+                    listener.onStatus(address, status);
+                }
+                end();
+            });
+        }
+
+        @Override
+        public void closed(Connection closed, ConnectionHandler.CloseReason reason) {
+            unlessEnded(this::end);
+        }
+
+        private void unlessEnded(Runnable task) {
+            loop.execute(() -> {
+                if (probes.contains(this)) {
+                    task.run();
+                }
+            });
+        }
+    }
+}

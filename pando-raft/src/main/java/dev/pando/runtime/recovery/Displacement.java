@@ -1,0 +1,29 @@
+package dev.pando.runtime.recovery;
+
+import dev.pando.InvalidDataException;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.FailureCause;
+import dev.pando.internal.MemberRemedy;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.storage.directory.Identity;
+import java.nio.file.Path;
+
+/** Stops a member permanently because its cluster gives way to another one. The data stays as it is. */
+public final class Displacement {
+    private Displacement() {}
+
+    /** Called on the node's event loop. */
+    static void stop(NodeContext node, NodeResources resources, ClusterId other) {
+        if (!node.isStopped()) {
+            Identity displaced = resources.identity().displacedBy(other);
+            node.fail(failure(displaced, resources.dataDirectory()));
+        }
+    }
+
+    /** Returns the failure with which the member stops, and with which each later start fails. */
+    public static InvalidDataException failure(Identity displaced, Path directory) {
+        return FailureCause.invalidData(
+                FailureCause.Kind.DISPLACED, displaced.refusal(directory) + " " + MemberRemedy.REJOIN.text());
+    }
+}
