@@ -11,6 +11,7 @@ final class Catalogue {
                     ReplicationMutants.ALL,
                     MembershipMutants.ALL,
                     PeerListMutants.ALL,
+                    ClusterRecoveryMutants.ALL,
                     VersionMutants.ALL,
                     TransferMutants.ALL,
                     ReadMutants.ALL,

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -21,8 +22,9 @@ import java.util.regex.Pattern;
  * @param edits at least one source edit
  * @param detectors the detectors that may run
  * @param note why only the rule tests run; otherwise empty
+ * @param operatorGroups present if the simulation has an operator: its number of groups, or 0 for a single cluster
  */
-record Mutant(String name, List<String> rows, String breaks, List<Edit> edits, Set<Detector> detectors, String note) {
+record Mutant(String name, List<String> rows, String breaks, List<Edit> edits, Set<Detector> detectors, String note, OptionalInt operatorGroups) {
     private static final Pattern NAME = Pattern.compile("[a-z0-9]+(-[a-z0-9]+)+");
     private static final Pattern ROW = Pattern.compile("[SLP]\\d+");
 
@@ -45,7 +47,7 @@ record Mutant(String name, List<String> rows, String breaks, List<Edit> edits, S
         if (all.stream().allMatch(edit -> edit.module() == SourceModule.CORE)) {
             detectors.add(Detector.EXPLORATION);
         }
-        Mutant mutant = new Mutant(name, rows, breaks, all, detectors, "");
+        Mutant mutant = new Mutant(name, rows, breaks, all, detectors, "", OptionalInt.empty());
         return all.stream().anyMatch(edit -> edit.module().isSimulated())
                 ? mutant
                 : mutant.ruleTestsAlone("The simulator does not run this module.");
@@ -55,12 +57,17 @@ record Mutant(String name, List<String> rows, String breaks, List<Edit> edits, S
     Mutant alsoOf(String... more) {
         List<String> all = new ArrayList<>(rows);
         all.addAll(List.of(more));
-        return new Mutant(name, all, breaks, edits, detectors, note);
+        return new Mutant(name, all, breaks, edits, detectors, note, operatorGroups);
     }
 
     /** Returns a copy that only the rule tests check, for the given reason. */
     Mutant ruleTestsAlone(String why) {
-        return new Mutant(name, rows, breaks, edits, EnumSet.of(Detector.RULE_TESTS), why);
+        return new Mutant(name, rows, breaks, edits, EnumSet.of(Detector.RULE_TESTS), why, operatorGroups);
+    }
+
+    /** Returns a copy whose simulation has an operator and this many groups, or a single cluster for 0. */
+    Mutant withOperator(int groups) {
+        return new Mutant(name, rows, breaks, edits, detectors, note, OptionalInt.of(groups));
     }
 
     /** Returns the modules whose tests are this mutant's rule tests. */

@@ -161,7 +161,7 @@ final class MutantRunner implements AutoCloseable {
     private List<TaskFactory> taskFactories(Mutant mutant, Attempt attempt) {
         return switch (attempt.detector()) {
             case EXPLORATION -> List.of(exploration(attempt.budget()));
-            case SIMULATION -> List.of(simulation(attempt.budget()));
+            case SIMULATION -> List.of(simulation(mutant, attempt.budget()));
             case SCENARIOS -> tests(attempt, List.of(SourceModule.TESTKIT));
             case RULE_TESTS -> tests(attempt, mutant.modules());
         };
@@ -179,14 +179,15 @@ final class MutantRunner implements AutoCloseable {
         };
     }
 
-    private TaskFactory simulation(Budget budget) {
+    private TaskFactory simulation(Mutant mutant, Budget budget) {
         return (changed, seed) -> {
             boolean isAny = seed.equals(Catch.ANYWHERE);
             List<String> arguments = List.of(
                     Detector.SIMULATION.name(),
                     isAny ? "1" : seed,
                     isAny ? Integer.toString(budget.seeds()) : seed,
-                    Integer.toString(budget.seconds()));
+                    Integer.toString(budget.seconds()),
+                    Integer.toString(mutant.operatorGroups().orElse(SimulatingWorker.NO_OPERATOR)));
             return new Forks.Task(root, changed, arguments, SEED_TIMEOUT_SECONDS, !isAny, /* usesLogback= */ false);
         };
     }

@@ -7,14 +7,22 @@ import java.util.concurrent.TimeUnit;
 
 /** Simulates consecutive seeds until one fails or the budget is exhausted. */
 final class SimulatingWorker {
+    static final int NO_OPERATOR = -1;
+
     private SimulatingWorker() {}
+
+    /** Returns the options of {@code pando sim}, or of {@code pando sim --operator} with this many groups. */
+    static SimulationOptions options(int operatorGroups) {
+        SimulationOptions options = SimulationOptions.DEFAULT.operator(operatorGroups != NO_OPERATOR);
+        return operatorGroups > 0 ? options.groups(operatorGroups).members(3, 5) : options;
+    }
 
     /**
      * @param first the first seed
      * @param last the last seed, inclusive
      * @param seconds the time after which no further seed starts
      */
-    static void run(long first, long last, int seconds, WorkerReport report) {
+    static void run(long first, long last, int seconds, SimulationOptions options, WorkerReport report) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         long seed = first;
         for (; seed <= last && System.nanoTime() < end; seed++) {
@@ -22,7 +30,7 @@ final class SimulatingWorker {
             report.at(where, tried(first, seed));
             Violation violation;
             try {
-                violation = Simulation.run(SimulationOptions.DEFAULT, seed).violation();
+                violation = Simulation.run(options, seed).violation();
             } catch (RuntimeException | Error e) {
                 report.threw(where, tried(first, seed), e);
                 return;

@@ -52,6 +52,7 @@ final class PeerConnectionsTest {
             () -> clusterLevel,
             unreachable -> {},
             (from, packet) -> {},
+            (address, code) -> {},
             connected -> {});
 
     /** A connection that is being opened, or is open. */
