@@ -95,11 +95,11 @@ class FailoverConnectionTest {
     @Test
     void memberOfAnotherClusterReceivesNoRequests() {
         FakeCluster other = new FakeCluster(new ClusterId(8, 8));
-        FakeMember foreign = world.member(other, "x");
         world.cluster.remove(world.b);
         world.cluster.remove(world.c);
         ClientEngine client = world.engine("a:1", "x:1");
         world.await(client.connect(seconds(10)));
+        FakeMember foreign = world.member(other, "x");
         world.crash(world.a);
 
         CompletableFuture<Packet.StatusReply> status = client.status(seconds(10));

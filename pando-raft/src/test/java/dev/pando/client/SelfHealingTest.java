@@ -218,7 +218,7 @@ class SelfHealingTest {
         world.crash(world.a);
 
         assertThat(world.await(client.status(seconds(1))).self()).isEqualTo(world.c.id());
-        assertThat(world.b.handshakes()).isZero();
+        assertThat(world.b.handshakes()).isOne(); // when the client chose its cluster
     }
 
     @Test

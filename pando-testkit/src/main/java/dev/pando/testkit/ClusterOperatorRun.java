@@ -22,7 +22,7 @@ final class ClusterOperatorRun extends Run {
         super(options, seed, trace);
         site = new Site(world, plan.electionTimeoutMs(), reporter, reporter::machine, reached, this::violated);
         operator = new ClusterOperator(site);
-        callers = new Callers(site, options.plan().operations(), this::fingerprint);
+        callers = new Callers(site, options.plan().operations(), options.maxOperationsPerSecond(), this::fingerprint);
         faults = new OperatorFaults(world, site, site, plan.workload(), operator);
     }
 

@@ -22,12 +22,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes and reads through members, through one client that stays open, and through clients that are opened often. */
 public final class Callers {
-    private static final long INTERVAL_NANOS = 120_000_000;
+    /** A low rate is enough, because each read checks all writes. */
+    private static final int MAX_PER_SECOND = 8;
+
     private static final int REOPEN_PER_MILLE = 300;
     private static final int MAX_PENDING = 4;
 
     private final Site site;
     private final SeededRandom random;
+    private final long intervalNanos;
     private final LongConsumer onResult;
     private final SimulatedMachine lastingMachine;
     private final SimulatedMachine briefMachine;
@@ -39,9 +42,10 @@ public final class Callers {
     private long completed;
 
     /** @param onResult receives a hash of each result */
-    public Callers(Site site, int maxOperations, LongConsumer onResult) {
+    public Callers(Site site, int maxOperations, int maxPerSecond, LongConsumer onResult) {
         this.site = site;
         this.remaining = maxOperations;
+        this.intervalNanos = 1_000_000_000L / Math.min(maxPerSecond, MAX_PER_SECOND);
         this.onResult = onResult;
         this.random = site.world.newRandom("callers");
         SimulatedMachine.Owner owner = new SimulatedMachine.Owner() {
@@ -69,7 +73,7 @@ public final class Callers {
             case 1 -> callLastingClient();
             default -> callBriefClient();
         }
-        site.world.time().schedule(INTERVAL_NANOS, this::run);
+        site.world.time().schedule(intervalNanos, this::run);
     }
 
     public void stop() {

@@ -40,7 +40,7 @@ final class RecoveryCrashTest {
     }
 
     @Test
-    void recoveryIsRepeatableAfterAnyCrashAndStaysApartFromTheOldCluster() {
+    void recoveryIsRepeatableAfterAnyCrashAndStopsTheOldCluster() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         SimulatedMachine machine = cluster.leader();
         ClusterId before = SimulatedCluster.member(machine).status().cluster();
@@ -64,9 +64,8 @@ final class RecoveryCrashTest {
 
         List<SimulatedMachine> others = cluster.othersThan(machine);
         others.forEach(other -> cluster.up(other, MemberBootstrap.Intent.RESUME));
-        cluster.await(SimulatedCluster.append(others.get(0), "they go on without it"));
         cluster.runFor(10_000);
-        assertThat(lines(cluster, others.get(1))).containsExactly("kept", "they go on without it");
+        assertThat(others).allMatch(other -> other.member() == null);
         assertThat(lines(cluster, machine)).containsExactly("kept", "after that");
         assertThat(SimulatedCluster.member(machine).roster().voters())
                 .containsExactly(SimulatedCluster.member(machine).self());

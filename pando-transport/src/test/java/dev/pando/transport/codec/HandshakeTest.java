@@ -79,16 +79,6 @@ final class HandshakeTest {
     }
 
     @Test
-    void supersededIsOtherClusterForAVersionThatIgnoresItsLastByte() throws WireFormatException {
-        Verdict superseded = new Verdict.Refusal(Verdict.Code.SUPERSEDED, "Replaced.");
-        byte[] content = content(Handshake.encode(superseded));
-
-        assertThat(Handshake.decodeVerdict(OFFER, content)).isEqualTo(superseded);
-        assertThat(Handshake.decodeVerdict(OFFER, Arrays.copyOf(content, content.length - 1)))
-                .isEqualTo(new Verdict.Refusal(Verdict.Code.OTHER_CLUSTER, "Replaced."));
-    }
-
-    @Test
     void handshakeTruncatedBeforeItsOptionalFieldsIsAnError() throws WireFormatException {
         for (Hello hello : Samples.hellos().values()) {
             byte[] content = content(Handshake.encode(hello));
@@ -112,6 +102,8 @@ final class HandshakeTest {
                                     w.maxEntryBytes(),
                                     w.incarnation(),
                                     w.priority()));
+                } else if (verdict instanceof Verdict.Refusal r && r.code() == Verdict.Code.SUPERSEDED && i == content.length - 1) {
+                    assertThat(Handshake.decodeVerdict(OFFER, truncated)).isEqualTo(new Verdict.Refusal(Verdict.Code.OTHER_CLUSTER, r.reason()));
                 } else {
                     assertThatThrownBy(() -> Handshake.decodeVerdict(OFFER, truncated))
                             .isInstanceOf(WireFormatException.class);
@@ -143,18 +135,18 @@ final class HandshakeTest {
         for (int highest : new int[] {1, 2, 65_535}) {
             Hello hello = new Hello(0, highest, CLUSTER, MEMBER, null, 5, 5, 6);
             assertThat(Handshake.respond(hello, acceptor))
-                    .isEqualTo(new Verdict.Welcome(Math.min(highest, 3), CLUSTER, MEMBER, 5, 6, 7));
+                    .isEqualTo(new Verdict.Welcome(Math.min(highest, 4), CLUSTER, MEMBER, 5, 6, 7));
         }
     }
 
     @Test
     void disjointLevelsAreRejectedWithBothRangesBeforeTheAcceptorRuns() {
         RecordingAcceptor acceptor = new RecordingAcceptor(new Verdict.Welcome(0, CLUSTER, MEMBER, 5, 6, 7));
-        assertThat(Handshake.respond(new Hello(4, 5, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
+        assertThat(Handshake.respond(new Hello(5, 6, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
                 .isEqualTo(new Verdict.Refusal(
                         Verdict.Code.LEVEL,
-                        "The member supports protocol levels 1 to 3, but the connecting side supports levels 4 "
-                                + "to 5: upgrade the older one."));
+                        "The member supports protocol levels 1 to 4, but the connecting side supports levels 5 "
+                                + "to 6: upgrade the older one."));
         assertThat(Handshake.respond(new Hello(0, 0, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
                 .isInstanceOf(Verdict.Refusal.class);
         assertThat(acceptor.hellos()).isEmpty();
