@@ -58,6 +58,9 @@ public final class PlanGenerator {
         SeededRandom random = SeededRandom.forPurpose(seed, "plan");
         int members = members(options, random);
         int electionTimeoutMs = 200 + 20 * random.nextInt(41);
+        if (options.operator() && options.groups() == 0) {
+            electionTimeoutMs += 600; // these runs spend most of their time on ticks and heartbeats
+        }
         long maxDelayNanos = random.skewed(MILLI / 2, 20 * MILLI);
         long minDelayNanos = maxDelayNanos / 10;
         Plan.Workload workload = workload(options, SeededRandom.forPurpose(seed, "workload plan"));

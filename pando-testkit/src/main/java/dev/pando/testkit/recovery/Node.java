@@ -61,6 +61,9 @@ final class Node implements SimulatedMachine.Owner {
     /** Since when the member has been serving without interruption. */
     long servingSinceNanos = NEVER;
 
+    /** The committed entries that the latest process found on its disk. */
+    long storedCommitIndex;
+
     private @Nullable LogStore store;
 
     /** A copy of a data directory, with what is known about it. */
@@ -149,6 +152,7 @@ final class Node implements SimulatedMachine.Owner {
         status = null;
         failure = null;
         displacedIn = null;
+ storedCommitIndex = 0;
         isCopy = false;
     }
 
@@ -201,6 +205,7 @@ final class Node implements SimulatedMachine.Owner {
             @Override
             public void onStart(RaftCore core, LogStore opened) {
                 store = opened;
+ storedCommitIndex = Math.min(core.commitIndex(), opened.lastIndex());
             }
         };
     }

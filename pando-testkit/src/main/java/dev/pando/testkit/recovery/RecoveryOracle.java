@@ -152,8 +152,8 @@ final class RecoveryOracle {
         }
         node.displacedIn = generation;
         site.reached.reached(Situation.MEMBER_DISPLACED);
-        if (node.status != null && !generation.isCompromised && !generation.hasRolledBack) {
-            checkHolds(node, Node.DATA, generation.cluster, node.status.appliedIndex());
+        if (node.storedCommitIndex > 0) {
+            checkHolds(node, Node.DATA, generation.cluster, node.storedCommitIndex);
         }
     }
 

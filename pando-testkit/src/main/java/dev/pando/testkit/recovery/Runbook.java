@@ -7,6 +7,7 @@ import dev.pando.internal.MemberRemedy;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.OperatorCheck;
 import dev.pando.testkit.situation.Situation;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -66,9 +67,9 @@ public final class Runbook {
     private void step(@Nullable Throwable clientFailure) {
         Generation kept = clusterToKeep();
         List<Node> members = kept == null ? List.of() : site.membersOf(kept);
-        boolean hasMajority =
-                members.stream().anyMatch(node -> node.canCommit() || site.hasMajority(node, site.world.nowNanos()));
-        if (kept == null || kept.isCompromised || !hasMajority) {
+        List<Node> working =
+                members.stream().filter(node -> node.canCommit() || site.hasMajority(node, site.world.nowNanos())).toList();
+        if (kept == null || kept.isCompromised || working.isEmpty()) {
             recover(members);
             return;
         }
@@ -76,7 +77,7 @@ public final class Runbook {
             site.reached.reached(Situation.CLUSTER_CHOSEN);
             site.nodes(node -> node.generation != null && node.generation != kept).forEach(commands::rejoin);
         }
-        members.stream().filter(Node::canCommit).findFirst().ifPresent(this::tidy);
+        tidy(Collections.max(working, Comparator.comparing(Node::canCommit)));
         site.nodes(node -> node.serving() == null).forEach(this::remedy);
     }
 

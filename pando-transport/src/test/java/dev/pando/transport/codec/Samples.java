@@ -325,7 +325,8 @@ final class Samples {
         samples.put("Hello", new Hello(1, 3, CLUSTER, A, B, 1 << 20, 1_000, 77));
         samples.put("Hello-client", new Hello(1, 1, ClusterId.UNKNOWN, null, null, 0, 0, 0));
         samples.put("Hello-client-2", new Hello(1, 2, ClusterId.UNKNOWN, null, null, 0, 0, 0));
-        samples.put("Hello-client-3", Hello.client(ClusterId.UNKNOWN));
+        samples.put("Hello-client-3", new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0));
+        samples.put("Hello-client-4", Hello.client(ClusterId.UNKNOWN));
         return samples;
     }
 
