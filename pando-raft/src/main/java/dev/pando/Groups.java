@@ -195,7 +195,7 @@ public interface Groups {
      * data is deleted. If both fleets have a cluster of one name, both clusters stop until one is
      * {@linkplain #adopt adopted}.
      *
-     * @param host any host of the other fleet
+     * @param host any host of the other fleet, or a host that has none
      * @throws NoLeaderException if either metadata group has no quorum; nothing has changed
      * @since 0.4
      */

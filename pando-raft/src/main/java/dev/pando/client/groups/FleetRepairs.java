@@ -153,7 +153,7 @@ public final class FleetRepairs {
     /** The client's addresses may include hosts of the other fleet. */
     private CompletableFuture<Boolean> merge(String address, HostInfo other, Census census) {
         if (!other.hasFleet()) {
-            throw new NotDoneException("Host " + address + " belongs to no fleet. To add it, start it with --join.");
+            return client.enrol(List.of(address), true).thenApply(members -> true);
         }
         HostInfo own = census.found().stream()
                 .filter(host -> host.hasFleet() && !host.fleet().equals(other.fleet()))

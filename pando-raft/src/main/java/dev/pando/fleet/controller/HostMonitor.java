@@ -103,8 +103,8 @@ final class HostMonitor {
             return;
         }
         polled.add(address);
-        mandate.hosts()
-                .call(address, new Request.Describe())
+        mandate.probe()
+                .apply(address)
                 .thenCompose(host -> invitations.invite(address, host))
                 .whenComplete((done, failure) -> polled.remove(address));
     }

@@ -14,18 +14,21 @@ import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.loop.Async;
 import dev.pando.storage.Notices;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * What the controller of one term acts through. Every command and step names the term.
  *
+ * @param probe describes the host at an address, without becoming one of its neighbours
  * @param self describes the controller's own host
  */
 public record Mandate(
         long term,
         MetadataGroup group,
         Hosts hosts,
+        Function<String, CompletableFuture<HostInfo>> probe,
         Supplier<HostInfo> self,
         Async async,
         long electionNanos,

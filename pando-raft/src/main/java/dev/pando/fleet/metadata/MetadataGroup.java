@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** A host's access to the metadata group, through its own replica. Runs on the fleet's loop. */
 public final class MetadataGroup {
@@ -47,13 +48,16 @@ public final class MetadataGroup {
     private final Async async;
     private final long unitNanos;
     private final long startNanos;
+    private final Supplier<String> whyIsolated;
 
     /** Read by any thread. */
     private volatile Metadata state = Metadata.EMPTY;
 
     private boolean hasBeenCurrent;
 
-    public MetadataGroup(Member member, Async async, long electionNanos) {
+    /** @param whyIsolated explains why this replica is not in contact with a quorum */
+    public MetadataGroup(Member member, Async async, long electionNanos, Supplier<String> whyIsolated) {
+        this.whyIsolated = whyIsolated;
         this.member = member;
         this.machine = member.machine(MetadataMachine.TYPE);
         this.async = async;
@@ -106,7 +110,7 @@ public final class MetadataGroup {
                     if (failure != null) {
                         throw new NoLeaderException(
                                 failure instanceof NoLeaderException
-                                        ? NO_QUORUM
+                                        ? whyIsolated.get()
                                         : "The fleet's metadata cannot be read: " + Failures.messageOf(failure));
                     }
                     hasBeenCurrent |= consistency == Consistency.LINEARIZABLE;
@@ -152,7 +156,7 @@ public final class MetadataGroup {
         return new Fleet(
                 Optional.of(status.cluster()),
                 controller,
-                controller.isEmpty() ? NO_QUORUM : known.whyIncomplete(),
+                controller.isEmpty() ? whyIsolated.get() : known.whyIncomplete(),
                 known.hosts().values().stream()
                         .map(host -> new Fleet.HostState(
                                 host.address(),

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param lineage of the fleet that it has entered; the id is {@link ClusterId#UNKNOWN} if there is none
  * @param problem why it is not enrolled although it has a fleet, or was started to form or join one; otherwise empty
  * @param hasQuorum whether it is in contact with a quorum of the metadata group
- * @param neighbours its fleet's hosts; without a fleet, those that its groups name or that are connected
+ * @param neighbours its fleet's hosts; without a fleet, those that its groups name or are connected to
  * @param condition see {@link dev.pando.Fleet.HostState#condition}
  * @param freeSlots how many more replicas it can take
  * @param extension empty if the host is older than version 0.4

@@ -93,6 +93,22 @@ final class Claims {
                 });
     }
 
+    /**
+     * Submits the groups of this host's former metadata that the fleet lacks, because it went back in time or was rebuilt
+     * from an older copy. Their names must stay taken even if their replicas are out of reach.
+     */
+    CompletableFuture<Boolean> submitForgotten(Metadata former) {
+        Metadata state = group.state();
+        if (former.ledger().isEmpty() || state.ledger().isEmpty()) {
+            return completedFuture(true);
+        }
+        List<Command.Claim> claims = former.allGroups()
+                .filter(known -> state.isUnknown(known.name(), known.cluster()))
+                .map(known -> new Command.Claim(known, true, former.successionOf(known.cluster()), Optional.empty()))
+                .toList();
+        return Async.inOrder(Reconciler.batches(claims, CLAIMS_PER_COMMAND), this::commit);
+    }
+
     private boolean isUnknown(ReplicaView replica) {
         return group.state().isUnknown(replica.group(), replica.cluster());
     }

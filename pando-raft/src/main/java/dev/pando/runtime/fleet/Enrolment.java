@@ -52,6 +52,13 @@ final class Enrolment {
     private @Nullable CompletableFuture<Discovered> discovery;
     private boolean isBootstrapping;
     private boolean isLaunching;
+
+    /** Whether the replica was resumed after a failure, and has not enrolled the host since. */
+    private boolean hasRetriedReplica;
+
+    /** A host of the same fleet that had a quorum when it was last asked; null if none had. Read by any thread. */
+    private volatile @Nullable HostInfo hostWithQuorum;
+
     private long nextRepairNanos;
 
     /** Read by any thread. */
@@ -97,7 +104,34 @@ final class Enrolment {
 
     /** Returns why no replica of the metadata group is running. */
     String problem() {
-        return problem;
+        return isUnknown() && !problem.equals(HostInfo.ENTERING) ? whyIsolated() + " " + problem : problem;
+    }
+
+    /** Returns whether the metadata group has a quorum elsewhere, and does not list this host. Called by any thread. */
+    boolean isUnknown() {
+        HostInfo other = hostWithQuorum;
+        return other != null && !other.neighbours().contains(resources.address());
+    }
+
+    /** Returns why this host's replica of the metadata group is not in contact with a quorum. Called by any thread. */
+    String whyIsolated() {
+        HostInfo other = hostWithQuorum;
+        if (other == null) {
+            return MetadataGroup.NO_QUORUM;
+        }
+        String subject = "The fleet's metadata group has a quorum at " + other.address() + ", but ";
+        return isUnknown()
+                ? subject + "does not know host " + resources.address()
+                        + ". The host was removed, or the metadata is older than the host."
+                        + " It keeps its groups, and rejoins the fleet by itself."
+                : subject + "host " + resources.address()
+                        + " is not in contact with its leader. If that lasts, check the network and the host's log.";
+    }
+
+    /** Called while the host is enrolled and in contact with a quorum. */
+    void onInService() {
+        hasRetriedReplica = false;
+        hostWithQuorum = null;
     }
 
     List<String> contacts() {
@@ -136,8 +170,9 @@ final class Enrolment {
         if (hasFleet()) {
             return Async.forAll(
                             others,
-                            address -> Async.succeeds(
-                                    hosts.call(address, new Request.Describe()).thenCompose(this::meet)))
+                            address -> Async.succeeds(hosts.call(address, new Request.Describe())
+                                    .whenComplete((other, failure) -> noteQuorum(address, other))
+                                    .thenCompose(this::meet)))
                     .thenRun(() -> launch(List.of()));
         }
         return isStandalone()
@@ -150,6 +185,19 @@ final class Enrolment {
                                 report(failure);
                             }
                         });
+    }
+
+    /** @param other null if the host did not respond */
+    private void noteQuorum(String address, @Nullable HostInfo other) {
+        HostInfo before = hostWithQuorum;
+        if (other != null
+                && other.hasQuorum()
+                && other.fleet().equals(fleet())
+                && other.address().equals(address)) {
+            hostWithQuorum = other;
+        } else if (before != null && before.address().equals(address)) {
+            hostWithQuorum = null;
+        }
     }
 
     /** Like {@link #follow}, once the replicas that the other host knows to be outdated have stopped. */
@@ -207,17 +255,26 @@ final class Enrolment {
         }
         isLaunching = true;
         nextRepairNanos = async.loop().nanoTime() + RETRY_ELECTIONS * resources.electionNanos();
-        CompletableFuture<Boolean> launched = replica == null
-                ? run(Operation.JOIN_AS_READ_REPLICA, fleet(), via)
-                : run(Operation.RESUME, fleet(), via)
-                        .exceptionallyCompose(failure ->
-                                via.isEmpty() ? failedFuture(failure) : run(Operation.REPLACE, fleet(), via));
+        CompletableFuture<Boolean> launched =
+                replica == null ? run(Operation.JOIN_AS_READ_REPLICA, fleet(), via) : repair(via);
         launched.whenComplete((done, failure) -> {
             isLaunching = false;
             if (failure != null) {
                 report(failure);
             }
         });
+    }
+
+    /** A replica that starts and then fails again conflicts with the leader's log, which may have gone back in time. */
+    private CompletableFuture<Boolean> repair(List<String> via) {
+        if (hasRetriedReplica && !via.isEmpty()) {
+            hasRetriedReplica = false;
+            return run(Operation.REPLACE, fleet(), via);
+        }
+        hasRetriedReplica = true;
+        return run(Operation.RESUME, fleet(), via)
+                .exceptionallyCompose(
+                        failure -> via.isEmpty() ? failedFuture(failure) : run(Operation.REPLACE, fleet(), via));
     }
 
     private CompletableFuture<Boolean> seek(Census census) {
@@ -281,7 +338,8 @@ final class Enrolment {
                 .thenCompose(started -> {
                     LocalMember member = Objects.requireNonNull(Objects.requireNonNull(host.view(GroupNames.METADATA))
                             .member());
-                    MetadataGroup group = new MetadataGroup(member, async, resources.electionNanos());
+                    MetadataGroup group =
+                            new MetadataGroup(member, async, resources.electionNanos(), this::whyIsolated);
                     return group.submit(new Command.Init(Lineage.of(id, isDeclared, predecessors), expected))
                             .thenCompose(done -> Async.inOrder(inheritance, group::submit));
                 })

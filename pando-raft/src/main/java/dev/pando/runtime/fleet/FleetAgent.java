@@ -24,6 +24,7 @@ import dev.pando.internal.loop.Async;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.SingleFlight;
 import dev.pando.mux.Multiplexer;
+import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.Standing;
@@ -78,6 +79,10 @@ public final class FleetAgent implements Hosts {
     private volatile boolean hasResumed;
     private @Nullable Controller controller;
     private boolean isTicking;
+
+    /** The newest metadata of this host's earlier replicas, until the host has enrolled through its present one. */
+    private Metadata formerState = Metadata.EMPTY;
+
     private String reconcileProblem = HostInfo.ENTERING;
 
     private record Attachment(MetadataGroup group, Reconciler reconciler) {}
@@ -230,6 +235,18 @@ public final class FleetAgent implements Hosts {
 
     // ---- on the loop ----
 
+    /** Connects as a client. An unrelated host at the address would otherwise lead its own clients to this fleet. */
+    private CompletableFuture<HostInfo> probe(String address) {
+        Multiplexer client = Multiplexer.forClient(
+                resources.environment().transport(),
+                () -> resources.environment().loop(LoopKind.RAFT, "pando-host-probe", failure -> resources
+                        .log()
+                        .warn("A request to {} has failed: {}", address, Failures.messageOf(failure))));
+        return new HostRequests(client.channels(Multiplexer.ADMIN), async.loop())
+                .call(address, new Request.Describe())
+                .whenComplete((other, failure) -> client.close());
+    }
+
     private HostInfo self() {
         return server.describe();
     }
@@ -263,12 +280,12 @@ public final class FleetAgent implements Hosts {
             return isStandalone()
                     ? ""
                     : attached != null && attached.group.controller().isEmpty()
-                            ? MetadataGroup.NO_QUORUM
+                            ? enrolment.whyIsolated()
                             : enrolment.problem();
         }
         return attached.reconciler.isEnrolled()
                 ? ""
-                : attached.group.controller().isEmpty() ? MetadataGroup.NO_QUORUM : reconcileProblem;
+                : attached.group.controller().isEmpty() ? enrolment.whyIsolated() : reconcileProblem;
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> whenEnrolled(
@@ -311,6 +328,8 @@ public final class FleetAgent implements Hosts {
                 || !whyNotEnrolled().isEmpty()) {
             enrol.run();
             askLeaders.run();
+        } else {
+            enrolment.onInService();
         }
         react();
         if (controller != null) {
@@ -348,11 +367,16 @@ public final class FleetAgent implements Hosts {
     private void attach() {
         ReplicaView replica = host.view(GroupNames.METADATA);
         LocalMember member = replica != null && replica.cluster().equals(enrolment.fleet()) ? replica.member() : null;
+        boolean isDetaching =
+                group().filter(group -> !group.member().equals(member)).isPresent();
+        if (isDetaching && state().index() > formerState.index()) {
+            formerState = state();
+        }
         if (member == null) {
             attachment = null;
             controller = null;
         } else if (group().filter(group -> group.member().equals(member)).isEmpty()) {
-            MetadataGroup group = new MetadataGroup(member, async, resources.electionNanos());
+            MetadataGroup group = new MetadataGroup(member, async, resources.electionNanos(), enrolment::whyIsolated);
             attachment = new Attachment(group, new Reconciler(host, resources, group, this, async));
             controller = null;
             Member.Subscription unused = member.onTerm(term -> wake());
@@ -372,6 +396,7 @@ public final class FleetAgent implements Hosts {
                             group.member().term().number(),
                             group,
                             this,
+                            this::probe,
                             server::describe,
                             async,
                             resources.electionNanos(),
@@ -397,11 +422,14 @@ public final class FleetAgent implements Hosts {
         List<String> names =
                 Stream.generate(changed::pollFirst).takeWhile(Objects::nonNull).toList();
         return attached.reconciler
-                .run(names)
+                .run(names, formerState)
                 .thenCompose(done -> direct.abandonInterrupted(attached.group))
                 .thenRun(() -> {
                     Metadata state = attached.group.state();
                     host.releaseUploads(state);
+                    if (attached.equals(attachment)) {
+                        formerState = Metadata.EMPTY;
+                    }
                     if (state.lineage().id().equals(enrolment.fleet())) {
                         enrolment.save(enrolment.fleet(), state.hosts().keySet());
                     }

@@ -171,7 +171,7 @@ final class FleetServer {
         String problem = agent.whyNotEnrolled();
         boolean isEnrolled = problem.isEmpty() && !agent.isStandalone();
         Set<String> neighbours = new TreeSet<>(agent.hosts());
-        if (!agent.enrolment.hasFleet()) {
+        if (!agent.enrolment.hasFleet() && !replicas.isEmpty()) {
             neighbours.addAll(resources.mux().connectedHosts());
             replicas.stream().map(ReplicaView::member).filter(Objects::nonNull).forEach(member -> GroupRecord.membersOf(
                             member.roster())
@@ -204,7 +204,7 @@ final class FleetServer {
                 isOwn ? state.origin() : Origin.NONE,
                 agent.copies.fence(),
                 agent.enrolment.formerAddress(),
-                false,
+                agent.enrolment.isUnknown(),
                 state.isEstablished(),
                 host.trashEntries().size());
     }

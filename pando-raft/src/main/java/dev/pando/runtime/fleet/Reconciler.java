@@ -70,8 +70,11 @@ final class Reconciler {
                 && own.zone().equals(resources.hostOptions().zone());
     }
 
-    /** @param changed the groups whose replicas may have changed since the last call */
-    CompletableFuture<?> run(Collection<String> changed) {
+    /**
+     * @param changed the groups whose replicas may have changed since the last call
+     * @param former see {@link Claims#submitForgotten}
+     */
+    CompletableFuture<?> run(Collection<String> changed, Metadata former) {
         long removals = group.state().removals();
         List<ReplicaView> replicas = !isEnrolled() || removals != checkedRemovals
                 ? host.views()
@@ -79,8 +82,9 @@ final class Reconciler {
         checkedRemovals = -1;
         changed.stream().map(host::view).filter(Objects::nonNull).forEach(this::wakeGroupIfLeftBehind);
         boolean wasEnrolled = isEnrolled();
-        CompletableFuture<?> reported =
-                wasEnrolled ? claims.submit(replicas, false).thenCompose(done -> report(replicas)) : enrol(replicas);
+        CompletableFuture<?> reported = wasEnrolled
+                ? claims.submit(replicas, false).thenCompose(done -> report(replicas))
+                : enrol(replicas, former);
         return reported.thenCompose(done -> collect(
                         replicas.stream()
                                 .filter(replica -> isObsolete(replica, group.state()))
@@ -93,10 +97,11 @@ final class Reconciler {
                 .thenRun(() -> checkedRemovals = removals);
     }
 
-    private CompletableFuture<Boolean> enrol(List<ReplicaView> replicas) {
+    private CompletableFuture<Boolean> enrol(List<ReplicaView> replicas, Metadata former) {
         return group.read()
                 .thenCompose(state -> requireOriginal())
                 .thenCompose(done -> claims.submit(replicas, true))
+                .thenCompose(done -> claims.submitForgotten(former))
                 .thenCompose(done -> report(replicas))
                 .thenCompose(done -> register());
     }

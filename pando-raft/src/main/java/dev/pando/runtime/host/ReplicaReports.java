@@ -13,6 +13,7 @@ import dev.pando.runtime.local.ReplicaView;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.ReplicaPage;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -60,7 +61,9 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
     }
 
     private List<String> otherHosts(Stream<String> first) {
-        return Stream.of(first, host.fleet.hosts().stream(), host.mux.connectedHosts().stream())
+        // A host of another fleet may be connected, because it remembers this address.
+        Collection<String> fleet = host.fleet.hosts();
+        return Stream.of(first, (fleet.isEmpty() ? host.mux.connectedHosts() : fleet).stream())
                 .flatMap(addresses -> addresses)
                 .filter(address -> !address.equals(host.address))
                 .distinct()
