@@ -51,8 +51,10 @@ public final class Simulation {
 
     /** Like {@link #run(SimulationOptions, long)}, and reports every event to {@code trace}. */
     public static SimulationResult run(SimulationOptions options, long seed, Trace trace) {
-        if (options.operator() && options.groups() == 0) {
-            return new ClusterOperatorRun(options, seed, trace).run();
+        if (options.operator()) {
+            return options.groups() > 0
+                    ? new FleetOperatorRun(options, seed, trace).run()
+                    : new ClusterOperatorRun(options, seed, trace).run();
         }
         return options.groups() > 0
                 ? new HostRun(options, seed, trace).run()

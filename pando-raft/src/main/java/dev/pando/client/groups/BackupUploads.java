@@ -32,8 +32,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Sends backups to the hosts that will restore them, so that the operation needs the client no longer. Blocks. */
-record BackupUploads(FleetClient client, Survey survey) {
+/** Sends backups to the hosts that will restore them, so that the operation needs the client no longer. */
+public record BackupUploads(FleetClient client, Survey survey) {
     /** One host may be lost before it has restored the backup. */
     private static final int COPIES = 2;
 
@@ -45,8 +45,15 @@ record BackupUploads(FleetClient client, Survey survey) {
         }
     }
 
-    /** The checks here only save a futile upload. The fleet repeats them. */
+    /** Blocks until the hosts have the backups. */
     Goal send(Map<String, Path> backups, int replicas, long advanceIndexBy) {
+        Goal goal = plan(backups.keySet(), replicas, advanceIndexBy);
+        goal.backups().forEach((name, upload) -> send(Objects.requireNonNull(backups.get(name)), upload));
+        return goal;
+    }
+
+    /** Chooses the hosts. The checks here only save a futile upload, and the fleet repeats them. */
+    public Goal plan(Set<String> names, int replicas, long advanceIndexBy) {
         NewReplicas placement = new NewReplicas(
                 survey.groups().stream()
                         .map(group -> Placement.fixed(group.name(), group.hosts(ReplicaState::isVoter), group.leader()))
@@ -54,7 +61,7 @@ record BackupUploads(FleetClient client, Survey survey) {
                 survey.topology(List.of()));
         Map<String, Goal.Upload> uploads = new LinkedHashMap<>();
         Set<ClusterId> lost = new LinkedHashSet<>();
-        for (String name : backups.keySet()) {
+        for (String name : names) {
             List<GroupView> existing = survey.named(name);
             existing.forEach(group -> lost.add(group.cluster()));
             if (!existing.stream().allMatch(group -> survey.ledger().isPresent() && survey.isLost(group))) {
@@ -70,29 +77,36 @@ record BackupUploads(FleetClient client, Survey survey) {
                     new Goal.Upload(
                             client.ids.nextLong(), hosts.stream().limit(COPIES).toList(), advanceIndexBy));
         }
-        uploads.forEach((name, upload) -> send(Objects.requireNonNull(backups.get(name)), upload));
         return Goal.restore(uploads, replicas, lost);
     }
 
     private void send(Path backup, Goal.Upload upload) {
         try (InputStream in = BackupReader.Source.of(backup).open()) {
             for (long offset = 0; ; offset += HostPacket.Upload.MAX_BYTES) {
-                HostPacket.Upload chunk = new HostPacket.Upload(
-                        upload.id(), offset, ByteBuffer.wrap(in.readNBytes(HostPacket.Upload.MAX_BYTES)));
-                if (!chunk.bytes().hasRemaining()) {
+                byte[] chunk = in.readNBytes(HostPacket.Upload.MAX_BYTES);
+                if (chunk.length == 0) {
                     break;
                 }
-                toAll(upload, host -> client.hosts.upload(host, chunk));
+                await(sendChunk(upload, offset, chunk));
             }
         } catch (IOException e) {
             Interrupts.check("the backup was sent");
             throw new InvalidDataException(Failures.messageOf(e), e);
         }
-        toAll(upload, host -> client.hosts.call(host, new Request.Keep(upload.id())));
+        await(finish(upload));
     }
 
-    private <T> void toAll(Goal.Upload upload, Function<String, CompletableFuture<T>> request) {
-        await(client.hosts.run(() -> Async.forAll(
-                upload.hosts(), host -> request.apply(survey.census().route(host)))));
+    public CompletableFuture<?> sendChunk(Goal.Upload upload, long offset, byte[] bytes) {
+        HostPacket.Upload chunk = new HostPacket.Upload(upload.id(), offset, ByteBuffer.wrap(bytes));
+        return toAll(upload, host -> client.hosts.upload(host, chunk));
+    }
+
+    /** Makes the hosts keep a complete upload until its operation has ended. */
+    public CompletableFuture<?> finish(Goal.Upload upload) {
+        return toAll(upload, host -> client.hosts.call(host, new Request.Keep(upload.id())));
+    }
+
+    private <T> CompletableFuture<?> toAll(Goal.Upload upload, Function<String, CompletableFuture<T>> request) {
+        return client.hosts.run(() -> Async.forAll(upload.hosts(), host -> request.apply(survey.census().route(host))));
     }
 }

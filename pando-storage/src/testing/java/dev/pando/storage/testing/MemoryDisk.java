@@ -94,13 +94,18 @@ public final class MemoryDisk implements Disk {
     /** Creates a disk that durably holds the given files. */
     public static MemoryDisk holding(Map<Path, byte[]> files) {
         MemoryDisk disk = new MemoryDisk();
-        files.forEach((path, bytes) -> {
-            disk.addFolders(path.getParent());
-            MemoryFile file = MemoryFile.durable(bytes);
-            disk.names.put(path, file);
-            disk.durableNames.put(path, file);
-        });
+        disk.load(files);
         return disk;
+    }
+
+    /** Adds files durably. */
+    public synchronized void load(Map<Path, byte[]> files) {
+        files.forEach((path, bytes) -> {
+            addFolders(path.getParent());
+            MemoryFile file = MemoryFile.durable(bytes);
+            names.put(path, file);
+            durableNames.put(path, file);
+        });
     }
 
     /** Returns all files as a process would read them now. */

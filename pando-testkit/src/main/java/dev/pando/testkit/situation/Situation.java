@@ -262,14 +262,26 @@ public enum Situation {
     /** A client found several clusters and no record, so the operator had to choose. */
     CLUSTER_CHOSEN,
     /** A machine that a recovery had declared lost ran again with its data. */
-    LOST_HOST_RETURNED;
+    LOST_HOST_RETURNED,
+    /** The operator rebuilt a fleet's metadata group. */
+    FLEET_REBUILT,
+    /** A host's disk was put back to an earlier copy. */
+    HOST_ROLLED_BACK,
+    /** A host's disk was copied to a machine with another address. */
+    HOST_COPIED,
+    /** The operator gave a group's name to a cluster. */
+    CLUSTER_ADOPTED,
+    /** The operator restored a group from a backup. */
+    GROUP_RESTORED,
+    /** The operator applied a remedy from a fleet's listing. */
+    FLEET_REMEDY_APPLIED;
 
     private static final Set<Situation> OF_ALL_OPERATORS = EnumSet.of(RECOVERY_RAN, LOST_HOST_RETURNED);
 
     private static final Set<Situation> OF_CLUSTER_OPERATORS = EnumSet.of(
             COPY_RECOVERED, MEMBER_DISPLACED, BACKUP_RESTORED, DISK_ROLLED_BACK, CLUSTER_CHOSEN, COMMAND_SKIPPED, MACHINE_RETIRED);
 
-    private static final Set<Situation> OF_FLEET_OPERATORS = EnumSet.noneOf(Situation.class);
+    private static final Set<Situation> OF_FLEET_OPERATORS = EnumSet.range(FLEET_REBUILT, FLEET_REMEDY_APPLIED);
 
     private static final Set<Situation> OF_FILES = EnumSet.range(OPENED_FROM_CHECKPOINT, STREAM_IMPORTED);
     private static final Set<Situation> OF_FLEETS = EnumSet.range(OPERATION_INHERITED, HOST_REPLACED);

@@ -73,6 +73,10 @@ public final class MemoryNetwork {
         link(from, to).cut();
     }
 
+    public boolean isCut(String from, String to) {
+        return link(from, to).isCut();
+    }
+
     /** Blocks traffic in both directions between two hosts. */
     public void cutBoth(String a, String b) {
         cut(a, b);

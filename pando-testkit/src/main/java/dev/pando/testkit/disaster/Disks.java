@@ -1,0 +1,128 @@
+package dev.pando.testkit.disaster;
+
+import dev.pando.RaftException;
+import dev.pando.Recovery;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.runtime.bootstrap.HostRecovery;
+import dev.pando.runtime.bootstrap.LocalRecovery;
+import dev.pando.storage.host.HostDirectory;
+import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.testkit.situation.Situation;
+import dev.pando.testkit.world.SeededRandom;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** What the operator does to the disks of hosts. Each method stops the host first, and informs the oracle. */
+final class Disks {
+    private final Site site;
+    private final Oracle oracle;
+    private final LastCopyCheck lastCopies;
+    private final SeededRandom clusterIds;
+
+    /**
+     * A snapshot of a host's disk.
+     *
+     * @param acknowledged the writes that the clusters on the disk had acknowledged by then
+     */
+    record Image(OperatedHost source, Map<Path, byte[]> files, DirectoryFacts facts, Map<ClusterFacts, BitSet> acknowledged) {}
+
+    private interface OfflineCommand {
+        void run() throws IOException;
+    }
+
+    Disks(Site site, Oracle oracle, LastCopyCheck lastCopies) {
+        this.site = site;
+        this.oracle = oracle;
+        this.lastCopies = lastCopies;
+        this.clusterIds = site.world.newRandom("recovered clusters");
+    }
+
+    /** Takes an atomic snapshot, for which the host need not stop. */
+    Image snapshot(OperatedHost host) {
+        site.log(host, "has its disk copied");
+        oracle.sample();
+        Map<ClusterFacts, BitSet> acknowledged = new LinkedHashMap<>();
+        for (StoredReplica replica : StoredReplica.all(host.machine.disk())) {
+            if (site.groups.contains(replica.group())) {
+                ClusterFacts cluster = oracle.cluster(replica.group(), replica.cluster());
+                acknowledged.put(cluster, (BitSet) cluster.acknowledged.clone());
+            }
+        }
+        return new Image(host, host.machine.disk().files(), host.directory.copy(), acknowledged);
+    }
+
+    void wipe(OperatedHost host) {
+        offline(host, "has its disk wiped", () -> erase(host));
+    }
+
+    private static void erase(OperatedHost host) {
+        host.machine.disk().wipe();
+        host.directory = new DirectoryFacts();
+        host.isDeclaredLost = false;
+    }
+
+    /** Replaces a host's disk by a snapshot of its own, or of another host. */
+    void install(Image image, OperatedHost host) {
+        offline(host, "gets a copy of the disk of " + image.source(), () -> {
+            erase(host);
+            host.machine.disk().load(image.files());
+        });
+        host.directory = image.facts().copy();
+        if (host != image.source()) {
+            host.directory.original = image.source();
+        }
+        image.acknowledged().forEach(ClusterFacts::rewindTo);
+        FleetFacts fleet = image.facts().fleet;
+        if (fleet != null) {
+            fleet.safeIndex = Math.min(fleet.safeIndex, image.facts().metadataIndex);
+        }
+        site.reached.reached(host == image.source() ? Situation.HOST_ROLLED_BACK : Situation.HOST_COPIED);
+    }
+
+    /** Runs {@code pando recover --lost}. */
+    void recover(OperatedHost host, HostRecovery.Request request) {
+        offline(host, "runs recover with " + request, () -> {
+            MemoryDisk disk = host.machine.disk();
+            if (!HostDirectory.isHost(disk, OperatedHost.DATA)) {
+                return;
+            }
+            HostRecovery unused = HostRecovery.plan(disk, clusterIds, OperatedHost.DATA, request);
+            HostRecovery.run(disk, clusterIds, OperatedHost.DATA, request).outcomes().forEach((group, outcome) -> {
+                Recovery.Recovered recovered = outcome.recovered();
+                if (recovered != null) {
+                    oracle.recovered(host, group, outcome.cluster(), recovered.cluster());
+                    site.hosts(each -> request.lost().contains(each.address()) && !each.isUp() && each.directory.fleet != null)
+                            .forEach(lost -> lost.isDeclaredLost = true);
+                }
+            });
+        });
+    }
+
+    /** Runs {@code pando recover --group}. */
+    void recover(OperatedHost host, String group) {
+        offline(host, "runs recover --group " + group, () -> {
+            MemoryDisk disk = host.machine.disk();
+            StoredReplica.current(disk, group).ifPresent(replica -> {
+                try (Recovery recovery = LocalRecovery.open(disk, clusterIds, replica.path(), ProtocolLevel.HIGHEST)) {
+                    oracle.recovered(host, group, replica.cluster(), recovery.run().cluster());
+                }
+            });
+        });
+    }
+
+    private void offline(OperatedHost host, String event, OfflineCommand command) {
+        oracle.sample();
+        host.stop();
+        site.log(host, event);
+        lastCopies.excuse(() -> {
+            try {
+                command.run();
+            } catch (IOException | RaftException | IllegalArgumentException rejection) {
+                site.log(host, "rejects the command: " + rejection.getMessage());
+            }
+        });
+    }
+}

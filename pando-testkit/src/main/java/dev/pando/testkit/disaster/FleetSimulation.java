@@ -1,0 +1,159 @@
+package dev.pando.testkit.disaster;
+
+import static dev.pando.testkit.disaster.Site.SECOND;
+
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.testkit.Violation;
+import dev.pando.testkit.cluster.FaultTargets;
+import dev.pando.testkit.fault.OperatorFaults;
+import dev.pando.testkit.situation.SituationCounter;
+import dev.pando.testkit.world.SeededRandom;
+import dev.pando.testkit.world.SimulatedMachine;
+import dev.pando.testkit.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A fleet with its clients, its operator and the oracle. The run calls the phases in the order of their declaration. */
+public final class FleetSimulation implements OperatorFaults.Operator {
+    private static final int RETURNS_AT_THE_END_PER_MILLE = 700;
+    private static final long FORMATION_NANOS = 30 * SECOND;
+
+    private final Site site;
+    private final Oracle oracle;
+    private final LastCopyCheck lastCopies;
+    private final Traffic traffic;
+    private final Tools tools;
+    private final List<Procedure> procedures = new ArrayList<>();
+
+    /** Receives the events for the trace and the fingerprint. */
+    public interface Listener {
+        void machineAdded(SimulatedMachine machine);
+
+        void happened(@Nullable SimulatedMachine machine, String event);
+    }
+
+    public FleetSimulation(World world, int groups, SituationCounter reached, Listener listener) {
+        site = new Site(world, groups, reached, listener);
+        oracle = new Oracle(site);
+        lastCopies = new LastCopyCheck(site, oracle);
+        traffic = new Traffic(site, new ResponseChecks(site, oracle));
+        tools = new Tools(site, new Commands(site, oracle, List.of()), new Disks(site, oracle, lastCopies), new Backups(), new ArrayList<>());
+    }
+
+    public FaultTargets targets() {
+        return site;
+    }
+
+    public long completedOperations() {
+        return traffic.completed();
+    }
+
+    /** Forms the fleet, from a list of peers or by joining the first host, and creates groups with one write each. */
+    public void start(int hostCount) {
+        SeededRandom random = site.world.newRandom("fleet");
+        List<OperatedHost> hosts = Stream.generate(site::addHost).limit(hostCount).toList();
+        boolean hasPeers = hostCount == 1 || random.happens(400);
+        if (hasPeers) {
+            hosts.forEach(host -> host.setPeers(hosts));
+        } else {
+            hosts.stream().skip(1).forEach(host -> host.setJoin(hosts.get(0)));
+        }
+        hosts.forEach(OperatedHost::start);
+        oracle.samplePeriodically();
+        lastCopies.checkPeriodically();
+        awaitFleet(hostCount);
+        hosts.forEach(host -> tools.images().add(tools.disks().snapshot(host)));
+        for (String group : site.groups) {
+            create(group, Math.min(hostCount, random.oneOf(List.of(1, 1, 2, 3, 3, 3))));
+        }
+        hosts.forEach(host -> tools.images().add(tools.disks().snapshot(host)));
+    }
+
+    private void awaitFleet(int hostCount) {
+        while (site.hosts(host -> countHealthyHosts(host) == hostCount).isEmpty()) {
+            if (site.now() > FORMATION_NANOS) {
+                throw new Violation("Liveness", "the fleet does not form although nothing has failed");
+            }
+            site.pass(SECOND / 2);
+        }
+        site.pass(SECOND); // for the metadata group to get its voters
+    }
+
+    private static long countHealthyHosts(OperatedHost host) {
+        return host.fleet().stream().flatMap(fleet -> fleet.hosts().stream()).filter(each -> each.condition().equals("ok")).count();
+    }
+
+    private void create(String group, int replicas) {
+        List<String> via = List.of(site.hosts().get(0).address());
+        boolean isCreated = site.await(tools.commands().via(via).ensure(List.of(group), replicas));
+        boolean isWritten = site.await(traffic.callAsNewClient(via, group, true));
+        if (!isCreated || !isWritten) {
+            throw new Violation("Liveness", group + " cannot be created and written although nothing has failed");
+        }
+        site.hosts().forEach(host -> tools.backups().take(host, group));
+    }
+
+    public void runWorkload(int maxCalls, long nanos) {
+        traffic.begin(maxCalls);
+        site.pass(nanos);
+    }
+
+    /** Ends the operator's actions and brings most stopped hosts back. Clients go on until all could know of each other. */
+    public void settle() {
+        procedures.forEach(Procedure::abandon);
+        SeededRandom random = site.world.newRandom("returns");
+        site.hosts(host -> host.isSupervised() || random.happens(RETURNS_AT_THE_END_PER_MILLE)).forEach(OperatedHost::start);
+        long endNanos = site.now() + Oracle.GRACE_NANOS + SECOND;
+        do {
+            site.pass(3 * SECOND / 2);
+        } while (site.now() < endNanos && runsTwoClustersOfOneName());
+        traffic.stop();
+        for (String group : site.groups) {
+            site.hosts().forEach(host -> traffic.callMember(host, group, false));
+        }
+        site.pass(SECOND / 2);
+    }
+
+    private boolean runsTwoClustersOfOneName() {
+        return site.groups.stream().anyMatch(group -> site.hosts().stream()
+                .flatMap(host -> host.member(group).stream()).map(LocalMember::cluster).distinct().count() > 1);
+    }
+
+    public void verify() {
+        List<OperatedHost> inFleets = site.hosts(host -> host.isUp() && host.directory.fleet != null);
+        if (!inFleets.isEmpty()) {
+            new WayOut(tools, traffic, site.world.newRandom("way out").oneOf(inFleets)).follow();
+        }
+        lastCopies.check();
+        site.pass(0);
+    }
+
+    @Override
+    public boolean disaster(SeededRandom random, long lastsNanos) {
+        return begin(random, steps -> new Disaster(tools, steps, random).plan(random.oneOf(site.hosts(OperatedHost::isUp)), lastsNanos));
+    }
+
+    @Override
+    public boolean act(SeededRandom random, long lastsNanos) {
+        return begin(random, steps -> new OperatorAction(tools, steps, random, lastsNanos).plan());
+    }
+
+    private boolean begin(SeededRandom random, Consumer<Procedure> planner) {
+        if (site.running().isEmpty()) {
+            return false;
+        }
+        Procedure procedure = new Procedure(site, random);
+        planner.accept(procedure);
+        procedures.add(procedure);
+        procedure.proceed();
+        return true;
+    }
+
+    @Override
+    public List<SimulatedMachine> restartable() {
+        return site.hosts(host -> host.isSupervised() && !host.isUp()).stream().map(host -> host.machine).toList();
+    }
+}

@@ -1,0 +1,62 @@
+package dev.pando.testkit.disaster;
+
+import static dev.pando.testkit.disaster.Site.SECOND;
+
+import dev.pando.testkit.fault.OperatorCheck;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Checks {@code TheLastCopy}: a cluster that has acknowledged a write keeps a replica on some disk, if only in the
+ * trash, until a deletion names it or the operator destroys that disk.
+ */
+final class LastCopyCheck {
+    private static final long INTERVAL_NANOS = 2 * SECOND;
+
+    private final Site site;
+    private final Oracle oracle;
+
+    /** A host of each cluster that was on disk at the last check. */
+    private Map<ClusterFacts, OperatedHost> holders = Map.of();
+
+    LastCopyCheck(Site site, Oracle oracle) {
+        this.site = site;
+        this.oracle = oracle;
+    }
+
+    void checkPeriodically() {
+        check();
+        site.schedule(INTERVAL_NANOS, this::checkPeriodically);
+    }
+
+    /** Runs an action of the operator that may destroy replicas. */
+    void excuse(Runnable action) {
+        check();
+        action.run();
+        holders = scan();
+    }
+
+    void check() {
+        Map<ClusterFacts, OperatedHost> present = scan();
+        holders.forEach((cluster, host) -> {
+            boolean isGone = !present.containsKey(cluster) && !cluster.acknowledged.isEmpty();
+            if (isGone && !oracle.confirmations.has(Confirmations.Kind.DELETE, cluster)) {
+                site.violated(OperatorCheck.THE_LAST_COPY.violation(
+                        host + " has deleted the last replica of " + cluster + ", which no command has named"));
+            }
+        });
+        holders = present;
+    }
+
+    private Map<ClusterFacts, OperatedHost> scan() {
+        Map<ClusterFacts, OperatedHost> found = new LinkedHashMap<>();
+        for (OperatedHost host : site.hosts()) {
+            for (StoredReplica replica : StoredReplica.all(host.machine.disk())) {
+                if (site.groups.contains(replica.group()) && replica.identity().hasHistory()) {
+                    found.put(oracle.cluster(replica.group(), replica.cluster()), host);
+                }
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,131 @@
+package dev.pando.testkit.disaster;
+
+import static dev.pando.testkit.disaster.Site.SECOND;
+
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.testkit.fault.OperatorCheck;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Checks each response for {@code NoSilentLoss} and {@code NoWayBack}. The response to a write shows the whole state,
+ * so it counts as a linearizable read.
+ */
+final class ResponseChecks {
+    private final Site site;
+    private final Oracle oracle;
+
+    /**
+     * A read or write in flight.
+     *
+     * @param seen the clusters that have served the caller, to which the response adds
+     * @param seenBefore those that had done so when the call began
+     * @param acknowledged the writes that each cluster of the name had acknowledged when the call began
+     */
+    record Call(String caller, String group, long startNanos, Set<ClusterFacts> seen, List<ClusterFacts> seenBefore,
+            Map<ClusterFacts, BitSet> acknowledged) {}
+
+    ResponseChecks(Site site, Oracle oracle) {
+        this.site = site;
+        this.oracle = oracle;
+    }
+
+    Call begin(String caller, Set<ClusterFacts> seen, String group) {
+        Map<ClusterFacts, BitSet> acknowledged = new LinkedHashMap<>();
+        oracle.clustersOf(group).forEach(cluster -> acknowledged.put(cluster, (BitSet) cluster.acknowledged.clone()));
+        return new Call(caller, group, site.now(), seen, List.copyOf(seen), acknowledged);
+    }
+
+    void end(Call call, WriteSet.Response response) {
+        oracle.sample();
+        OperatedHost host = site.hosts(each -> each.machine.number() == response.machine()).get(0);
+        ClusterFacts server = oracle.cluster(call.group(), response.cluster());
+        String served = call.caller() + " is served by " + server + " on " + host;
+        site.log(host, served + ", with " + response.writes().cardinality() + " writes");
+        call.acknowledged().forEach((other, writes) -> {
+            BitSet missed = (BitSet) writes.clone();
+            missed.andNot(response.writes());
+            if (other.succeeds(server)) {
+                whyKnowsSuccessor(call, host, server, other).ifPresent(why -> site.violated(
+                        OperatorCheck.NO_WAY_BACK.violation(served + ", which " + other + " has succeeded; " + why)));
+            }
+            if (!missed.isEmpty()) {
+                Optional<String> fault = other == server ? whyMustKeep(call, host, server, missed) : whyMustYield(call, host, server, other);
+                fault.ifPresent(why -> site.violated(OperatorCheck.NO_SILENT_LOSS.violation(
+                        served + " without the writes " + missed + " of " + other + "; " + why)));
+            }
+        });
+        call.seen().add(server);
+        server.acknowledged.or(response.writes());
+        recordStored(host, server, response.writes());
+    }
+
+    /** A member may apply an entry before it has stored it. */
+    private static void recordStored(OperatedHost host, ClusterFacts server, BitSet writes) {
+        host.member(server.group)
+                .filter(member -> member.cluster().equals(server.id))
+                .map(LocalMember::briefStatus)
+                .filter(status -> host.log(server.group).lastIndex() >= status.commitIndex())
+                .ifPresent(status -> host.directory.stored.put(server, writes));
+    }
+
+    /** Returns why a predecessor must not serve; empty if neither the caller nor the host can know the successor. */
+    private Optional<String> whyKnowsSuccessor(Call call, OperatedHost host, ClusterFacts server, ClusterFacts successor) {
+        if (oracle.confirmations.has(Confirmations.Kind.ADOPT, server)) {
+            return Optional.empty();
+        }
+        if (call.seenBefore().contains(successor)) {
+            return Optional.of("the caller has used the successor");
+        }
+        for (OperatedHost other : site.hosts(OperatedHost::isUp)) {
+            long since = Math.max(oracle.contacts.since(host, other), oracle.watch(other).runsSince(successor));
+            boolean knowsAddress = oracle.watch(host).listsSince(other) <= Math.max(since, host.startNanos() + SECOND);
+            if (knowsAddress && hadTime(call, host, since)) {
+                return Optional.of("the host could reach " + other + ", which runs the successor");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns why a cluster must have its own writes; empty if the operator has undermined their quorum. */
+    private Optional<String> whyMustKeep(Call call, OperatedHost host, ClusterFacts server, BitSet missed) {
+        if (!server.guaranteed(missed).isEmpty()) {
+            return Optional.of("no earlier copy of a disk accounts for that");
+        }
+        OperatedHost original = host.directory.original;
+        if (original == null || original.directory.hostId != host.directory.hostId || oracle.confirmations.has(Confirmations.Kind.UNFENCE)) {
+            return Optional.empty();
+        }
+        long since = Math.max(oracle.contacts.since(host, original), oracle.watch(original).runsSince(server));
+        return hadTime(call, host, since) ? Optional.of("the host is a copy of " + original + ", which it could reach") : Optional.empty();
+    }
+
+    /** Returns why the name belongs to the other cluster; empty if a confirmed plan or a lack of contact excuses the host. */
+    private Optional<String> whyMustYield(Call call, OperatedHost host, ClusterFacts server, ClusterFacts other) {
+        if (oracle.confirmations.allowsTransfer(other, server)) {
+            return Optional.empty();
+        }
+        if (server.displaced.containsKey(other)) {
+            return Optional.of(server.displaced.get(other));
+        }
+        FleetFacts fleet = host.directory.fleet;
+        if (fleet == null || !host.isUp() || server.succeeds(other) || oracle.hasAdoptedRival(other)) {
+            return Optional.empty();
+        }
+        long hasQuorumSince = oracle.watch(host).hasQuorumSince(fleet);
+        return fleet.grantOf(call.group())
+                .filter(grant -> grant.owner() == other)
+                .filter(grant -> hadTime(call, host, Math.max(hasQuorumSince, grant.nanos())))
+                .map(grant -> "the host is in contact with " + fleet + ", in which that cluster has the name");
+    }
+
+    /** A host that starts must ask before it serves. One that is running already has a grace period. */
+    private static boolean hadTime(Call call, OperatedHost host, long sinceNanos) {
+        boolean isSinceStart = sinceNanos <= host.startNanos() && host.startNanos() <= call.startNanos();
+        return isSinceStart || sinceNanos <= call.startNanos() - Oracle.GRACE_NANOS;
+    }
+}
