@@ -12,6 +12,7 @@ import dev.pando.fleet.metadata.GroupRecord;
 import dev.pando.fleet.metadata.Ledger;
 import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.protocol.HostInfo;
+import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.fleet.survey.Census;
 import dev.pando.fleet.survey.GroupView;
@@ -91,11 +92,28 @@ public final class FleetRepairs {
                             + "'. Nothing has changed. Drain that host first, or restore a backup of the cluster under another name.");
         }
         Census census = survey.census();
-        return Surveyor.directory(census, Formation.anchor(census).orElseThrow())
+        return upgradedDirectory(census)
                 .thenCompose(directory -> client.commit(decision(name, cluster, directory)))
                 .thenCompose(
                         done -> Async.forAll(usable, host -> census.call(host, new Request.Untrash(name, cluster))))
                 .thenCompose(done -> awaitUnfenced(name, cluster));
+    }
+
+    /** A fleet that has just formed may not have started its ledger yet. */
+    private CompletableFuture<Request.Directory> upgradedDirectory(Census census) {
+        long startNanos = client.async.loop().nanoTime();
+        boolean mayUpgrade = census.failures().isEmpty()
+                && census.found().stream().allMatch(host -> host.details().supportsLedger());
+        return client.async.retry(
+                () -> Surveyor.directory(census, Formation.anchor(census).orElseThrow())
+                        .thenApply(directory -> {
+                            if (mayUpgrade && directory.ledger().isEmpty()) {
+                                throw new NoLeaderException(
+                                        "The fleet has not reached protocol level 4 yet. Retry shortly.");
+                            }
+                            return directory;
+                        }),
+                failure -> Hosts.isTransient(failure) && client.elapsed(startNanos) < client.timeoutNanos);
     }
 
     /** Below protocol level 4, only an orphan whose name is free can be adopted. */

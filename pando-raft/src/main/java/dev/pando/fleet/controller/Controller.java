@@ -80,6 +80,7 @@ public final class Controller {
     public void onChange() {
         if (hasTakenOver) {
             upgrade.run();
+            monitor.onChange();
             start(mandate.state(), false);
         }
     }

@@ -49,6 +49,7 @@ final class HostMonitor {
     private long outageNanos;
 
     private long ticks;
+    private Set<String> knownInvitations = Set.of();
 
     HostMonitor(Mandate mandate, @Nullable Duration replaceAfter) {
         this.mandate = mandate;
@@ -72,6 +73,21 @@ final class HostMonitor {
         if (replaceAfter != null && !downNanos.isEmpty()) {
             replaceOverdue(Timeouts.toNanos(replaceAfter));
         }
+    }
+
+    /** Starts a requested merge without waiting for a tick. */
+    void onChange() {
+        Set<String> invited = mandate.state()
+                .ledger()
+                .map(ledger -> ledger.invitations().keySet())
+                .orElse(Set.of());
+        for (String address : invited) {
+            if (!knownInvitations.contains(address) && !polled.contains(address)) {
+                polled.add(address);
+                poll(address);
+            }
+        }
+        knownInvitations = invited;
     }
 
     /** Returns the hosts whose replicas of the metadata group are absent or unresponsive. */

@@ -39,7 +39,13 @@ final class Invitations {
                 .filter(ledger -> host.fleet().equals(ledger.invitations().get(address)))
                 .isPresent();
         if (isInvited) {
-            return isMerging ? completedFuture(false) : absorb(host, new Request.Cede(host.fleet(), self.lineage()));
+            return isMerging
+                    ? completedFuture(false)
+                    : absorb(host, new Request.Cede(host.fleet(), self.lineage()))
+                            .thenCompose(done -> mandate.hosts()
+                                    .call(
+                                            address,
+                                            new Request.Enrol(mandate.self().get())));
         }
         if (host.lineage().isSiblingOf(self.lineage())) {
             // Neither host changes its fleet, but each stops the replicas that the other has replaced.

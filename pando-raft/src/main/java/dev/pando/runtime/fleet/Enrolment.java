@@ -164,7 +164,9 @@ final class Enrolment {
                 && (!hasFleet()
                         || !(replica.cluster().equals(fleet())
                                 || replica.cluster().equals(ClusterId.UNKNOWN)))) {
-            return async.onLoop(host.purge(replica));
+            return async.onLoop(host.purge(replica))
+                    .thenCompose(purged ->
+                            host.view(GroupNames.METADATA) == null ? Async.succeeds(advance()) : completedFuture(true));
         }
         List<String> others = otherHosts();
         if (hasFleet()) {

@@ -63,7 +63,7 @@ public final class FleetAgent implements Hosts {
     private final Screening screening;
     private final SingleFlight reviewFence = new SingleFlight(this::reviewFence);
     private final FleetServer server;
-    private final SingleFlight enrol;
+    final SingleFlight enrol;
     private final SingleFlight refresh = new SingleFlight(this::refresh);
     private final SingleFlight reconcile = new SingleFlight(this::reconcile);
     private final SingleFlight askLeaders = new SingleFlight(() -> activations.releaseIfLeaderRuns(this));

@@ -124,8 +124,15 @@ final class FleetServer {
 
     /** A fleet that does not list this host's address comes second to one that does. */
     private CompletableFuture<Boolean> enrol(HostInfo inviter) {
+        ClusterId before = agent.enrolment.fleet();
         boolean isListed = inviter.neighbours().contains(resources.address());
-        return (isListed ? completedFuture(true) : awaitClaims()).thenCompose(done -> agent.enrolment.meet(inviter));
+        return (isListed ? completedFuture(true) : awaitClaims())
+                .thenCompose(done -> agent.enrolment.meet(inviter))
+                .whenComplete((isShared, failure) -> {
+                    if (!before.equals(ClusterId.UNKNOWN) && !before.equals(agent.enrolment.fleet())) {
+                        agent.enrol.run(); // replaces the former fleet's replica without waiting for a tick
+                    }
+                });
     }
 
     /** Lets a host that may have lost its disk return to the fleet that had its address. */
