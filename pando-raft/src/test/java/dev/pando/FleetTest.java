@@ -182,13 +182,18 @@ final class FleetTest {
     }
 
     @Test
-    void fleetsMergeUnlessTheyShareAName() {
+    void fleetsWithGroupsMergeOnlyOnRequest() {
         hosts.use(TestOptions.shortElections()); // merging waits for election timeouts to pass
         List<Host> three = hosts.add(3);
         for (int i = 0; i < 3; i++) {
             hosts.groups(List.of(three.get(i))).create(i == 0 ? "a" : "b", 1);
         }
 
+        assertThat(hosts.groups(three.subList(0, 2)).ensure(List.of("a"), 1)).isEmpty();
+        assertThatThrownBy(() -> hosts.groups(three.subList(0, 2)).create("c", 2))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("pando groups merge");
+        hosts.groups(three.subList(0, 1)).merge(three.get(1).address());
         hosts.groups(three.subList(0, 2)).create("c", 2);
 
         assertThat(hosts.groups(three.subList(0, 1)).list().groups())

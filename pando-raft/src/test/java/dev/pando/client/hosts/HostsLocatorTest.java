@@ -10,6 +10,8 @@ import dev.pando.client.connection.GroupLocator.Placement;
 import dev.pando.client.connection.GroupLocator.Request;
 import dev.pando.client.hosts.HostRequests.Located;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.metadata.Lineage;
+import dev.pando.fleet.protocol.Ownership;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.testing.ManualScheduler;
 import java.util.ArrayList;
@@ -299,5 +301,57 @@ final class HostsLocatorTest {
         host("b:1", new Located(ONE, true, List.of("a:1"), true, List.of(ONE)));
 
         assertThat(locate(ClusterId.UNKNOWN)).isEqualTo(found("b:1"));
+    }
+
+    private static Located runningAt(long index, ClusterId cluster, ClusterId... superseded) {
+        Lineage fleet = Lineage.of(new ClusterId(9, 9), false, List.of());
+        return new Located(cluster, true, List.of(), true, null, new Ownership(fleet, index, List.of(superseded), ""));
+    }
+
+    @Test
+    void recordedSuccessorIsPreferredToItsPredecessor() {
+        host("a:1", runningAt(5, TWO));
+        host("b:1", runningAt(8, ONE, TWO));
+
+        assertThat(locate(ClusterId.UNKNOWN)).isEqualTo(found("b:1"));
+    }
+
+    @Test
+    void clientThatHasUsedASuccessorRejectsThePredecessorUntilThatIsAdopted() {
+        host("a:1", runningAt(8, TWO, ONE));
+        assertThat(locate(ClusterId.UNKNOWN).cluster()).isEqualTo(TWO);
+
+        host("a:1", runningAt(20, ONE)); // metadata that went back in time, and has grown since
+        assertThat(locate(ClusterId.UNKNOWN).problem()).contains("which another cluster has replaced");
+
+        host("a:1", runningAt(20, ONE, TWO));
+        assertThat(locate(ClusterId.UNKNOWN)).isEqualTo(found("a:1"));
+    }
+
+    @Test
+    void openClientOfAPredecessorIsDisconnectedWhenItsSuccessorIsOpened() {
+        List<String> events = new ArrayList<>();
+        HostsLocator first = new HostsLocator("g", hosts, loop, this::ask, () -> {}, () -> events.add("disconnected"));
+        host("a:1", runningAt(5, TWO));
+        first.locate(new Request(ClusterId.UNKNOWN, List.of(), List.of()), placement -> {});
+        scheduler.runFor(TimeUnit.MINUTES.toNanos(1));
+
+        host("a:1", runningAt(8, ONE, TWO));
+        assertThat(locate(ClusterId.UNKNOWN)).isEqualTo(found("a:1"));
+        first.locate(
+                new Request(TWO, List.of(), List.of()),
+                placement -> events.add(placement.failure().getClass().getSimpleName()));
+        scheduler.runFor(1);
+
+        assertThat(events).containsExactly("disconnected", "UnknownGroupException");
+    }
+
+    @Test
+    void lookupFailsAndNamesBothClustersOfAConflictAlthoughOnlyOneRuns() {
+        host("a:1", new Located(ONE, true, List.of(), true, List.of(ONE, TWO)));
+
+        assertThat(locate(ClusterId.UNKNOWN).failure())
+                .isInstanceOf(GroupExistsException.class)
+                .hasMessageContainingAll(ONE.toString(), TWO.toString());
     }
 }

@@ -26,7 +26,7 @@ final class MetadataMachineTest {
 
     private record Context(long index, long timeMs, RandomGenerator random) implements CommandContext {}
 
-    private static final class Replica {
+    static final class Replica {
         final MetadataMachine machine = new MetadataMachine(() -> {});
 
         Replica(long id) {
@@ -61,7 +61,7 @@ final class MetadataMachineTest {
         }
     }
 
-    private static GroupRecord group(ClusterId cluster, long member, String host) {
+    static GroupRecord group(ClusterId cluster, long member, String host) {
         return new GroupRecord(
                 "g",
                 cluster,

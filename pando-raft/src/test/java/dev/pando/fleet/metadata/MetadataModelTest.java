@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Sends random commands to three fleets that may merge, and delays, reorders and repeats them. After each command, the
- * result and the whole state must be those of the {@link MetadataModel}.
+ * result and the whole state must be those of the {@link MetadataModel}. The fleets stay below protocol level 4;
+ * {@link LedgerTest} covers the rest.
  */
 final class MetadataModelTest {
     private static final int SEEDS = 210;
@@ -39,7 +40,9 @@ final class MetadataModelTest {
         }
 
         assertThat(effectiveTypes)
-                .containsExactlyInAnyOrderElementsOf(recordsOf(Command.class).toList());
+                .containsExactlyInAnyOrderElementsOf(recordsOf(Command.class)
+                        .filter(type -> !Command.OfLedger.class.isAssignableFrom(type))
+                        .toList());
     }
 
     private void run(int seed) throws IOException {

@@ -4,9 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.Goal;
 import dev.pando.fleet.metadata.MetadataMachine;
+import dev.pando.fleet.metadata.RecordCodec;
+import dev.pando.fleet.metadata.Trailing;
+import dev.pando.transport.HostPacket;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -18,6 +22,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -58,7 +63,8 @@ final class FleetFormatTest {
                         name,
                         name
                                 + Stream.of(raw.getRecordComponents())
-                                        .map(each -> describe(each.getGenericType(), found) + " " + each.getName())
+                                        .map(each -> (each.isAnnotationPresent(Trailing.class) ? "trailing " : "")
+                                                + describe(each.getGenericType(), found) + " " + each.getName())
                                         .collect(Collectors.joining(", ", "(", ")"))
                                 + (Request.class.isAssignableFrom(raw)
                                         ? " is a " + describe(raw.getGenericInterfaces()[0], found)
@@ -90,5 +96,19 @@ final class FleetFormatTest {
 
         assertThat(invalid).allSatisfy(bytes -> assertThatIllegalArgumentException()
                 .isThrownBy(() -> Request.decode(ByteBuffer.wrap(bytes))));
+    }
+
+    @Test
+    void trailingComponentTakesNoBytesIfEmptyAndIsAppendedOtherwise() {
+        RecordCodec<Request.Location> codec = new RecordCodec<>(Request.Location.class);
+        HostPacket.Located replica = new HostPacket.Located(ClusterId.UNKNOWN, true, List.of());
+        Request.Location released = new Request.Location(replica, true, Optional.empty());
+        Request.Location extended = new Request.Location(replica, true, Optional.empty(), Optional.of(Ownership.NONE));
+
+        assertThat(HexFormat.of().formatHex(codec.encode(released)))
+                .isEqualTo("00".repeat(16) + "0100000000" + "0100000000");
+        assertThat(codec.encode(extended)).startsWith(codec.encode(released));
+        assertThat(List.of(released, extended))
+                .allSatisfy(each -> assertThat(codec.decode(codec.encode(each))).isEqualTo(each));
     }
 }

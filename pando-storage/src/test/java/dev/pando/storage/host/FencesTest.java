@@ -1,0 +1,74 @@
+package dev.pando.storage.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.storage.testing.MemoryDisk;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class FencesTest {
+    private static final Standing ORPHAN =
+            new Standing(Standing.Kind.ORPHAN, new ClusterId(1, 1), new ClusterId(2, 2), new ClusterId(3, 3), 40);
+    private static final HostFence DISPUTE = new HostFence(HostFence.Kind.DISPUTED, "a:1", List.of(new MemberId(4, 4)));
+
+    private final MemoryDisk disk = new MemoryDisk();
+
+    private HostDirectory open() throws IOException {
+        return HostDirectory.open(disk, Replicas.HOST, () -> Replicas.HOST_ID);
+    }
+
+    @Test
+    void fencesSurviveAPowerCut() throws IOException {
+        HostDirectory before = open();
+        ReplicaRecord replica = before.create("g");
+        before.fences().save(replica, ORPHAN);
+        before.fences().fenceHost(DISPUTE);
+        disk.crash(1);
+
+        try (HostDirectory after = open()) {
+            assertThat(after.fences().standingOf(replica)).contains(ORPHAN);
+            assertThat(after.fences().ofHost()).contains(DISPUTE);
+        }
+    }
+
+    @Test
+    void fenceThatWasSetOnAFullDiskStillHoldsAfterARestart() throws IOException {
+        HostDirectory before = open();
+        ReplicaRecord replica = before.create("g");
+        disk.setCapacity(disk.used());
+        before.fences().save(replica, ORPHAN);
+        before.fences().fenceHost(DISPUTE);
+        disk.crash(1);
+
+        try (HostDirectory after = open()) {
+            assertThat(after.fences().standingOf(replica).map(Standing::kind)).contains(Standing.Kind.UNREADABLE);
+            assertThat(after.fences().ofHost().map(HostFence::kind)).contains(HostFence.Kind.UNREADABLE);
+        }
+    }
+
+    @Test
+    void forgottenReplicaAndLiftedFenceLeaveNoFiles() throws IOException {
+        try (HostDirectory host = open()) {
+            ReplicaRecord replica = host.create("g");
+            host.fences().save(replica, ORPHAN);
+            host.fences().fenceHost(DISPUTE);
+
+            host.forget(replica, disk);
+            host.fences().unfenceHost();
+        }
+
+        assertThat(disk.list(Replicas.HOST.resolve("catalog"))).containsExactly("1.forgotten");
+    }
+
+    @Test
+    void adoptedReplicaYieldsOnlyToLaterMetadata() {
+        assertThat(Stream.of(39, 41).map(index -> new Standing(
+                                Standing.Kind.OWNER, ORPHAN.cluster(), ClusterId.UNKNOWN, ORPHAN.fleet(), index)
+                        .yieldsTo(ORPHAN)))
+                .containsExactly(true, false);
+    }
+}
