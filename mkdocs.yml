@@ -50,6 +50,7 @@ nav:
       - internals/channels.md
       - internals/journal.md
       - internals/fleet.md
+      - internals/disasters.md
       - internals/testing.md
       - internals/decisions.md
       - Releasing and protocol levels: releasing.md
