@@ -1,0 +1,138 @@
+package dev.pando.testkit.disaster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Consistency;
+import dev.pando.GroupListing;
+import dev.pando.Trouble;
+import dev.pando.client.ThreadlessClient;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.runtime.bootstrap.HostRecovery;
+import dev.pando.testkit.situation.SituationCounter;
+import dev.pando.testkit.world.SimulatedMachine;
+import dev.pando.testkit.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** Simulated hosts with an operator whom a test directs. Each write adds a number to the group {@link #GROUP}. */
+final class ScriptedFleet {
+    static final String GROUP = "g0";
+
+    private static final long TIMEOUT_NANOS = 90 * Site.SECOND;
+
+    final Site site;
+    final Disks disks;
+    private final Oracle oracle;
+    private final List<String> events = new ArrayList<>();
+
+    /** Starts a first host and others that join it, and writes the number 1 to a new group. */
+    ScriptedFleet(int hosts, int replicas) {
+        site = new Site(new World(1), 1, new SituationCounter(situation -> {}), new FleetSimulation.Listener() {
+            @Override
+            public void machineAdded(SimulatedMachine machine) {}
+
+            @Override
+            public void happened(SimulatedMachine machine, String event) {
+                events.add(machine + " " + event);
+            }
+        });
+        oracle = new Oracle(site);
+        disks = new Disks(site, oracle, new LastCopyCheck(site, oracle));
+        site.addHost().start();
+        addHosts(hosts - 1);
+        run(via(host(0)).ensure(List.of(GROUP), replicas));
+        write(host(0), 1);
+    }
+
+    OperatedHost host(int number) {
+        return site.hosts().get(number);
+    }
+
+    /** Returns a host that runs a replica of the group. */
+    OperatedHost holder() {
+        return site.hosts(host -> host.member(GROUP).isPresent()).get(0);
+    }
+
+    void addHosts(int count) {
+        for (int i = 0; i < count; i++) {
+            OperatedHost added = site.addHost();
+            added.setJoin(host(0));
+            added.start();
+        }
+        pass(8);
+    }
+
+    Commands via(OperatedHost host) {
+        return new Commands(site, oracle, List.of(host.address()));
+    }
+
+    void run(CompletableFuture<Boolean> command) {
+        assertThat(site.await(command)).as(() -> String.join("\n", events)).isTrue();
+    }
+
+    GroupListing list(OperatedHost host) {
+        return site.await(via(host).list()).orElseThrow();
+    }
+
+    List<Trouble.Kind> troubles(OperatedHost host) {
+        return list(host).troubles().stream().map(Trouble::kind).toList();
+    }
+
+    /** Runs {@code recover --lost} on a host, and starts it. */
+    void recover(OperatedHost survivor, OperatedHost... lost) {
+        disks.recover(survivor, new HostRecovery.Request(Site.addresses(List.of(lost)), Set.of(), false));
+        survivor.start();
+        pass(5);
+    }
+
+    /** Returns the cluster that has taken the write. */
+    ClusterId write(OperatedHost host, long number) {
+        return call(host, client -> client.submit(WriteSet.TYPE, number))
+                .orElseThrow()
+                .cluster();
+    }
+
+    /** Returns the numbers that a new client reads, such as "{1, 2}", or "an error". */
+    String read(OperatedHost host) {
+        return call(host, client -> client.read(WriteSet.TYPE, 0L, Consistency.LINEARIZABLE))
+                .map(response -> response.writes().toString())
+                .orElse("an error");
+    }
+
+    private Optional<WriteSet.Response> call(
+            OperatedHost host, Function<ThreadlessClient, CompletableFuture<WriteSet.Response>> request) {
+        ClientProcess process = new ClientProcess(site, List.of(host.address()));
+        CompletableFuture<Optional<WriteSet.Response>> outcome =
+                request.apply(process.group(GROUP)).handle((response, failure) -> Optional.ofNullable(response));
+        site.schedule(10 * Site.SECOND, () -> outcome.complete(Optional.empty()));
+        Optional<WriteSet.Response> response = site.await(outcome);
+        process.exit();
+        return response;
+    }
+
+    void pass(int seconds) {
+        site.pass(seconds * Site.SECOND);
+    }
+
+    void passUntil(BooleanSupplier condition) {
+        long endNanos = site.now() + TIMEOUT_NANOS;
+        while (!condition.getAsBoolean()) {
+            assertThat(site.now()).as(() -> String.join("\n", events)).isLessThan(endNanos);
+            site.pass(Site.SECOND / 2);
+        }
+    }
+
+    /** Starts hosts, and checks that none of them runs a member of the group at any time in the next seconds. */
+    void startWithoutServing(OperatedHost... hosts) {
+        List.of(hosts).forEach(OperatedHost::start);
+        for (int step = 0; step < 1_000; step++) {
+            site.pass(Site.SECOND / 100);
+            assertThat(hosts).noneMatch(host -> host.member(GROUP).isPresent());
+        }
+    }
+}
