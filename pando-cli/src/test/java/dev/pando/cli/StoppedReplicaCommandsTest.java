@@ -12,6 +12,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.host.HostDirectory;
+import dev.pando.storage.host.Standing;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,6 +76,17 @@ final class StoppedReplicaCommandsTest {
         }
         try (Host host = host()) {
             host.start("g");
+            verifyExportAndRestore(host);
+        }
+    }
+
+    @Test
+    void aFencedReplicaIsExportedWhileItsHostRuns() throws IOException {
+        try (HostDirectory stopped = openStopped()) {
+            stopped.fences().save(stopped.records().get(0), Standing.of(Standing.Kind.ORPHAN, cluster));
+        }
+        try (Host host = host()) {
+            assertThat(host.member("g")).isEmpty();
             verifyExportAndRestore(host);
         }
     }

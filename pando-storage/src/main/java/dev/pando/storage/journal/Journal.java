@@ -122,6 +122,11 @@ public final class Journal implements AutoCloseable {
         }
     }
 
+    /** Returns whether a replica's files lack writes that the journal has set aside or lost. */
+    public static boolean hasSetAside(Disk disk, HostDirectory host, ReplicaRecord record) throws IOException {
+        return new SetAside(disk, host.journalPath()).has(record.number());
+    }
+
     /**
      * Returns a replica's disk. Does no I/O. Its {@link Disk#lock} throws a {@link StorageException} if the replica's
      * files cannot be brought up to date.

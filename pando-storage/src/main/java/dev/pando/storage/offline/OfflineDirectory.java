@@ -49,7 +49,7 @@ public final class OfflineDirectory implements AutoCloseable {
 
     /**
      * Opens a directory for reading; this also works on a read-only disk. Until it is closed, no member can start in
-     * the directory, but other readers can open it.
+     * the directory, but other readers can open it. A fenced replica also opens while its host runs.
      *
      * @throws DataDirectoryInUseException if a member is running in the directory
      * @throws StorageException if the directory holds no member data, or its member has a custom log store
@@ -60,7 +60,7 @@ public final class OfflineDirectory implements AutoCloseable {
 
     /** Like {@link #open(Path)}, on the given disk. */
     public static OfflineDirectory open(Disk disk, Path path) throws IOException {
-        ReplayedDirectory replayed = ReplayedDirectory.inMemory(disk, path);
+        ReplayedDirectory replayed = ReplayedDirectory.forReading(disk, path);
         try {
             return open(replayed);
         } catch (IOException | RuntimeException e) {

@@ -6,8 +6,10 @@ import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.host.ReplicaRecord;
+import dev.pando.storage.journal.Journal;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,13 +55,7 @@ public final class ReplayedDirectory implements AutoCloseable {
         if (hostPath == null) {
             return new ReplayedDirectory(disk, path, null, false, () -> {});
         }
-        // The replay must know the files by the same names as the caller does.
-        Path replica = path.normalize();
-        if (!hostPath.resolve(HostLayout.REPLICAS).equals(replica.getParent())) {
-            replica = disk.exists(path)
-                    ? path.toRealPath()
-                    : path.toAbsolutePath().normalize();
-        }
+        Path replica = asHostNamesIt(disk, hostPath, path);
         StoppedHost host =
                 isInMemory ? StoppedHost.inMemory(disk, hostPath, Notices.LOGGED) : StoppedHost.onDisk(disk, hostPath);
         String refusal = null;
@@ -69,6 +65,30 @@ public final class ReplayedDirectory implements AutoCloseable {
             }
         }
         return new ReplayedDirectory(host.directory().replicaDisk(), replica, refusal, isInMemory, host::close);
+    }
+
+    /** The replay must know the files by the same names as the caller does. */
+    private static Path asHostNamesIt(Disk disk, Path hostPath, Path path) throws IOException {
+        Path replica = path.normalize();
+        if (hostPath.resolve(HostLayout.REPLICAS).equals(replica.getParent())) {
+            return replica;
+        }
+        return disk.exists(path) ? path.toRealPath() : path.toAbsolutePath().normalize();
+    }
+
+    /** Like {@link #inMemory}, but also opens a replica that its running host has fenced. */
+    static ReplayedDirectory forReading(Disk disk, Path path) throws IOException {
+        try {
+            return inMemory(disk, path);
+        } catch (DataDirectoryInUseException inUse) {
+            Path hostPath = Objects.requireNonNull(HostLayout.hostOf(disk, path));
+            Path replica = asHostNamesIt(disk, hostPath, path);
+            FencedReplica fenced = FencedReplica.find(disk, hostPath, replica).orElseThrow(() -> inUse);
+            if (Journal.hasSetAside(disk, fenced.host(), fenced.record())) {
+                throw inUse; // only a replay can complete the files
+            }
+            return new ReplayedDirectory(fenced.host().replicaDisk(), replica, null, true, fenced);
+        }
     }
 
     /** Returns a replica of a host that the caller keeps open. */

@@ -1,0 +1,62 @@
+package dev.pando.storage.offline;
+
+import dev.pando.core.membership.ClusterId;
+import dev.pando.storage.Disk;
+import dev.pando.storage.Notices;
+import dev.pando.storage.StorageException;
+import dev.pando.storage.directory.Identity;
+import dev.pando.storage.host.HostDirectory;
+import dev.pando.storage.host.ReplicaRecord;
+import dev.pando.storage.host.Standing;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * A replica that its running host has fenced. Nothing writes to its files, and they need no replay, because the host
+ * writes to a file before it writes to the journal. The host's lock is not taken, so {@link #close} checks that the
+ * fence still stands.
+ *
+ * @param host the host's directory, on an overlay that keeps all changes in memory
+ */
+record FencedReplica(Disk disk, HostDirectory host, ReplicaRecord record) implements Disk.Lock {
+
+    /** Returns empty unless the directory is that of a fenced replica. */
+    static Optional<FencedReplica> find(Disk disk, Path hostPath, Path replica) throws IOException {
+        HostDirectory host = StoppedHost.openDirectory(new ScratchDisk(disk), hostPath, Notices.LOGGED);
+        for (ReplicaRecord record : host.records()) {
+            if (host.pathOf(record).equals(replica) && isFenced(host, record)) {
+                return Optional.of(new FencedReplica(disk, host, record));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isFenced(HostDirectory host, ReplicaRecord record) throws IOException {
+        Identity identity = host.identityOf(record).orElse(null);
+        if (identity == null) {
+            return false;
+        }
+        boolean isMetadata = identity.cluster().equals(host.fleet().id());
+        if (host.fences().ofHost().isPresent() && !isMetadata) {
+            return true;
+        }
+        Standing stored = host.fences().standingOf(record).orElse(Standing.UNCONTESTED);
+        if (stored.cluster().equals(identity.cluster())) {
+            return stored.isFenced();
+        }
+        boolean isUndecided =
+                stored.kind() == Standing.Kind.UNREADABLE || identity.ancestry().isRecovered();
+        return isUndecided && !host.fleet().id().equals(ClusterId.UNKNOWN);
+    }
+
+    /** @throws StorageException if the replica may have changed while it was read */
+    @Override
+    public void close() throws IOException {
+        Path replica = host.pathOf(record);
+        if (find(disk, host.path(), replica).isEmpty()) {
+            throw new StorageException("The host has restarted or deleted the replica in " + replica
+                    + " while it was read. See `pando groups list`.");
+        }
+    }
+}
