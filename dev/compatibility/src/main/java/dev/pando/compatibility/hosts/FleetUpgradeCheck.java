@@ -10,7 +10,8 @@ import java.util.List;
 /**
  * Upgrades a fleet of the release while clients of both builds write. One host goes first with the protocol level held,
  * and is rolled back. A new host of each build then joins and takes over a drained host's replicas, and finally all are
- * upgraded. At each stage, one build's CLI changes groups on hosts of the other.
+ * upgraded. At each stage, one build's CLI changes groups on hosts of the other. The {@link RecoveryRules} must apply
+ * once the last host is upgraded.
  */
 public final class FleetUpgradeCheck implements Check {
     @Override
@@ -37,14 +38,21 @@ public final class FleetUpgradeCheck implements Check {
         hosts.restoreAndCompare(release, hosts.backUp(current));
         hosts.replaceInFleet(2, release, hosts.launchEmpty(release, hosts.joinOption()));
 
+        RecoveryRules rules = new RecoveryRules(hosts, sandbox, release, current);
         for (int i = 0; i < LoadedHosts.SIZE; i++) {
+            rules.expectNotInForce();
             hosts.restart(i, release, current);
+            hosts.awaitFleet(current, LoadedHosts.SIZE);
+            hosts.createAndDeleteCopy(release, current);
+            hosts.createAndDeleteCopy(current, release);
+            hosts.expectOneClusterForEachGroup(release);
+            hosts.expectOneClusterForEachGroup(current);
         }
         hosts.awaitFleet(release, LoadedHosts.SIZE);
         int writes = hosts.stopLoadAndCompare(release);
-        hosts.createAndDeleteCopy(release, current);
         hosts.restoreAndCompare(current, releasedBackup);
         hosts.expectOneClusterForEachGroup(release);
+        rules.expectInForce();
         String upgradedFleet = hosts.fleetId(current);
         return new Result(
                 writes + " acknowledged writes",

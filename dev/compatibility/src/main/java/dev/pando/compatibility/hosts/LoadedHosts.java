@@ -3,6 +3,7 @@ package dev.pando.compatibility.hosts;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Child;
+import dev.pando.compatibility.harness.Cli;
 import dev.pando.compatibility.harness.Json;
 import dev.pando.compatibility.harness.RunningHost;
 import dev.pando.compatibility.harness.RunningMember;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 final class LoadedHosts {
     static final int SIZE = 3;
 
-    private static final String IDLE_GROUP = "idle";
+    static final String IDLE_GROUP = "idle";
     private static final String COPY = "copy";
     private static final List<String> SHARDS = IntStream.range(0, Load.SHARDS)
             .mapToObj(shard -> Load.MAP_NAME + "-" + shard + "-of-" + Load.SHARDS)
@@ -77,8 +78,18 @@ final class LoadedHosts {
         RunningHost stopped = hosts.get(position);
         pando(cli, "groups", "wait-to-stop", stopped.address());
         stopped.process().terminate();
-        hosts.set(position, launch(build, stopped.data(), stopped.address(), options));
+        relaunch(position, build, options);
         followAndLead(hosts.get(position));
+    }
+
+    RunningHost host(int position) {
+        return hosts.get(position);
+    }
+
+    /** Starts a host that has stopped. */
+    void relaunch(int position, Build build, String... options) throws IOException, InterruptedException {
+        RunningHost stopped = hosts.get(position);
+        hosts.set(position, launch(build, stopped.data(), stopped.address(), options));
     }
 
     /** Moves a host's replicas to an empty host, which takes its position. */
@@ -284,9 +295,17 @@ final class LoadedHosts {
         return RunningHost.launch(sandbox, build, data, listen, all);
     }
 
-    private String pando(Build cli, String... command) throws IOException, InterruptedException {
-        List<String> all = concat(List.of(command), "--timeout=1m", "--via=" + String.join(",", addresses()));
-        return sandbox.cli(cli).runSuccessfully(all.toArray(String[]::new));
+    String pando(Build cli, String... command) throws IOException, InterruptedException {
+        return sandbox.cli(cli).runSuccessfully(throughAllHosts(command).toArray(String[]::new));
+    }
+
+    /** Like {@link #pando}, for a command that may fail. */
+    Cli.Outcome tryPando(Build cli, String... command) throws IOException, InterruptedException {
+        return sandbox.cli(cli).run(throughAllHosts(command));
+    }
+
+    private List<String> throughAllHosts(String... command) {
+        return concat(List.of(command), "--timeout=1m", "--via=" + String.join(",", addresses()));
     }
 
     private String[] addresses() {

@@ -1,0 +1,83 @@
+package dev.pando.compatibility.hosts;
+
+import static dev.pando.compatibility.hosts.LoadedHosts.IDLE_GROUP;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.compatibility.harness.Build;
+import dev.pando.compatibility.harness.Child;
+import dev.pando.compatibility.harness.Cli;
+import dev.pando.compatibility.harness.Json;
+import dev.pando.compatibility.harness.RunningHost;
+import dev.pando.compatibility.harness.Sandbox;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Checks from when an upgraded fleet follows the rules that need its ledger. A wrong result throws. */
+record RecoveryRules(LoadedHosts hosts, Sandbox sandbox, Build release, Build current) {
+    private static final String DELETED_GROUP = "deleted";
+    private static final int RETURNING = LoadedHosts.SIZE - 1;
+    private static final long POLL_MS = 200;
+
+    /** Checks that a fleet with a host of a release without a ledger rejects a command that needs one. */
+    void expectNotInForce() throws IOException, InterruptedException {
+        if (!release.isAtLeast("0.4") && adoptOwnCluster().exitCode() == 0) {
+            throw new IOException("`groups adopt` succeeded before all hosts were upgraded.");
+        }
+    }
+
+    /** A host misses a deletion, and returns with a needless recovery of a group that the release has created. */
+    void expectInForce() throws IOException, InterruptedException {
+        await("`groups adopt` to succeed", () -> adoptOwnCluster().exitCode() == 0);
+        hosts.pando(release, "groups", "create", DELETED_GROUP);
+        RunningHost stopped = hosts.host(RETURNING);
+        String data = stopped.data().toString();
+        stopped.process().terminate();
+        hosts.pando(release, "groups", "delete", DELETED_GROUP);
+        hosts.pando(release, "put", "newer", "value", "--group", IDLE_GROUP);
+        Cli offline = sandbox.cli(current);
+        offline.runSuccessfully("recover", "--data", data, "--group", IDLE_GROUP, "--yes");
+        hosts.relaunch(RETURNING, current);
+
+        await("the recovered group to become an orphan", () -> hasTrouble("orphan", IDLE_GROUP));
+        await("the deleted group to reach the trash", () -> hasTrouble("trash", DELETED_GROUP));
+        for (Build cli : List.of(release, current)) {
+            sandbox.cli(cli)
+                    .runSuccessfully("get", "newer", "--group", IDLE_GROUP, "--timeout=1m", "--via=" + stopped.address());
+        }
+        offline.runSuccessfully("verify", data, "--group", DELETED_GROUP);
+        Path exported = sandbox.path("orphan.backup");
+        offline.runSuccessfully("export", data, "--group", IDLE_GROUP, "--to", exported.toString());
+        hosts.restoreAndCompare(current, exported);
+    }
+
+    /** Changes nothing, because the cluster has the name already. */
+    private Cli.Outcome adoptOwnCluster() throws IOException, InterruptedException {
+        String cluster = hosts.host(0).status(IDLE_GROUP).required("clusterId").asText();
+        return hosts.tryPando(current, "groups", "adopt", IDLE_GROUP, "--cluster", cluster, "--yes");
+    }
+
+    private boolean hasTrouble(String kind, String group) throws IOException, InterruptedException {
+        Cli.Outcome listing = hosts.tryPando(current, "groups", "list", "--json");
+        for (JsonNode trouble : Json.parse(String.join("", listing.lines())).path("troubles")) {
+            if (trouble.path("kind").asText().equals(kind) && trouble.path("group").asText().equals(group)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private interface Condition {
+        boolean holds() throws IOException, InterruptedException;
+    }
+
+    private static void await(String what, Condition condition) throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + Child.TIMEOUT.toNanos();
+        while (!condition.holds()) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new IOException("Timed out waiting for " + what + ".");
+            }
+            Thread.sleep(POLL_MS);
+        }
+    }
+}
