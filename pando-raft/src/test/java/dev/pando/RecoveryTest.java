@@ -87,6 +87,16 @@ final class RecoveryTest {
     }
 
     @Test
+    void clientWithAddressesOfTwoClustersFailsAndNamesBoth() {
+        try (Member one = options("1").start(":0");
+                Member other = options("2").start(":0")) {
+            assertThatThrownBy(() -> PandoClient.connect(List.of(one.self().address(), other.self().address())))
+                    .isInstanceOf(NotDoneException.class)
+                    .hasMessageContainingAll(one.status().cluster().toString(), other.status().cluster().toString());
+        }
+    }
+
+    @Test
     void crashCleanUpWaitsUntilTheRecoveryRunsAndHasCopiedTheData() throws IOException {
         try (Member member = options("1").segmentBytes(64 << 10).start(":0")) {
             member.log().append("a line".getBytes(UTF_8));
