@@ -367,7 +367,7 @@ final class SimCommandTest {
                         + " bad-command, poison-command, mismatched-resume, mismatched-join, unused-machine,"
                         + " throwing-snapshot, idle-deadline, slow-link, false-resets, crash-in-replay,"
                         + " corrupt-journal, close-replica, recreate-group, large-writes, torn-journal, local-halt,"
-                        + " divergence, failed-restore, or membership"
+                        + " divergence, failed-restore, disaster, operator-action, or membership"
                         + " or mistakes for a"
                         + " group of faults (all and none cannot be combined with other names)");
     }
