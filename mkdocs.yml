@@ -33,6 +33,7 @@ nav:
       - operations/monitoring.md
       - operations/backup.md
       - operations/recovery.md
+      - operations/fleet-recovery.md
   - Reference:
       - reference/cli.md
       - reference/configuration.md

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.PandoClient;
+import dev.pando.Trouble;
 import dev.pando.cli.Main;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.PandoFacade;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs every shell line of the page on hosts and groups, in order, in this process. Only ports, directories and the
+ * Runs every shell line of the two pages on fleets, in order, in this process. Only ports, directories and the
  * election timeout differ. A line must exit with 0, and its comment may state another result or something to wait for.
  */
 @Tag("slow")
@@ -68,10 +69,30 @@ final class GroupsPageTest {
     @Test
     @Timeout(600)
     void allCommandsWorkFromTopToBottom() {
+        runPage("docs/operations/groups.md");
+
+        GroupListing listing = list();
+        assertThat(listing.hosts()).hasSize(5);
+        assertThat(listing.groups()).hasSize(5).allMatch(group -> group.canServe() && group.replicas().size() == 3);
+    }
+
+    @Test
+    @Timeout(600)
+    void theRunbookEndsInAHealthyFleetThatKeepsItsOrphan() {
+        runPage("docs/operations/fleet-recovery.md");
+
+        assertThat(list().troubles()).map(Trouble::kind).containsExactly(Trouble.Kind.ORPHAN);
+        assertThat(transcript.toString().lines())
+                .as("the page's sample of a listing, in any order of the hosts")
+                .anyMatch(line -> line.startsWith("[group-down] orders: The group has no quorum. Not running: "));
+System.out.println(transcript);
+    }
+
+    private void runPage(String name) {
         List<String> lines = Documentation.PAGES.stream()
-                .filter(page -> page.name().equals("docs/operations/groups.md"))
+                .filter(page -> page.name().equals(name))
                 .flatMap(page -> page.snippets().stream())
-                .filter(snippet -> !snippet.language().equals("java"))
+                .filter(snippet -> snippet.language().equals("sh"))
                 .flatMap(snippet -> snippet.text().lines())
                 .map(line -> PORT.matcher(line)
                         .replaceAll(port -> ports.computeIfAbsent(port.group(), unused -> unusedPort())))
@@ -85,13 +106,7 @@ final class GroupsPageTest {
                 throw new AssertionError("The last of these lines failed:\n" + transcript, e);
             }
         }
-
         assertThat(transcript).doesNotContain("recovered 0 group", "nothing was changed\n", "_fleet");
-        GroupListing listing = list();
-        assertThat(listing.hosts()).hasSize(3);
-        assertThat(listing.groups())
-                .hasSize(5)
-                .allMatch(group -> group.canServe() && group.replicas().size() == 3);
     }
 
     private String unusedPort() {
@@ -103,8 +118,10 @@ final class GroupsPageTest {
         Matcher assignment = ASSIGNMENT.matcher(command);
         Matcher start = START.matcher(command);
         Matcher stop = STOP.matcher(command);
-        if (comment.startsWith("repeat until") || comment.equals("the loss")) {
+        if (comment.startsWith("repeat until")) {
             Await.until(() -> "the fleet has settled: " + list(), SETTLE_TIMEOUT, () -> isSettled(list()));
+        } else if (comment.equals("the loss")) {
+            Await.until(() -> "the fleet has its voters: " + list(), SETTLE_TIMEOUT, () -> hasAllVoters(list()));
         }
         if (assignment.matches()) {
             variables.put(assignment.group(1), assignment.group(2));
@@ -116,7 +133,7 @@ final class GroupsPageTest {
             ByteArrayOutputStream output = new ByteArrayOutputStream();
             int exitCode = execute(command, InputStream.nullInputStream(), output);
             transcript.append(output.toString(UTF_8));
-            assertThat(exitCode).isEqualTo(comment.equals("exits with 1") ? 1 : 0);
+            assertThat(exitCode).isEqualTo(comment.endsWith("exits with 1") ? 1 : 0);
             if (comment.matches("prints \\w+")) {
                 assertThat("prints " + output.toString(UTF_8).strip()).isEqualTo(comment);
             }
@@ -138,8 +155,16 @@ final class GroupsPageTest {
                 .filter(host -> host.condition().equals("ok"))
                 .toList();
         return ok.size() == hosts.size()
-                && ok.stream().filter(Fleet.HostState::isVoter).count() == (ok.size() < 5 ? 3 : 5)
-                && listing.groups().stream().allMatch(group -> group.canServe() && !group.isOrphan());
+                && listing.troubles().stream().map(Trouble::kind).noneMatch(kind -> kind == Trouble.Kind.GROUP_DOWN || kind == Trouble.Kind.RECOVERY_PENDING);
+    }
+
+    private boolean hasAllVoters(GroupListing listing) {
+        long voters = listing.fleet().orElseThrow().hosts().stream().filter(Fleet.HostState::isVoter).count();
+        return isSettled(listing) && voters == (hosts.size() < 5 ? 3 : 5);
+    }
+
+    private String orphanId() {
+        return list().groups().stream().filter(GroupListing.Group::isOrphan).flatMap(group -> group.cluster().stream()).findFirst().orElseThrow().toString();
     }
 
     private RunningHost start(String command) throws Exception {
@@ -175,7 +200,8 @@ final class GroupsPageTest {
         String[] arguments = Stream.of(command.split(" "))
                 .skip(1)
                 .map(word -> word.startsWith("$") ? variables.get(word.substring(1)) : word)
-                .map(word -> word.matches("h\\d|backups") ? folder.resolve(word).toString() : word)
+                .map(word -> word.equals("ID") ? orphanId() : word)
+                .map(word -> word.matches("h\\d|backups.*") ? folder.resolve(word).toString() : word)
                 .toArray(String[]::new);
         PrintStream stream = new PrintStream(output, false, UTF_8);
         return Main.commandLine(new CliContext(PandoFacade.PANDO, input, stream, stream, false, Map.copyOf(variables)))
