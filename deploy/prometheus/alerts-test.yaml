@@ -587,3 +587,82 @@ tests:
           - exp_labels: {job: x, severity: warning}
             exp_annotations:
               summary: A group of job x uses 95% of its quota. See `pando quota`.
+
+  - name: what a recovery leaves is reported, and a fenced replica is not one to resume
+    interval: 1m
+    input_series:
+      - series: 'pando_host_fleet_groups_lost{job="x", address="a"}'
+        values: 2x20
+      - series: 'pando_host_fleet_groups_lost{job="y", address="b"}'
+        values: 0x20
+      - series: 'pando_host_fleet_groups_conflicting{job="x", address="a"}'
+        values: 3x20
+      - series: 'pando_host_fleet_groups_conflicting{job="y", address="b"}'
+        values: 0x20
+      - series: 'pando_host_fenced{job="x", address="a"}'
+        values: 1x20
+      - series: 'pando_host_fenced{job="y", address="b"}'
+        values: 0x20
+      - series: 'pando_host_replicas_pending{job="x", address="a"}'
+        values: 4x20
+      - series: 'pando_host_replicas_pending{job="y", address="b"}'
+        values: 0x20
+      - series: 'pando_host_replicas_orphaned{job="x", address="a"}'
+        values: 5x20
+      - series: 'pando_host_replicas_orphaned{job="y", address="b"}'
+        values: 0x20
+      - series: 'pando_host_trash_replicas{job="x", address="a"}'
+        values: 6x20
+      - series: 'pando_host_trash_replicas{job="y", address="b"}'
+        values: 0x20
+      - series: 'pando_host_replicas_fenced{job="x", address="a"}'
+        values: 9x20
+      - series: 'pando_host_replicas_fenced{job="y", address="b"}'
+        values: 7x20
+      - series: 'pando_host_replicas{job="x", address="a", state="stopped"}'
+        values: 10x20
+      - series: 'pando_host_replicas{job="y", address="b", state="stopped"}'
+        values: 7x20
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: GroupsLost
+        exp_alerts:
+          - exp_labels: {job: x, severity: critical}
+            exp_annotations:
+              summary: 2 groups of job x have no surviving replica. Restore them with `pando groups restore`.
+      - eval_time: 16m
+        alertname: GroupsInConflict
+        exp_alerts:
+          - exp_labels: {job: x, severity: critical}
+            exp_annotations:
+              summary: 3 names of job x have several clusters, and do not serve. Choose with `pando groups adopt`.
+      - eval_time: 16m
+        alertname: HostFenced
+        exp_alerts:
+          - exp_labels: {job: x, address: a, severity: critical}
+            exp_annotations:
+              summary: Host a runs no replicas, because its data may exist twice. `pando groups list --via a` gives the remedy.
+      - eval_time: 16m
+        alertname: RecoveriesPending
+        exp_alerts:
+          - exp_labels: {job: x, address: a, severity: critical}
+            exp_annotations:
+              summary: 4 replicas on host a wait for the metadata group. Start its voters, or run `pando groups rebuild-fleet`.
+      - eval_time: 16m
+        alertname: ReplicasStopped
+        exp_alerts:
+          - exp_labels: {job: x, address: a, severity: warning}
+            exp_annotations:
+              summary: 1 replicas are stopped on host a. Restart them with `pando groups resume`.
+      - eval_time: 16m
+        alertname: OrphansKept
+        exp_alerts:
+          - exp_labels: {job: x, severity: info}
+            exp_annotations:
+              summary: 5 orphaned replicas of job x may have writes that their groups lack. Save them with `pando export`.
+      - eval_time: 16m
+        alertname: ReplicasInTrash
+        exp_alerts:
+          - exp_labels: {job: x, address: a, severity: info}
+            exp_annotations:
+              summary: 6 replicas expire in the trash of host a. To keep one, use `pando export` or `pando groups adopt`.

@@ -231,3 +231,55 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Operation {{ $value }} of job {{ $labels.job }} has failed."
+
+  # `pando groups list` names the groups. The runbook is docs/operations/fleet-recovery.md.
+  - name: pando-fleet-recovery
+    rules:
+      - alert: GroupsLost
+        expr: max by (job) (pando_host_fleet_groups_lost) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} groups of job {{ $labels.job }} have no surviving replica. Restore them with `pando groups restore`."
+
+      - alert: GroupsInConflict
+        expr: max by (job) (pando_host_fleet_groups_conflicting) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} names of job {{ $labels.job }} have several clusters, and do not serve. Choose with `pando groups adopt`."
+
+      - alert: HostFenced
+        expr: pando_host_fenced > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Host {{ $labels.address }} runs no replicas, because its data may exist twice. `pando groups list --via {{ $labels.address }}` gives the remedy."
+
+      - alert: RecoveriesPending
+        expr: pando_host_replicas_pending > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} replicas on host {{ $labels.address }} wait for the metadata group. Start its voters, or run `pando groups rebuild-fleet`."
+
+      - alert: ReplicasStopped
+        expr: sum without (state) (pando_host_replicas{state="stopped"}) - pando_host_replicas_fenced > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} replicas are stopped on host {{ $labels.address }}. Restart them with `pando groups resume`."
+
+      - alert: OrphansKept
+        expr: sum by (job) (pando_host_replicas_orphaned) > 0
+        for: 5m
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $value }} orphaned replicas of job {{ $labels.job }} may have writes that their groups lack. Save them with `pando export`."
+
+      - alert: ReplicasInTrash
+        expr: pando_host_trash_replicas > 0
+        for: 5m
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $value }} replicas expire in the trash of host {{ $labels.address }}. To keep one, use `pando export` or `pando groups adopt`."

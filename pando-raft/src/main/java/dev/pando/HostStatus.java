@@ -13,6 +13,7 @@ import java.util.List;
  * @param storage disk usage, and the activity of the shared journal
  * @param network the connections to other hosts and to clients; each carries many groups
  * @param connectedHosts the addresses of the hosts to which a connection is open, sorted. An unused connection closes
+ * @param recovery what the host and its fleet keep stopped or have lost; since 0.4
  * @apiNote Application API.
  * @since 0.2
  */
@@ -23,11 +24,33 @@ public record HostStatus(
         Totals totals,
         Storage storage,
         Vitals.Network network,
-        List<String> connectedHosts) {
+        List<String> connectedHosts,
+        RecoveryState recovery) {
 
     public HostStatus {
         connectedHosts = List.copyOf(connectedHosts);
     }
+
+    /** Creates the status of a host that has nothing fenced, lost or in its trash. */
+    public HostStatus(Replicas replicas, Conditions conditions, Worst worst, Totals totals, Storage storage, Vitals.Network network, List<String> connectedHosts) {
+        this(replicas, conditions, worst, totals, storage, network, connectedHosts, new RecoveryState(false, 0, 0, 0, 0, 0, 0, 0));
+    }
+
+    /**
+     * What may need an operator's decision. Lost groups and conflicts cover the whole fleet, as this host's
+     * metadata records it. {@link GroupListing#troubles} gives the names and the remedies.
+     *
+     * @param isFenced whether the host runs no replicas, because its data directory or its fleet may be a copy
+     * @param fencedReplicas the stopped replicas that the host does not allow to run
+     * @param pendingReplicas those of them that wait for the metadata group to decide, as after a recovery
+     * @param orphanedReplicas those of them whose cluster has lost its name
+     * @param lostGroups the groups whose hosts have all been given up
+     * @param conflicts the names that several clusters claim
+     * @param trashedReplicas the replicas in this host's trash
+     * @param trashBytes the size of those replicas
+     * @since 0.4
+     */
+    public record RecoveryState(boolean isFenced, int fencedReplicas, int pendingReplicas, int orphanedReplicas, int lostGroups, int conflicts, int trashedReplicas, long trashBytes) {}
 
     /**
      * The number of replicas in each {@link HostedGroup.State}.

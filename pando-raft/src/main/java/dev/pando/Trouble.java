@@ -162,7 +162,7 @@ public record Trouble(
                 case RECOVER_HOST -> whileStopped("recover --data DIR --lost " + String.join(",", lostHosts));
                 case RECOVER_GROUP -> whileStopped("recover --data DIR --group " + group);
                 case BACKUP ->
-                    "on host " + host + ", run `pando backup FILE --data DIR --group " + group + ofCluster + "`";
+                    "on host " + host + ", run `pando export DIR --group " + group + ofCluster + " --to FILE`";
                 case RESUME -> groups("resume " + group + " " + host);
                 case REPLACE -> groups("replace " + group + " " + host);
                 case REBALANCE -> groups("rebalance");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.Host;
 import dev.pando.HostOptions;
+import dev.pando.HostStatus;
+import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.cli.output.Json;
@@ -179,9 +181,14 @@ final class FleetCommandsTest {
 
         run(4, "groups create new --replicas 1 --timeout " + Cli.EXPIRING_TIMEOUT);
         assertThat(cli.err()).contains("run `pando groups rebuild-fleet`");
-        assertThat(run(1, "groups list")).contains("run `pando groups rebuild-fleet`");
+        assertThat(run(1, "groups list")).contains("permanently lost: pando groups rebuild-fleet");
+        JsonNode plan = Json.parse(run(0, "groups rebuild-fleet --dry-run --json"));
+        assertThat(plan.findValuesAsText("effect")).containsExactly("lost", "no-majority");
         assertThat(run(0, "groups rebuild-fleet --json")).isEqualTo("{\"unreachable\":[\"" + first.address() + "\"]}");
-        run(0, "groups delete pair");
+        assertThat(cli.err()).contains("plan: give up host(s) " + first.address());
+        assertThat(run(1, "groups list")).contains("g lost", "pair down");
+        assertThat(hosts.get(1).status().recovery().lostGroups()).isOne();
+        run(0, "groups delete g pair");
         run(0, "groups drain " + first.address());
         run(0, "groups create new --replicas 1");
     }
@@ -264,6 +271,9 @@ final class FleetCommandsTest {
         assertThat(run(0, recover.replace("127.0.0.1", "localhost") + dataOf(a) + " --yes"))
                 .startsWith("recovered 0");
         assertThat(cli.err()).contains("check the spelling");
+        run(2, recover + dataOf(a) + " --yes --except piar");
+        assertThat(run(0, recover + dataOf(a) + " --yes --except pair,wide")).contains("pair excepted", "recovered 0");
+        assertThat(run(0, recover + dataOf(a) + " --yes --dry-run")).contains("would recover 1");
         assertThat(run(0, recover + dataOf(a))).contains("pair recover", "wide shared", "nothing was changed");
         assertThat(Json.parse(run(1, recover + dataOf(a) + " --yes --json")).findValuesAsText("action"))
                 .containsExactly("keep", "recover", "shared");
@@ -286,7 +296,8 @@ final class FleetCommandsTest {
             start(dataOf(survivor), survivor.address());
         }
         assertThat(recovered).containsExactly(true, false);
-        String added = "," + addHost().address() + "," + addHost().address();
+        assertThat(next).as("the other survivor may have newer data").noneMatch(command -> command.contains("delete"));
+        String added = "," + addHost().address() + "," + addHost().address() + "," + addHost().address();
         next.stream().filter(command -> command.contains("rebuild")).limit(1).forEach(command -> run(0, command));
         next.stream().filter(command -> !command.contains("rebuild")).forEach(command -> run(0, command + added));
 
@@ -296,9 +307,65 @@ final class FleetCommandsTest {
                 .as("1 while a group elects a leader")
                 .isIn(0, 1);
         assertThat(Json.parse(cli.out()).path("groups"))
+                .filteredOn(group -> !group.path("orphan").asBoolean())
                 .extracting(group -> group.path("name").asText() + " "
                         + group.path("replicas").size())
                 .containsExactly("alone 1", "pair 2", "wide 4");
+    }
+
+    @Test
+    void mergedFleetsStopASharedNameUntilOneClusterIsAdopted() {
+        Host a = addHost();
+        Host b = addHost();
+        for (Host host : hosts) {
+            run(0, "groups create g --replicas 1 --via " + host.address());
+            run(0, "put k " + host.address() + " --group g --via " + host.address());
+        }
+        Member ofA = a.member("g").orElseThrow();
+        String first = "g --cluster " + ofA.status().cluster();
+        String second = "g --cluster " + b.member("g").orElseThrow().status().cluster();
+        cli.variable("PANDO_VIA", a.address());
+
+        run(2, "groups merge " + b.address());
+        assertThat(cli.err()).contains("plan: stop until you adopt", "Add --yes");
+        run(0, "groups merge --yes " + b.address());
+        ofA.closed().handle((done, failure) -> true).join();
+        assertThat(run(1, "groups list")).contains("g conflict", "adopt " + first, "adopt " + second);
+        assertThat(a.status().recovery().conflicts()).isOne();
+
+        run(1, "groups adopt g --dry-run --cluster " + "1".repeat(32));
+        run(0, "groups adopt " + second);
+        assertThat(run(0, "get k --group g")).isEqualTo(b.address());
+        run(2, "groups adopt " + first);
+        assertThat(run(0, "groups delete --dry-run " + first)).startsWith("plan: delete permanently: g (orphan");
+        assertThat(run(0, "groups list --trouble")).startsWith("[orphan] g:").doesNotContain("delete");
+        assertThat(a.status().recovery()).isEqualTo(new HostStatus.RecoveryState(false, 1, 0, 1, 0, 0, 0, 0));
+
+        a.close();
+        assertThat(run(0, "recover --yes --lost " + b.address() + " --data " + dataOf(a))).contains("g fenced", "recovered 0");
+    }
+
+    @Test
+    void aCopiedHostIsListedAsFencedAndServesOnlyAfterUnfence() throws Exception {
+        electionTimeout = SHORT_ELECTION_TIMEOUT;
+        Host host = addHost();
+        run(0, "groups create g --replicas 1");
+        run(0, "put k v --group g");
+        host.close();
+        try (Stream<Path> files = Files.walk(dataOf(host))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, folder.resolve("copy").resolve(dataOf(host).relativize(file)));
+            }
+        }
+        Host original = start(dataOf(host), host.address());
+        Host copy = start(folder.resolve("copy"), "127.0.0.1:0");
+        original.close();
+        cli.variable("PANDO_VIA", copy.address());
+
+        assertThat(copy.status().recovery().isFenced()).isTrue();
+        assertThat(run(1, "groups list")).contains("[host-fenced]", copy.address() + " fenced").doesNotContain("rebuild-fleet", "groups create", "remove-host");
+        assertThat(run(0, "groups unfence --json " + copy.address())).endsWith("\"unfenced\":true}");
+        assertThat(run(0, "get k --group g")).isEqualTo("v");
     }
 
     @Test

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.Host;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.recipes.ShardedMap;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,6 +53,35 @@ final class FleetRouteTest {
             assertThat(client.get("/health/ready").status()).isEqualTo(200);
             assertThat(client.get("/groups").json().findValuesAsText("name")).containsExactly("everywhere", "here");
             assertThat(client.get("/groups/_fleet/status").status()).isEqualTo(400);
+        }
+    }
+
+    @Test
+    void aFencedReplicaEndsItsStreamsAndServesNoRouteButGivesItsReason() {
+        String shard = "data-0-of-1";
+        String key = "/groups/" + shard + "/map/k";
+        try (ServedHosts hosts = new ServedHosts(dir, 2, 1);
+                PandoClient admin = PandoClient.connect(hosts.host(0).address(), hosts.host(1).address())) {
+            hosts.create(shard, 0);
+            ClusterId chosen = hosts.create(shard, 1).status().cluster();
+            Client client = hosts.client(0);
+            client.send("PUT", "/map/k", "old");
+            hosts.client(1).send("PUT", key, "new");
+            try (Client.Stream watch = client.follow(key)) {
+                assertThat(watch.next().data().path("value").asText()).isEqualTo("old");
+
+                admin.groups().adopt(shard, chosen);
+
+                assertThat(watch.next().data().path("type").asText()).isEqualTo("/problems/replica-not-running");
+            }
+
+            String remedy = "pando groups adopt " + shard;
+            Client.Response rejection = client.get(key + "?consistency=local");
+            assertThat(rejection.status()).isEqualTo(503);
+            assertThat(rejection.text()).contains(remedy);
+            assertThat(client.get("/groups/" + shard).text()).contains(remedy);
+            assertThat(client.get("/map/k").text()).as("the sharded map, whose client is cached").isEqualTo("new");
+            assertThat(fleet(client).findValuesAsText("action")).containsExactly("backup", "adopt");
         }
     }
 

@@ -112,7 +112,8 @@ final class PandoHostMetricsTest {
                 new HostStatus.Totals(19, 20, 21, 22, 23_000_000, 24, 25_000_000, 26, 27, 28, 29, 30, 31),
                 new HostStatus.Storage(32, 33, true, 34, 35, 36),
                 new Vitals.Network(37, 38, 39),
-                List.of("b:1", "c:1"));
+                List.of("b:1", "c:1"),
+ new HostStatus.RecoveryState(true, 40, 41, 42, 43, 44, 45, 46));
         AtomicInteger reads = new AtomicInteger();
         Host fixed = answering(Host.class, host, "status", () -> {
             reads.incrementAndGet();
@@ -127,9 +128,11 @@ final class PandoHostMetricsTest {
                         worst.lag=15 worst.unapplied=16 commit.slowest=17 sync.slowest=18
                         appends=19 appended=20 written=21 commit=22,23 sync=24,25 elections=26 leader.changes=27
                         snapshots.taken=28 snapshots.received=29 scrubbed=30 repairs=31
+                        fenced=1 replicas.fenced=40 replicas.pending=41 replicas.orphaned=42 trash.replicas=45 trash.size=46
                         log.size=32 snapshot.size=33 disk.stalled=1 journal.commits=34 journal.written=35
                         journal.checkpoints=36 connections=37 sent=38 received=39 peers=2 state.size=0 worst.quota.used=0""".split(
                         "\\s", -1));
+        assertThat(fleetValues()).contains("groups.lost=43", "groups.conflicting=44");
         assertThat(reads).hasValue(1);
 
         clock.addSeconds(1);
@@ -159,6 +162,7 @@ final class PandoHostMetricsTest {
         fleet.set(new Fleet(Optional.empty(), Optional.of(host.address()), "", hosts, operations));
         assertThat(fleetValues()).containsExactlyInAnyOrder("""
                         controller=1 blocked=0 hosts=5 hosts.drained=1 hosts.impaired=2 voters=3 voters.unreachable=1
+                        groups.lost=0 groups.conflicting=0
                         operations=2 steps.completed=4 steps.remaining=60 last.failed.operation=7""".split("\\s", -1));
 
         fleet.set(new Fleet(Optional.empty(), Optional.of("b:1"), "A host is not enrolled.", hosts, operations));

@@ -131,7 +131,7 @@ final class DecisionCommands {
             description = {
                 "Lets a fenced host run its replicas again. A host is fenced if its data directory may exist twice,"
                         + " so first stop the other copy permanently.",
-                "With --json: one object with host."
+                "With --json: one object with host and unfenced (false if it was not fenced)."
             })
     static final class Unfence extends GroupsSubcommand {
         @Parameters(paramLabel = ViaConverter.LABEL, converter = ViaConverter.class, description = "The fenced host.")
@@ -143,8 +143,8 @@ final class DecisionCommands {
 
         @Override
         void run(PandoClient hosts, Groups groups) {
-            groups.unfence(host);
-            print(Json.object().put("host", host), "host " + host + " is not fenced now");
+            boolean wasFenced = groups.unfence(host);
+            print(Json.object().put("host", host).put("unfenced", wasFenced), "host " + host + (wasFenced ? " is no longer fenced" : " was not fenced"));
         }
     }
 }

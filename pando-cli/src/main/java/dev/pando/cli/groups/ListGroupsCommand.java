@@ -48,6 +48,9 @@ final class ListGroupsCommand extends GroupsSubcommand {
     void run(PandoClient hosts, Groups groups) {
         GroupListing listing = groups.list();
         environment.println(json ? Json.line(toJson(listing)) : toText(listing));
+        if (reachesOnlyFencedHosts(listing)) {
+            throw new CommandException("every host that responded is fenced; apply one of the listed remedies");
+        }
         List<String> down = listing.groups().stream()
                 .filter(group -> !group.isOrphan() && !group.canServe())
                 .map(GroupListing.Group::name)
@@ -72,7 +75,7 @@ final class ListGroupsCommand extends GroupsSubcommand {
         if (isTroubleOnly) {
             return troubles.isEmpty() ? "no trouble" : troubles;
         }
-        String groups = listing.groups().isEmpty()
+        String groups = listing.groups().isEmpty() && !reachesOnlyFencedHosts(listing)
                 ? "no groups; `pando groups create` creates some" + System.lineSeparator()
                 : groupTable(listing);
         return String.join(System.lineSeparator(), groups, hostTable(listing), troubles)
@@ -139,17 +142,27 @@ final class ListGroupsCommand extends GroupsSubcommand {
     }
 
     private static String conditionOutsideFleet(GroupListing.HostLoad host, GroupListing listing) {
+        if (fencedHosts(listing).contains(host.address())) {
+            return "fenced";
+        }
         if (!host.isReachable()) {
             return "unreachable";
         }
-        boolean isFenced = listing.troubles().stream()
-                .filter(trouble -> trouble.host().equals(host.address()))
-                .map(Trouble::kind)
-                .anyMatch(kind -> kind == Trouble.Kind.HOST_FENCED || kind == Trouble.Kind.FLEET_IS_COPY);
-        if (isFenced) {
-            return "fenced";
-        }
         return listing.fleet().isPresent() ? "enrolling" : "ok";
+    }
+
+    private static List<String> fencedHosts(GroupListing listing) {
+        return listing.troubles().stream()
+                .filter(each -> each.kind() == Trouble.Kind.HOST_FENCED || each.kind() == Trouble.Kind.FLEET_IS_COPY)
+                .map(Trouble::host)
+                .toList();
+    }
+
+    /** A fenced host may be unable to tell which groups exist. */
+    private static boolean reachesOnlyFencedHosts(GroupListing listing) {
+        List<String> fenced = fencedHosts(listing);
+        return !fenced.isEmpty()
+                && listing.hosts().stream().allMatch(host -> !host.isReachable() || fenced.contains(host.address()));
     }
 
     private static Stream<Fleet.Operation> running(Fleet fleet) {

@@ -29,6 +29,10 @@ final class HostRecoveryReport {
         if (plan.count(Action.ELSEWHERE) > 0) {
             out.println("elsewhere: run the same command on the first of the group's survivors");
         }
+        if (plan.count(Action.FENCED) > 0) {
+            out.println("fenced: left as it is, because its data may be outdated or a copy. Start the host, and"
+                    + " follow the remedies of `pando groups list`");
+        }
         if (plan.count(Action.RECOVER) > 0) {
             out.println("recover: gives up the replicas on " + String.join(", ", plan.request().lost())
                     + ". Leave out a group with --except if `pando groups list` does not show it as down");

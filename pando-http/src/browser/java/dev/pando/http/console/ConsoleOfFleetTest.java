@@ -53,6 +53,7 @@ final class ConsoleOfFleetTest {
         assertThat(page.locator("#controller"))
                 .hasText(fleet.host(0).fleet().orElseThrow().controller().orElseThrow());
         assertThat(page.locator("#unavailable")).isHidden();
+        assertThat(page.locator("#troubles")).isHidden();
 
         Locator names = page.locator("#groups tbody th");
         assertThat(names).hasText(SHARDS.subList(0, 25).toArray(String[]::new));
@@ -90,6 +91,9 @@ final class ConsoleOfFleetTest {
         assertThat(page.locator("#verdict .also")).containsText("The fleet has no controller");
         assertThat(page.locator("#unavailable tbody th"))
                 .hasText(SHARDS.subList(0, 10).toArray(String[]::new));
+        assertThat(page.locator("#troubles tbody tr").first()).containsText("pando groups rebuild-fleet");
+        assertThat(page.locator("#troubles code:has-text('pando recover')")).hasCount(1);
+page.screenshot(new Page.ScreenshotOptions().setFullPage(true).setPath(Path.of("/tmp/w/view.png")));
         assertThat(page.locator("#hosts tbody tr")).hasCount(4);
         assertThat(page.locator("#hosts .trouble")).hasText(new String[] {"unreachable", "unreachable"});
     }

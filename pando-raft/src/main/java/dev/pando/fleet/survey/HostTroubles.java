@@ -99,7 +99,7 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
             return Optional.of(trouble(Kind.SECOND_REBUILD, address, description, List.of(merging("", address))));
         }
         if (!survey.responds(address) || (host.hasFleet() && !diagnosis.isRelated(host))) {
-            return Optional.of(unrelated(address));
+            return Optional.of(unrelated(address, host));
         }
         if (host.condition().equals("full")) {
             String description = "Host " + address + " has too little disk space, or as many replicas as it accepts.";
@@ -142,13 +142,15 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
         return remedies;
     }
 
-    private Trouble unrelated(String address) {
+    private Trouble unrelated(String address, HostInfo host) {
         List<Remedy> remedies = new ArrayList<>();
         remedies.add(Remedies.onHost(Action.STOP_HOST, "if it was started at this address by mistake", address));
         if (!survey.responds(address)) {
             remedies.add(retiring(address));
         }
-        remedies.add(merging("to make one fleet of both", address));
+        if (host.hasFleet()) {
+remedies.add(merging("to make one fleet of both", address));
+}
         String description = "The host that now runs at " + address + " does not belong to this fleet.";
         return trouble(Kind.HOST_UNRELATED, address, description, remedies);
     }
@@ -157,15 +159,12 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
     private Trouble unknown(HostInfo host) {
         String address = host.address();
         boolean isStandalone = !host.hasFleet() && host.problem().isEmpty();
+        String cause = isStandalone ? "It was started without --join." : host.problem();
         return trouble(
                 Kind.HOST_UNKNOWN,
                 address,
-                ("The fleet's metadata does not know host " + address + ". " + host.problem()).strip(),
-                List.of(
-                        isStandalone
-                                ? merging("to add it to the fleet", address)
-                                : Remedies.onHost(
-                                        Action.RESTART_HOST, "if it does not enter the fleet by itself", address)));
+                ("The fleet's metadata does not know host " + address + ". " + cause).strip(),
+                List.of(Remedies.onHost(Action.RESTART_HOST, "if it does not enter the fleet by itself", address)));
     }
 
     private Trouble unhealthy(String address, String description, Action repair) {

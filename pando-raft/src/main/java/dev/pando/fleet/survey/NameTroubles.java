@@ -151,13 +151,10 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
         String description = "Host " + trashed.host() + " keeps a replica of " + entry.bytes()
                 + " bytes in its trash until " + expiry + ", unless it needs the space: " + entry.reason();
         Optional<ClusterId> cluster = Optional.of(entry.cluster()).filter(id -> !id.equals(ClusterId.UNKNOWN));
-        return new Trouble(
-                Kind.TRASH,
-                name,
-                cluster,
-                trashed.host(),
-                description,
-                adopting(trashed).stream().toList());
+        List<Remedy> remedies = new ArrayList<>();
+        remedies.add(new Remedy(Action.BACKUP, "to save its data", name, cluster, trashed.host(), List.of(), ""));
+        adopting(trashed).ifPresent(remedies::add);
+        return new Trouble(Kind.TRASH, name, cluster, trashed.host(), description, remedies);
     }
 
     /** Returns a remedy for each other copy of the group. The owner's own replicas in a trash come first. */
@@ -174,11 +171,12 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
         return Remedies.onCluster(Action.ADOPT, condition, name, cluster.cluster());
     }
 
-    /** A replica in the trash is of no use while its cluster has others. */
+    /** A replica in the trash stays there while its cluster has others, or another replica is in its place. */
     private Optional<Remedy> adopting(Survey.Trashed trashed) {
         ClusterId cluster = trashed.entry().cluster();
         boolean hasOthers = clusters.stream().anyMatch(each -> each.cluster().equals(cluster) && !survey.isLost(each));
-        if (hasOthers || cluster.equals(ClusterId.UNKNOWN)) {
+        boolean isOccupied = survey.reports(name).stream().anyMatch(report -> report.host().equals(trashed.host()));
+        if (hasOthers || isOccupied || cluster.equals(ClusterId.UNKNOWN)) {
             return Optional.empty();
         }
         String condition = "to serve the data in the trash of " + trashed.host();

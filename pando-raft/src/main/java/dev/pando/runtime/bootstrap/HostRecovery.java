@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,9 @@ public final class HostRecovery {
         /** The same command recovers the group on another host. */
         ELSEWHERE,
         /** The group has no majority, but the operator has left it out. */
-        EXCEPTED
+        EXCEPTED,
+        /** The replica is fenced, so its data may be outdated or a copy. */
+        FENCED
     }
 
     /**
@@ -103,14 +106,15 @@ public final class HostRecovery {
         return recovery;
     }
 
-    private void visit(String group, ReplayedDirectory replica) {
+    private void visit(String group, ReplayedDirectory replica, Predicate<ClusterId> isFenced) {
         boolean isMetadata = group.equals(GroupNames.METADATA);
         try (LocalRecovery recovery = LocalRecovery.ofReplica(replica, random)) {
             learnAddresses(recovery);
             if (isMetadata) {
                 isMetadataLost = lost.breakQuorumOf(configuration(recovery, 0));
             } else {
-                outcomes.put(group, process(group, recovery));
+                Action action = isFenced.test(recovery.cluster()) ? Action.FENCED : actionFor(group, recovery);
+                outcomes.put(group, process(action, recovery));
             }
         } catch (IOException | InvalidDataException | StorageFailedException e) {
             if (!isMetadata) { // `pando groups list` also reports a metadata group without a quorum
@@ -131,8 +135,7 @@ public final class HostRecovery {
         recovery.configurations().forEach(each -> each.servers().forEach(server -> knownHosts.add(server.address())));
     }
 
-    private Outcome process(String group, LocalRecovery recovery) {
-        Action action = actionFor(group, recovery);
+    private Outcome process(Action action, LocalRecovery recovery) {
         Configuration members = configuration(recovery, action == Action.DONE ? 1 : 0);
         Recovered recovered = null;
         if (action == Action.RECOVER && isConfirmed) {

@@ -5,6 +5,7 @@ import dev.pando.HostedGroup.State;
 import dev.pando.Member;
 import dev.pando.Status;
 import dev.pando.Vitals;
+import dev.pando.runtime.fleet.RecoveryCounts;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.journal.Journal;
@@ -89,7 +90,8 @@ final class HostSummary {
                 summary.totals,
                 summary.storage(host.watchdog.isDiskStalled(), host.journal.counts()),
                 new Vitals.Network(traffic.connections(), traffic.sentBytes(), traffic.receivedBytes()),
-                host.mux.connectedHosts());
+                host.mux.connectedHosts(),
+RecoveryCounts.of(host.fleet, summary.views));
     }
 
     private HostStatus.Replicas replicas(int limit) {

@@ -160,10 +160,10 @@ final class DiagnosisTest {
     @Test
     void theTrashOffersAClusterThatHasNoOtherReplica() {
         fleet.trash.put("c", OLD);
-        assertThat(troubles()).containsExactly("trash: adopt OLD");
+        assertThat(troubles()).containsExactly("trash: backup c OLD, adopt OLD");
 
         fleet.run(OLD, "ab");
-        assertThat(troubles()).containsExactly("trash:");
+        assertThat(troubles()).containsExactly("trash: backup c OLD");
     }
 
     private List<String> troubles() {

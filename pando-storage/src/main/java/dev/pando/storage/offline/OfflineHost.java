@@ -14,8 +14,10 @@ import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.files.DurableFiles;
 import dev.pando.storage.files.HostLayout;
+import dev.pando.storage.host.Fences;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.host.ReplicaRecord;
+import dev.pando.storage.host.Standing;
 import dev.pando.storage.internal.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.helpers.MessageFormatter;
 
@@ -38,6 +41,17 @@ import org.slf4j.helpers.MessageFormatter;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class OfflineHost {
     private OfflineHost() {}
+
+    /**
+     * Receives the replicas of a host.
+     *
+     * @hidden Internal.
+     * @since 0.4
+     */
+    public interface Visitor {
+        /** @param isFenced tells from the replica's cluster id whether the host has recorded a fence for it */
+        void visit(String group, ReplayedDirectory replica, Predicate<ClusterId> isFenced);
+    }
 
     /** Returns whether a directory is a host's; false if it cannot be read. */
     public static boolean isHost(Path path) {
@@ -84,7 +98,7 @@ public final class OfflineHost {
      */
     public static void forEachReplica(Path path, boolean isInMemory, BiConsumer<String, ReplayedDirectory> visitor)
             throws IOException {
-        forEachReplica(new FileDisk(), path, isInMemory, visitor);
+        forEachReplica(new FileDisk(), path, isInMemory, (group, replica, isFenced) -> visitor.accept(group, replica));
     }
 
     /**
@@ -93,7 +107,7 @@ public final class OfflineHost {
      * @since 0.4
      */
     public static void forEachReplica(
-            Disk disk, Path path, boolean isInMemory, BiConsumer<String, ReplayedDirectory> visitor)
+            Disk disk, Path path, boolean isInMemory, Visitor visitor)
             throws IOException {
         try (StoppedHost host =
                 isInMemory ? StoppedHost.inMemory(disk, path, Notices.LOGGED) : StoppedHost.onDisk(disk, path)) {
@@ -103,8 +117,13 @@ public final class OfflineHost {
                     current.put(record.group(), record);
                 }
             }
-            current.forEach((group, record) -> visitor.accept(group, ReplayedDirectory.of(host, record, isInMemory)));
+            current.forEach((group, record) -> visitor.visit(group, ReplayedDirectory.of(host, record, isInMemory), cluster -> isFenced(host.directory().fences(), record, cluster)));
         }
+    }
+
+    private static boolean isFenced(Fences fences, ReplicaRecord record, ClusterId cluster) {
+        Standing standing = fences.standingOf(record).orElse(Standing.UNCONTESTED);
+        return fences.ofHost().isPresent() || (standing.isFenced() && standing.cluster().equals(cluster));
     }
 
     /**
