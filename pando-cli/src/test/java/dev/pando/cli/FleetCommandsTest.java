@@ -271,6 +271,7 @@ final class FleetCommandsTest {
         assertThat(run(0, recover.replace("127.0.0.1", "localhost") + dataOf(a) + " --yes"))
                 .startsWith("recovered 0");
         assertThat(cli.err()).contains("check the spelling");
+        assertThat(run(0, "recover --group pair --data " + dataOf(a))).contains("gives up the members at " + x.address());
         run(2, recover + dataOf(a) + " --yes --except piar");
         assertThat(run(0, recover + dataOf(a) + " --yes --except pair,wide")).contains("pair excepted", "recovered 0");
         assertThat(run(0, recover + dataOf(a) + " --yes --dry-run")).contains("would recover 1");
@@ -328,7 +329,7 @@ final class FleetCommandsTest {
 
         run(2, "groups merge " + b.address());
         assertThat(cli.err()).contains("plan: stop until you adopt", "Add --yes");
-        run(0, "groups merge --yes " + b.address());
+        run(0, "groups merge --yes --timeout 60s " + b.address());
         ofA.closed().handle((done, failure) -> true).join();
         assertThat(run(1, "groups list")).contains("g conflict", "adopt " + first, "adopt " + second);
         assertThat(a.status().recovery().conflicts()).isOne();
@@ -358,6 +359,7 @@ final class FleetCommandsTest {
             }
         }
         Host original = start(dataOf(host), host.address());
+        run(0, "groups create g --replicas 1 --if-not-exists");
         Host copy = start(folder.resolve("copy"), "127.0.0.1:0");
         original.close();
         cli.variable("PANDO_VIA", copy.address());

@@ -82,9 +82,7 @@ final class GroupsPageTest {
         runPage("docs/operations/fleet-recovery.md");
 
         assertThat(list().troubles()).map(Trouble::kind).containsExactly(Trouble.Kind.ORPHAN);
-        assertThat(transcript.toString().lines())
-                .as("the page's sample of a listing, in any order of the hosts")
-                .anyMatch(line -> line.startsWith("[group-down] orders: The group has no quorum. Not running: "));
+        assertThat(transcript).contains("[no-metadata-quorum]", "[group-down] orders: The group has no quorum.", "[group-lost] notes");
 System.out.println(transcript);
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.fleet.survey;
 
+import dev.pando.Fleet;
 import dev.pando.Trouble;
 import dev.pando.Trouble.Action;
 import dev.pando.Trouble.Kind;
@@ -38,9 +39,19 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
     /** A fenced or unknown host is out of contact for a reason of its own, which a rebuild would not end. */
     private boolean lacksQuorum() {
         List<HostInfo> members = diagnosis.members();
-        return members.stream()
-                        .noneMatch(host -> host.hasQuorum() || host.details().isUnknown())
-                && members.stream().anyMatch(host -> host.details().fence().isEmpty());
+        boolean hasOtherReason = members.stream().anyMatch(host -> host.details().isUnknown())
+                || members.stream().allMatch(host -> host.details().fence().isPresent());
+        if (survey.isCurrent() || hasOtherReason) {
+            return false;
+        }
+        return members.stream().noneMatch(HostInfo::hasQuorum) || areMostVotersDown();
+    }
+
+    /** The hosts take an election timeout to notice that. */
+    private boolean areMostVotersDown() {
+        List<Fleet.HostState> voters = survey.hosts().stream().filter(Fleet.HostState::isVoter).toList();
+        long down = voters.stream().filter(voter -> !survey.responds(voter.address())).count();
+        return down > 0 && 2 * down >= voters.size();
     }
 
     private Trouble noQuorum() {
@@ -66,7 +77,7 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
         List<Remedy> remedies = List.of(Remedies.onHost(Action.START_HOST, "", address), retiring(address));
         if (survey.isGivenUp(address)) {
             return trouble(
-                    Kind.HOST_LOST, address, "Host " + address + " was given up, but is still in use.", remedies);
+                    Kind.HOST_LOST, address, "Host " + address + " was given up, but is not yet drained and removed.", remedies);
         }
         String why = survey.census().failures().getOrDefault(address, "Host " + address + " was not reached.");
         return trouble(Kind.HOST_UNREACHABLE, address, why, remedies);

@@ -35,6 +35,7 @@ public final class Survey {
     private final Census census;
     private final @Nullable Fleet fleet;
     private final Optional<Ledger> ledger;
+    private final boolean isCurrent;
     private final Map<String, HostInfo> responding = new TreeMap<>();
     private final Map<String, List<GroupView.Report>> reports = new TreeMap<>();
     private final Map<String, List<GroupView>> byName = new TreeMap<>();
@@ -79,7 +80,7 @@ public final class Survey {
         this.records = directory == null
                 ? Map.of()
                 : directory.groups().stream().collect(Collectors.groupingBy(GroupRecord::name));
-        boolean isCurrent = directory != null && directory.isCurrent();
+        this.isCurrent = directory != null && directory.isCurrent();
         Stream.of(reports.keySet(), records.keySet(), trash.keySet())
                 .flatMap(Set::stream)
                 .filter(isWanted)
@@ -110,6 +111,11 @@ public final class Survey {
                 .distinct()
                 .map(cluster -> GroupRecord.withoutMembers(name, cluster).asOrphan(true))
                 .toList();
+    }
+
+    /** Returns whether a quorum has confirmed the metadata. */
+    boolean isCurrent() {
+        return isCurrent;
     }
 
     boolean isRecorded(String name, ClusterId cluster) {
