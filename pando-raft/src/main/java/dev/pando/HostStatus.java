@@ -32,8 +32,23 @@ public record HostStatus(
     }
 
     /** Creates the status of a host that has nothing fenced, lost or in its trash. */
-    public HostStatus(Replicas replicas, Conditions conditions, Worst worst, Totals totals, Storage storage, Vitals.Network network, List<String> connectedHosts) {
-        this(replicas, conditions, worst, totals, storage, network, connectedHosts, new RecoveryState(false, 0, 0, 0, 0, 0, 0, 0));
+    public HostStatus(
+            Replicas replicas,
+            Conditions conditions,
+            Worst worst,
+            Totals totals,
+            Storage storage,
+            Vitals.Network network,
+            List<String> connectedHosts) {
+        this(
+                replicas,
+                conditions,
+                worst,
+                totals,
+                storage,
+                network,
+                connectedHosts,
+                new RecoveryState(false, 0, 0, 0, 0, 0, 0, 0));
     }
 
     /**
@@ -50,7 +65,15 @@ public record HostStatus(
      * @param trashBytes the size of those replicas
      * @since 0.4
      */
-    public record RecoveryState(boolean isFenced, int fencedReplicas, int pendingReplicas, int orphanedReplicas, int lostGroups, int conflicts, int trashedReplicas, long trashBytes) {}
+    public record RecoveryState(
+            boolean isFenced,
+            int fencedReplicas,
+            int pendingReplicas,
+            int orphanedReplicas,
+            int lostGroups,
+            int conflicts,
+            int trashedReplicas,
+            long trashBytes) {}
 
     /**
      * The number of replicas in each {@link HostedGroup.State}.

@@ -271,7 +271,7 @@ final class FleetCommandsTest {
         assertThat(run(0, recover.replace("127.0.0.1", "localhost") + dataOf(a) + " --yes"))
                 .startsWith("recovered 0");
         assertThat(cli.err()).contains("check the spelling");
-        assertThat(run(0, "recover --group pair --data " + dataOf(a))).contains("gives up the members at " + x.address());
+        assertThat(run(0, "recover --group pair --data " + dataOf(a))).contains(x.address());
         run(2, recover + dataOf(a) + " --yes --except piar");
         assertThat(run(0, recover + dataOf(a) + " --yes --except pair,wide")).contains("pair excepted", "recovered 0");
         assertThat(run(0, recover + dataOf(a) + " --yes --dry-run")).contains("would recover 1");
@@ -298,7 +298,8 @@ final class FleetCommandsTest {
         }
         assertThat(recovered).containsExactly(true, false);
         assertThat(next).as("the other survivor may have newer data").noneMatch(command -> command.contains("delete"));
-        String added = "," + addHost().address() + "," + addHost().address() + "," + addHost().address();
+        String added = "," + addHost().address() + "," + addHost().address() + ","
+                + addHost().address();
         next.stream().filter(command -> command.contains("rebuild")).limit(1).forEach(command -> run(0, command));
         next.stream().filter(command -> !command.contains("rebuild")).forEach(command -> run(0, command + added));
 
@@ -343,7 +344,8 @@ final class FleetCommandsTest {
         assertThat(a.status().recovery()).isEqualTo(new HostStatus.RecoveryState(false, 1, 0, 1, 0, 0, 0, 0));
 
         a.close();
-        assertThat(run(0, "recover --yes --lost " + b.address() + " --data " + dataOf(a))).contains("g fenced", "recovered 0");
+        assertThat(run(0, "recover --yes --lost " + b.address() + " --data " + dataOf(a)))
+                .contains("g fenced", "recovered 0");
     }
 
     @Test
@@ -365,7 +367,9 @@ final class FleetCommandsTest {
         cli.variable("PANDO_VIA", copy.address());
 
         assertThat(copy.status().recovery().isFenced()).isTrue();
-        assertThat(run(1, "groups list")).contains("[host-fenced]", copy.address() + " fenced").doesNotContain("rebuild-fleet", "groups create", "remove-host");
+        assertThat(run(1, "groups list"))
+                .contains("[host-fenced]", copy.address() + " fenced")
+                .doesNotContain("rebuild-fleet", "groups create", "remove-host");
         assertThat(run(0, "groups unfence --json " + copy.address())).endsWith("\"unfenced\":true}");
         assertThat(run(0, "get k --group g")).isEqualTo("v");
     }

@@ -61,7 +61,8 @@ final class FleetRouteTest {
         String shard = "data-0-of-1";
         String key = "/groups/" + shard + "/map/k";
         try (ServedHosts hosts = new ServedHosts(dir, 2, 1);
-                PandoClient admin = PandoClient.connect(hosts.host(0).address(), hosts.host(1).address())) {
+                PandoClient admin = PandoClient.connect(
+                        hosts.host(0).address(), hosts.host(1).address())) {
             hosts.create(shard, 0);
             ClusterId chosen = hosts.create(shard, 1).status().cluster();
             Client client = hosts.client(0);
@@ -80,7 +81,9 @@ final class FleetRouteTest {
             assertThat(rejection.status()).isEqualTo(503);
             assertThat(rejection.text()).contains(remedy);
             assertThat(client.get("/groups/" + shard).text()).contains(remedy);
-            assertThat(client.get("/map/k").text()).as("the sharded map, whose client is cached").isEqualTo("new");
+            assertThat(client.get("/map/k").text())
+                    .as("the sharded map, whose client is cached")
+                    .isEqualTo("new");
             assertThat(fleet(client).findValuesAsText("action")).containsExactly("backup", "adopt");
         }
     }

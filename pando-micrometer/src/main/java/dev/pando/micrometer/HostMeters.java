@@ -184,15 +184,29 @@ final class HostMeters {
     }
 
     private void recovery() {
-gauge("fenced", null, "1 if the host runs no replicas because its directory or fleet may be a copy, otherwise 0.", s -> s.recovery().isFenced() ? 1 : 0);
-gauge("replicas.fenced", null, "Stopped replicas that the host does not allow to run.", s -> s.recovery().fencedReplicas());
-gauge("replicas.pending", null, "Fenced replicas that wait for the metadata group to decide, as after a recovery.", s -> s.recovery().pendingReplicas());
-gauge("replicas.orphaned", null, "Fenced replicas whose cluster has lost its name.", s -> s.recovery().orphanedReplicas());
-gauge("trash.replicas", null, "Replicas in the trash.", s -> s.recovery().trashedReplicas());
-gauge("trash.size", BYTES, "Size of the replicas in the trash.", s -> s.recovery().trashBytes());
-gauge("fleet.groups.lost", null, "Groups whose hosts have all been given up.", s -> s.recovery().lostGroups());
-gauge("fleet.groups.conflicting", null, "Names that several clusters claim.", s -> s.recovery().conflicts());
-}
+        gauge(
+                "fenced",
+                null,
+                "1 if the host runs no replicas because its directory or fleet may be a copy, otherwise 0.",
+                s -> s.recovery().isFenced() ? 1 : 0);
+        gauge("replicas.fenced", null, "Stopped replicas that the host does not allow to run.", s -> s.recovery()
+                .fencedReplicas());
+        gauge(
+                "replicas.pending",
+                null,
+                "Fenced replicas that wait for the metadata group to decide, as after a recovery.",
+                s -> s.recovery().pendingReplicas());
+        gauge("replicas.orphaned", null, "Fenced replicas whose cluster has lost its name.", s -> s.recovery()
+                .orphanedReplicas());
+        gauge("trash.replicas", null, "Replicas in the trash.", s -> s.recovery()
+                .trashedReplicas());
+        gauge("trash.size", BYTES, "Size of the replicas in the trash.", s -> s.recovery()
+                .trashBytes());
+        gauge("fleet.groups.lost", null, "Groups whose hosts have all been given up.", s -> s.recovery()
+                .lostGroups());
+        gauge("fleet.groups.conflicting", null, "Names that several clusters claim.", s -> s.recovery()
+                .conflicts());
+    }
 
     private void fleet(FleetGauge gauge) {
         meters.gauge(name("fleet." + gauge.name()), null, gauge.description(), m -> m.host.fleet()

@@ -113,7 +113,7 @@ final class PandoHostMetricsTest {
                 new HostStatus.Storage(32, 33, true, 34, 35, 36),
                 new Vitals.Network(37, 38, 39),
                 List.of("b:1", "c:1"),
- new HostStatus.RecoveryState(true, 40, 41, 42, 43, 44, 45, 46));
+                new HostStatus.RecoveryState(true, 40, 41, 42, 43, 44, 45, 46));
         AtomicInteger reads = new AtomicInteger();
         Host fixed = answering(Host.class, host, "status", () -> {
             reads.incrementAndGet();

@@ -73,7 +73,9 @@ final class GroupsPageTest {
 
         GroupListing listing = list();
         assertThat(listing.hosts()).hasSize(5);
-        assertThat(listing.groups()).hasSize(5).allMatch(group -> group.canServe() && group.replicas().size() == 3);
+        assertThat(listing.groups())
+                .hasSize(5)
+                .allMatch(group -> group.canServe() && group.replicas().size() == 3);
     }
 
     @Test
@@ -82,8 +84,9 @@ final class GroupsPageTest {
         runPage("docs/operations/fleet-recovery.md");
 
         assertThat(list().troubles()).map(Trouble::kind).containsExactly(Trouble.Kind.ORPHAN);
-        assertThat(transcript).contains("[no-metadata-quorum]", "[group-down] orders: The group has no quorum.", "[group-lost] notes");
-System.out.println(transcript);
+        assertThat(transcript)
+                .contains(
+                        "[no-metadata-quorum]", "[group-down] orders: The group has no quorum.", "[group-lost] notes");
     }
 
     private void runPage(String name) {
@@ -153,16 +156,25 @@ System.out.println(transcript);
                 .filter(host -> host.condition().equals("ok"))
                 .toList();
         return ok.size() == hosts.size()
-                && listing.troubles().stream().map(Trouble::kind).noneMatch(kind -> kind == Trouble.Kind.GROUP_DOWN || kind == Trouble.Kind.RECOVERY_PENDING);
+                && listing.troubles().stream()
+                        .map(Trouble::kind)
+                        .noneMatch(kind -> kind == Trouble.Kind.GROUP_DOWN || kind == Trouble.Kind.RECOVERY_PENDING);
     }
 
     private boolean hasAllVoters(GroupListing listing) {
-        long voters = listing.fleet().orElseThrow().hosts().stream().filter(Fleet.HostState::isVoter).count();
+        long voters = listing.fleet().orElseThrow().hosts().stream()
+                .filter(Fleet.HostState::isVoter)
+                .count();
         return isSettled(listing) && voters == (hosts.size() < 5 ? 3 : 5);
     }
 
     private String orphanId() {
-        return list().groups().stream().filter(GroupListing.Group::isOrphan).flatMap(group -> group.cluster().stream()).findFirst().orElseThrow().toString();
+        return list().groups().stream()
+                .filter(GroupListing.Group::isOrphan)
+                .flatMap(group -> group.cluster().stream())
+                .findFirst()
+                .orElseThrow()
+                .toString();
     }
 
     private RunningHost start(String command) throws Exception {
@@ -199,7 +211,8 @@ System.out.println(transcript);
                 .skip(1)
                 .map(word -> word.startsWith("$") ? variables.get(word.substring(1)) : word)
                 .map(word -> word.equals("ID") ? orphanId() : word)
-                .map(word -> word.matches("h\\d|backups.*") ? folder.resolve(word).toString() : word)
+                .map(word ->
+                        word.matches("h\\d|backups.*") ? folder.resolve(word).toString() : word)
                 .toArray(String[]::new);
         PrintStream stream = new PrintStream(output, false, UTF_8);
         return Main.commandLine(new CliContext(PandoFacade.PANDO, input, stream, stream, false, Map.copyOf(variables)))

@@ -144,7 +144,9 @@ final class DecisionCommands {
         @Override
         void run(PandoClient hosts, Groups groups) {
             boolean wasFenced = groups.unfence(host);
-            print(Json.object().put("host", host).put("unfenced", wasFenced), "host " + host + (wasFenced ? " is no longer fenced" : " was not fenced"));
+            print(
+                    Json.object().put("host", host).put("unfenced", wasFenced),
+                    "host " + host + (wasFenced ? " is no longer fenced" : " was not fenced"));
         }
     }
 }

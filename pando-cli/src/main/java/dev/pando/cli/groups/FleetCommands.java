@@ -86,7 +86,7 @@ final class FleetCommands {
                     .forEach(removed -> warn(removed.replicas()
                             + " group(s) still count on a removed host; rebuild their replicas with `pando"
                             + " groups drain "
-                            + removed.address() + "`"));
+                            + removed.address() + "`, or restore those that are lost"));
         }
     }
 

@@ -34,7 +34,8 @@ final class HostRecoveryReport {
                     + " follow the remedies of `pando groups list`");
         }
         if (plan.count(Action.RECOVER) > 0) {
-            out.println("recover: gives up the replicas on " + String.join(", ", plan.request().lost())
+            out.println("recover: gives up the replicas on "
+                    + String.join(", ", plan.request().lost())
                     + ". Leave out a group with --except if `pando groups list` does not show it as down");
             out.println("entries that the lost hosts committed after a group's last index are lost; each replica's"
                     + " old data is kept in its subdirectory before-recovery until it moves");
@@ -43,7 +44,9 @@ final class HostRecoveryReport {
     }
 
     static void printResult(HostRecovery host, boolean isConfirmed, PrintStream out) {
-        host.failures().forEach((group, failure) -> out.println("group " + group + ": " + ErrorReport.of(failure).message()));
+        host.failures()
+                .forEach((group, failure) -> out.println(
+                        "group " + group + ": " + ErrorReport.of(failure).message()));
         long recovered = host.count(Action.RECOVER);
         out.println((isConfirmed ? "recovered " : "would recover ") + recovered + " group(s); "
                 + host.count(Action.KEEP) + " have a majority and stay as they are");
@@ -120,8 +123,9 @@ final class HostRecoveryReport {
             outcome.survivors().forEach(survivors::add);
         });
         ArrayNode failed = result.putArray("failed");
-        host.failures().forEach(
-                (group, failure) -> failed.addObject().put("group", group).put("problem", ErrorReport.of(failure).message()));
+        host.failures().forEach((group, failure) -> failed.addObject()
+                .put("group", group)
+                .put("problem", ErrorReport.of(failure).message()));
         host.request().lost().forEach(result.putArray("lost")::add);
         nextCommands(host).forEach(result.putArray("next")::add);
         return result;

@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
                     + " is not writable. Other surviving members cannot reuse their"
                     + " data: they must join as new members with empty directories.",
             "With --json: one object with member, cluster, lastIndex, lastTerm, commitIndex, givenUp (each with id"
- + " and address), displacedBy (a cluster to which this member gave way, or null), recovered"
+                    + " and address), displacedBy (a cluster to which this member gave way, or null), recovered"
                     + " (true or false), newCluster and aside (the old data's path). The last two are null"
                     + " without --yes.",
             "Given a stopped host's directory and --lost, recovers every group that has no majority without those"
@@ -107,7 +107,8 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         if (!isWholeHost && (includesShared || !lost.isEmpty() || !except.isEmpty())) {
             throw new CommandException(
-                    ExitCode.USAGE, "--except, --lost and --include-shared need the data directory of a host, and no --group");
+                    ExitCode.USAGE,
+                    "--except, --lost and --include-shared need the data directory of a host, and no --group");
         }
         if (isWholeHost) {
             recoverHost();
@@ -172,11 +173,14 @@ public final class RecoverCommand implements Callable<Integer> {
 
     private void recoverMember() {
         try (Recovery recovery = environment.library().recovery(replica.resolve(data))) {
+            if (!json) {
+                printPlan(recovery);
+            }
             Recovered done = isConfirmed ? recovery.run() : null;
             if (json) {
                 environment.println(Json.line(json(recovery, done)));
             } else {
-                print(recovery, done);
+                printResult(done);
             }
         }
     }
@@ -199,7 +203,7 @@ public final class RecoverCommand implements Callable<Integer> {
         return node;
     }
 
-    private void print(Recovery recovery, @Nullable Recovered done) {
+    private void printPlan(Recovery recovery) {
         long last = recovery.lastIndex();
         environment.println("member " + recovery.member() + " of cluster " + recovery.cluster() + " has entries up to "
                 + last + " of term " + recovery.lastTerm());
@@ -218,6 +222,10 @@ public final class RecoverCommand implements Callable<Integer> {
         recovery.displacedBy()
                 .ifPresent(other -> environment.println("gives up cluster " + other
                         + ", which has displaced this member and may have newer data: stop its members first"));
+        environment.out().flush();
+    }
+
+    private void printResult(@Nullable Recovered done) {
         if (done == null) {
             environment.println("nothing was changed; add --yes to create a new cluster from this data");
         } else {

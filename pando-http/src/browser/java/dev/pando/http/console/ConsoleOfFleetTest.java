@@ -93,7 +93,6 @@ final class ConsoleOfFleetTest {
                 .hasText(SHARDS.subList(0, 10).toArray(String[]::new));
         assertThat(page.locator("#troubles tbody tr").first()).containsText("pando groups rebuild-fleet");
         assertThat(page.locator("#troubles code:has-text('pando recover')")).hasCount(1);
-page.screenshot(new Page.ScreenshotOptions().setFullPage(true).setPath(Path.of("/tmp/w/view.png")));
         assertThat(page.locator("#hosts tbody tr")).hasCount(4);
         assertThat(page.locator("#hosts .trouble")).hasText(new String[] {"unreachable", "unreachable"});
     }

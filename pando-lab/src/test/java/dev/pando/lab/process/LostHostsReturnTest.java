@@ -48,7 +48,9 @@ final class LostHostsReturnTest {
             killAll(cluster);
             resume(cluster, lost);
             String read = "get " + key + " --timeout 5s --via " + lost.get(0).address();
-            assertThat(cli.run(read.split(" "))).as("a read without the survivor").isNotZero();
+            assertThat(cli.run(read.split(" ")))
+                    .as("a read without the survivor")
+                    .isNotZero();
             assertThat(cli.out()).isEmpty();
         }
     }
@@ -82,7 +84,10 @@ final class LostHostsReturnTest {
     private static void awaitThreeVoters(HostCluster cluster) throws InterruptedException {
         try (PandoClient client = cluster.clientOf(0)) {
             Groups groups = client.groups();
-            Await.until(() -> "three hosts vote: " + groups.list(), Processes.TIMEOUT, () -> healthyVoters(groups.list()) == 3);
+            Await.until(
+                    () -> "three hosts vote: " + groups.list(),
+                    Processes.TIMEOUT,
+                    () -> healthyVoters(groups.list()) == 3);
         }
     }
 

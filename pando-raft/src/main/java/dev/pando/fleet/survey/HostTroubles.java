@@ -39,7 +39,8 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
     /** A fenced or unknown host is out of contact for a reason of its own, which a rebuild would not end. */
     private boolean lacksQuorum() {
         List<HostInfo> members = diagnosis.members();
-        boolean hasOtherReason = members.stream().anyMatch(host -> host.details().isUnknown())
+        boolean hasOtherReason = members.stream()
+                        .anyMatch(host -> host.details().isUnknown())
                 || members.stream().allMatch(host -> host.details().fence().isPresent());
         if (survey.isCurrent() || hasOtherReason) {
             return false;
@@ -49,8 +50,11 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
 
     /** The hosts take an election timeout to notice that. */
     private boolean areMostVotersDown() {
-        List<Fleet.HostState> voters = survey.hosts().stream().filter(Fleet.HostState::isVoter).toList();
-        long down = voters.stream().filter(voter -> !survey.responds(voter.address())).count();
+        List<Fleet.HostState> voters =
+                survey.hosts().stream().filter(Fleet.HostState::isVoter).toList();
+        long down = voters.stream()
+                .filter(voter -> !survey.responds(voter.address()))
+                .count();
         return down > 0 && 2 * down >= voters.size();
     }
 
@@ -77,7 +81,10 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
         List<Remedy> remedies = List.of(Remedies.onHost(Action.START_HOST, "", address), retiring(address));
         if (survey.isGivenUp(address)) {
             return trouble(
-                    Kind.HOST_LOST, address, "Host " + address + " was given up, but is not yet drained and removed.", remedies);
+                    Kind.HOST_LOST,
+                    address,
+                    "Host " + address + " was given up, but is not yet drained and removed.",
+                    remedies);
         }
         String why = survey.census().failures().getOrDefault(address, "Host " + address + " was not reached.");
         return trouble(Kind.HOST_UNREACHABLE, address, why, remedies);
@@ -160,8 +167,8 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
             remedies.add(retiring(address));
         }
         if (host.hasFleet()) {
-remedies.add(merging("to make one fleet of both", address));
-}
+            remedies.add(merging("to make one fleet of both", address));
+        }
         String description = "The host that now runs at " + address + " does not belong to this fleet.";
         return trouble(Kind.HOST_UNRELATED, address, description, remedies);
     }

@@ -175,7 +175,8 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
     private Optional<Remedy> adopting(Survey.Trashed trashed) {
         ClusterId cluster = trashed.entry().cluster();
         boolean hasOthers = clusters.stream().anyMatch(each -> each.cluster().equals(cluster) && !survey.isLost(each));
-        boolean isOccupied = survey.reports(name).stream().anyMatch(report -> report.host().equals(trashed.host()));
+        boolean isOccupied =
+                survey.reports(name).stream().anyMatch(report -> report.host().equals(trashed.host()));
         if (hasOthers || isOccupied || cluster.equals(ClusterId.UNKNOWN)) {
             return Optional.empty();
         }

@@ -17,18 +17,25 @@ public final class RecoveryCounts {
     public static HostStatus.RecoveryState of(FleetAgent agent, List<ReplicaView> replicas) {
         boolean isFenced = agent.resources.directory().fences().ofHost().isPresent();
         List<Standing.Kind> fenced = replicas.stream()
-                .filter(replica -> replica.state() == HostedGroup.State.STOPPED && !replica.problem().isEmpty())
+                .filter(replica -> replica.state() == HostedGroup.State.STOPPED
+                        && !replica.problem().isEmpty())
                 .map(replica -> agent.host.standingOf(replica.group()).kind())
                 .toList();
-        int pending = Collections.frequency(fenced, Standing.Kind.RECOVERED) + Collections.frequency(fenced, Standing.Kind.UNREADABLE);
+        int pending = Collections.frequency(fenced, Standing.Kind.RECOVERED)
+                + Collections.frequency(fenced, Standing.Kind.UNREADABLE);
         int orphaned = Collections.frequency(fenced, Standing.Kind.ORPHAN);
 
         Metadata state = agent.state();
-        long lost = state.allGroups().filter(group -> !group.isOrphan() && state.isLost(group)).count();
-        long conflicts = state.groups().keySet().stream().filter(name -> state.active(name).size() > 1).count();
+        long lost = state.allGroups()
+                .filter(group -> !group.isOrphan() && state.isLost(group))
+                .count();
+        long conflicts = state.groups().keySet().stream()
+                .filter(name -> state.active(name).size() > 1)
+                .count();
 
         List<TrashEntry> trash = agent.host.trashEntries();
         long trashBytes = trash.stream().mapToLong(TrashEntry::bytes).sum();
-        return new HostStatus.RecoveryState(isFenced, fenced.size(), pending, orphaned, (int) lost, (int) conflicts, trash.size(), trashBytes);
+        return new HostStatus.RecoveryState(
+                isFenced, fenced.size(), pending, orphaned, (int) lost, (int) conflicts, trash.size(), trashBytes);
     }
 }

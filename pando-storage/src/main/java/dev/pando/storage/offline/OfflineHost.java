@@ -106,9 +106,7 @@ public final class OfflineHost {
      *
      * @since 0.4
      */
-    public static void forEachReplica(
-            Disk disk, Path path, boolean isInMemory, Visitor visitor)
-            throws IOException {
+    public static void forEachReplica(Disk disk, Path path, boolean isInMemory, Visitor visitor) throws IOException {
         try (StoppedHost host =
                 isInMemory ? StoppedHost.inMemory(disk, path, Notices.LOGGED) : StoppedHost.onDisk(disk, path)) {
             Map<String, ReplicaRecord> current = new LinkedHashMap<>();
@@ -117,13 +115,17 @@ public final class OfflineHost {
                     current.put(record.group(), record);
                 }
             }
-            current.forEach((group, record) -> visitor.visit(group, ReplayedDirectory.of(host, record, isInMemory), cluster -> isFenced(host.directory().fences(), record, cluster)));
+            current.forEach((group, record) -> visitor.visit(
+                    group,
+                    ReplayedDirectory.of(host, record, isInMemory),
+                    cluster -> isFenced(host.directory().fences(), record, cluster)));
         }
     }
 
     private static boolean isFenced(Fences fences, ReplicaRecord record, ClusterId cluster) {
         Standing standing = fences.standingOf(record).orElse(Standing.UNCONTESTED);
-        return fences.ofHost().isPresent() || (standing.isFenced() && standing.cluster().equals(cluster));
+        return fences.ofHost().isPresent()
+                || (standing.isFenced() && standing.cluster().equals(cluster));
     }
 
     /**
