@@ -12,6 +12,7 @@ final class Catalogue {
                     MembershipMutants.ALL,
                     PeerListMutants.ALL,
                     ClusterRecoveryMutants.ALL,
+                    FleetRecoveryMutants.ALL,
                     VersionMutants.ALL,
                     TransferMutants.ALL,
                     ReadMutants.ALL,

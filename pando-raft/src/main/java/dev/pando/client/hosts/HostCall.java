@@ -151,7 +151,7 @@ final class HostCall<T> implements ConnectionHandler {
             result.completeExceptionally(new NoLeaderException(
                     address + " is a single-group member, not a host. Remove it from the addresses of hosts."));
         } else if (sentTo == null || attempts == MAX_ATTEMPTS || exchange.kind == Kind.ONCE) {
-            fail(reason.detail().replaceFirst("\\.$", ""));
+            fail(reason.detail().replaceFirst("\\.$", ""), reason.refusal() == Verdict.Code.OPTIONS);
         } else {
             release();
             loop.schedule(BACK_OFF_NANOS << (attempts - 1), this::connect);
@@ -159,9 +159,13 @@ final class HostCall<T> implements ConnectionHandler {
     }
 
     private void fail(String why) {
+        fail(why, /* isIncompatible= */ false);
+    }
+
+    private void fail(String why, boolean isIncompatible) {
         release();
         String message = "Host " + address + " did not respond (" + why + ").";
-        NoResponseException cause = new NoResponseException(address + ": " + why);
+        NoResponseException cause = new NoResponseException(address + ": " + why, isIncompatible);
         result.completeExceptionally(
                 isOperation() && sentTo != null
                         ? new OutcomeUnknownException(

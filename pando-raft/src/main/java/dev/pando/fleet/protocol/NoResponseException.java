@@ -4,7 +4,15 @@ package dev.pando.fleet.protocol;
 public final class NoResponseException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    public NoResponseException(String reason) {
+    private final boolean isIncompatible;
+
+    /** @param isIncompatible whether a host runs at the address, but has rejected the caller's id or options */
+    public NoResponseException(String reason, boolean isIncompatible) {
         super(reason, null, false, false);
+        this.isIncompatible = isIncompatible;
+    }
+
+    public boolean isIncompatible() {
+        return isIncompatible;
     }
 }

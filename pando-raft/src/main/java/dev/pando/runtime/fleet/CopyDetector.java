@@ -33,12 +33,17 @@ final class CopyDetector {
     private final Async async;
     private final Supplier<HostInfo> self;
 
+    /** The address at which an original may appear, if this process began with a move; otherwise empty. */
+    private String movedFrom;
+
     CopyDetector(FleetHost host, FleetHost.Resources resources, Hosts hosts, Async async, Supplier<HostInfo> self) {
         this.host = host;
         this.resources = resources;
         this.hosts = hosts;
         this.async = async;
         this.self = self;
+        String saved = resources.directory().fleet().address();
+        this.movedFrom = saved.equals(resources.address()) ? "" : saved;
     }
 
     /** Called by any thread. */
@@ -123,6 +128,21 @@ final class CopyDetector {
                         .anyMatch(other -> other.fleet().equals(fleet.id())
                                 && other.hasQuorum()
                                 && originals.contains(other.id())));
+    }
+
+    /** A copy of the metadata group's only voter enrols itself at its new address, even while its original runs. */
+    CompletableFuture<Boolean> lookForOriginal() {
+        if (movedFrom.isEmpty() || fence().isPresent()) {
+            return completedFuture(true);
+        }
+        return hosts.call(movedFrom, new Request.Describe()).thenCompose(other -> {
+            HostInfo own = self.get();
+            if (!Objects.equals(own.id(), other.id()) || other.address().equals(own.address())) {
+                movedFrom = "";
+            }
+            boolean isOriginal = !movedFrom.isEmpty() && other.fleet().equals(own.fleet()) && isInService(other);
+            return isOriginal ? set(new HostFence(HostFence.Kind.COPY, other.address(), List.of())) : completedFuture(true);
+        });
     }
 
     /** Ends a dispute if an original has appeared. */

@@ -61,6 +61,9 @@ final class Enrolment {
 
     private long nextRepairNanos;
 
+    /** For how many steps in a row the replica has been {@linkplain #isForgotten forgotten}. */
+    private int forgottenSteps;
+
     /** Read by any thread. */
     private volatile String problem = HostInfo.ENTERING;
 
@@ -130,6 +133,7 @@ final class Enrolment {
 
     /** Called while the host is enrolled and in contact with a quorum. */
     void onInService() {
+ forgottenSteps = 0;
         hasRetriedReplica = false;
         hostWithQuorum = null;
     }
@@ -147,7 +151,8 @@ final class Enrolment {
     /** Returns the addresses at which other hosts may know of this host's fleet, or of its successor. */
     List<String> otherHosts() {
         Stream<String> disputing = copies.fence().map(HostFence::otherHost).stream();
-        return Stream.of(seeds.stream(), contacts().stream(), Stream.of(formerAddress()), disputing)
+        Stream<String> current = Stream.ofNullable(hostWithQuorum).flatMap(other -> other.neighbours().stream());
+        return Stream.of(seeds.stream(), contacts().stream(), Stream.of(formerAddress()), disputing, current)
                 .flatMap(addresses -> addresses)
                 .filter(address -> !address.isEmpty() && !address.equals(resources.address()))
                 .distinct()
@@ -168,6 +173,10 @@ final class Enrolment {
                     .thenCompose(purged ->
                             host.view(GroupNames.METADATA) == null ? Async.succeeds(advance()) : completedFuture(true));
         }
+        forgottenSteps = isForgotten(replica) ? forgottenSteps + 1 : 0;
+        if (replica != null && forgottenSteps > RETRY_ELECTIONS) {
+            return async.onLoop(host.purge(replica));
+        }
         List<String> others = otherHosts();
         if (hasFleet()) {
             return Async.forAll(
@@ -187,6 +196,12 @@ final class Enrolment {
                                 report(failure);
                             }
                         });
+    }
+
+    /** A metadata group that went back to before a member joined never contacts it, so the host must join again. */
+    private boolean isForgotten(@Nullable ReplicaView replica) {
+        LocalMember member = replica == null ? null : replica.member();
+        return member != null && member.term().leader().isEmpty() && isUnknown() && formerAddress().isEmpty();
     }
 
     /** @param other null if the host did not respond */

@@ -1,5 +1,6 @@
 package dev.pando.runtime.fleet;
 
+import dev.pando.fleet.protocol.NoResponseException;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.Fleet;
@@ -64,6 +65,7 @@ public final class FleetAgent implements Hosts {
     private final SingleFlight reviewFence = new SingleFlight(this::reviewFence);
     private final FleetServer server;
     final SingleFlight enrol;
+    private final SingleFlight lookForOriginal;
     private final SingleFlight refresh = new SingleFlight(this::refresh);
     private final SingleFlight reconcile = new SingleFlight(this::reconcile);
     private final SingleFlight askLeaders = new SingleFlight(() -> activations.releaseIfLeaderRuns(this));
@@ -93,7 +95,8 @@ public final class FleetAgent implements Hosts {
         this.async = new Async(loop);
         this.requests = new HostRequests(resources.mux().channels(Multiplexer.ADMIN), loop);
         this.copies = new CopyDetector(host, resources, this, async, this::self);
-        this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
+        this.lookForOriginal = new SingleFlight(copies::lookForOriginal);
+ this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
         this.screening = new Screening(host, resources, this, async, copies, this::state);
         this.enrolment = new Enrolment(host, resources, this, async, screening, copies);
         this.enrol = new SingleFlight(() -> enrolment.advance().thenRun(this::wake));
@@ -201,9 +204,27 @@ public final class FleetAgent implements Hosts {
 
     @Override
     public <T> CompletableFuture<T> call(String address, Request<T> request) {
-        return address.equals(resources.address())
-                ? async.onLoop(host.serve(request))
-                : requests.call(address, request);
+        if (address.equals(resources.address())) {
+            return async.onLoop(host.serve(request));
+        }
+        CompletableFuture<T> response = requests.call(address, request);
+        return request instanceof Request.Describe
+                ? response.exceptionallyCompose(failure -> describeTwin(address, failure).thenApply(request.responseType()::cast))
+                : response;
+    }
+
+    /** Two hosts with one id reject each other's links, so a copy and its original can meet only as clients. */
+    private CompletableFuture<HostInfo> describeTwin(String address, Throwable failure) {
+        RuntimeException rejection = Failures.unchecked(failure);
+        if (!(rejection.getCause() instanceof NoResponseException cause && cause.isIncompatible())) {
+            throw rejection;
+        }
+        return probe(address).thenApply(other -> {
+            if (!resources.directory().id().equals(other.id())) {
+                throw rejection;
+            }
+            return other;
+        });
     }
 
     public Optional<Fleet> describe() {
@@ -330,6 +351,7 @@ public final class FleetAgent implements Hosts {
             askLeaders.run();
         } else {
             enrolment.onInService();
+ lookForOriginal.run();
         }
         react();
         if (controller != null) {

@@ -47,6 +47,7 @@ final class WayOut {
         this.site = tools.site();
         this.traffic = traffic;
         this.entry = entry;
+ this.advisedNanos = site.now();
     }
 
     void follow() {
@@ -117,6 +118,7 @@ final class WayOut {
 
     private boolean probe(GroupListing listing) {
  probes++;
+ advisedNanos = site.now();
         List<String> groups = listing.groups().stream().filter(group -> !group.isOrphan()).map(GroupListing.Group::name).toList();
         List<String> hosts = listing.hosts().stream().filter(GroupListing.HostLoad::isReachable).map(GroupListing.HostLoad::address).toList();
         obstacle = "no trouble is listed, but a call to one of " + groups + " through one of " + hosts + " fails";
