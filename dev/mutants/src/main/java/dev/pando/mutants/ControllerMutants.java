@@ -43,23 +43,19 @@ final class ControllerMutants {
                     "A host that missed a deletion brings the group back.",
                     RAFT.edit(
                             "fleet/metadata/Metadata",
-                            "lineage.hasIssued(cluster) || imported.contains(cluster)",
-                            "bindings.containsKey(cluster) || imported.contains(cluster)")),
+                            "(hasTombstone(cluster) || isInferred)", "isInferred")),
             Mutant.of(
                     "controller-keeps-deleted-replicas",
                     "A host that missed a deletion keeps its replica.",
                     RAFT.edit(
                             "runtime/fleet/Reconciler",
-                            "state.isDeleted(replica.group(), replica.cluster())",
-                            "false")),
+                            "return state.isDeleted(replica.group(), replica.cluster())", "return false")),
             Mutant.of(
                     "controller-deletes-unknown-replicas",
-                    "A rebuilt fleet takes the groups of its predecessor for deleted.",
-                    RAFT.edit("fleet/metadata/Lineage", "merged.stream()", "predecessors.stream()")),
+                    "A fleet takes the groups that its metadata has forgotten for deleted.", RAFT.edit("fleet/metadata/Metadata", "ledger.filter(Ledger::isComplete).isEmpty()", "true")),
             Mutant.of(
                     "controller-loses-groups-in-a-merge",
-                    "A fleet absorbs another without its groups, which the hosts then delete.",
-                    RAFT.edit("fleet/metadata/MetadataMachine", ".forEach(groups::put);", ".forEach(group -> {});")),
+                    "A fleet absorbs another without its groups, and takes them for deleted.", RAFT.edit("fleet/metadata/LedgerChanges", "new NameChanges(state, ledger, groups).inherit(other);", "other.allGroups().forEach(group -> ledger.addTombstone(group.cluster()));")),
             Mutant.of(
                     "controller-merges-a-shared-name",
                     "Two fleets merge although both have a group of one name.",

@@ -127,7 +127,7 @@ final class DelayMutants {
             Mutant.of(
                     "delay-group-is-unknown-after-one-round",
                     "A client reports a group as unknown although it has only moved during the lookup.",
-                    RAFT.edit("client/hosts/HostsLocator", "ask, onFirstRound)", "ask, onResult)")),
+                    RAFT.edit("client/hosts/HostsLocator", "onChosen, onFirstRound)", "onChosen, onResult)")),
             Mutant.of(
                     "delay-map-history-expires-early",
                     "A watch loses its history before five minutes have passed.",
