@@ -64,7 +64,7 @@ function merged(troubles) {
 function showRemedies(list, remedies) {
   const create = () => el("li", {}, el("span", { class: "quiet" }), el("code"));
   keep(list, [...remedies.keys()], String, create, (item, i) => {
-    say(item.firstChild, printable(remedies[i].when));
+    say(item.firstChild, remedies[i].when && `${printable(remedies[i].when)}:`);
     say(item.lastChild, printable(remedies[i].command));
   });
 }

@@ -123,7 +123,8 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
             String description = "Host " + address + " has too little disk space, or as many replicas as it accepts.";
             return Optional.of(unhealthy(address, description, Action.FREE_SPACE));
         }
-        if (host.details().isUnknown() || (survey.fleet().isPresent() && !host.isEnrolled() && !lacksQuorum())) {
+        boolean isShutOut = host.details().isUnknown() && !host.hasQuorum();
+        if (isShutOut || (survey.fleet().isPresent() && !host.isEnrolled() && !lacksQuorum())) {
             return Optional.of(unknown(host));
         }
         if (host.condition().equals("unhealthy")) {
