@@ -10,10 +10,12 @@ import dev.pando.FileStateMachine;
 import dev.pando.Host;
 import dev.pando.MachineType;
 import dev.pando.Member;
+import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.cli.output.BackupFile;
 import dev.pando.cli.support.PandoFacade;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -236,7 +238,9 @@ final class CheckpointFilesTest {
         run(0, "repair", data, "--group", "a");
         run(0, "recover", "--data", data, "--group", "a", "--yes");
 
-        try (Host host = openHost()) {
+        try (Host host = openHost();
+                PandoClient client = PandoClient.connect(List.of(host.address()), RealClock.TIMEOUT)) {
+            client.group("a").close(); // waits until the fleet has given the name to the recovered cluster
             assertHasBothNotes(host.member("a").orElseThrow());
             assertHasBothNotes(host.member("b").orElseThrow());
         }
