@@ -3,6 +3,7 @@ package dev.pando.testkit.recovery;
 import dev.pando.Readiness;
 import dev.pando.Recovery;
 import dev.pando.Status;
+import dev.pando.core.InvariantViolation;
 import dev.pando.core.RaftCore;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
@@ -236,6 +237,9 @@ final class Node implements SimulatedMachine.Owner {
 
     @Override
     public void broke(SimulatedMachine broken, Throwable thrown) {
+        if (thrown instanceof InvariantViolation && generation != null && generation.isCompromised) {
+            return; // the member has noticed that the logs have diverged, and stops
+        }
         site.violated(new Violation("Simulation", "a task on " + this + " threw " + thrown, thrown));
     }
 
