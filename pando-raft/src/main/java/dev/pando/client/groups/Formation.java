@@ -78,7 +78,7 @@ record Formation(Census census) {
                         .thenComparing(host -> host.lineage().isDissolved()
                                 || found.stream().anyMatch(other -> other.succeeds(host.fleet())))
                         .thenComparing(host -> !host.lineage().isDeclared())
-                        .thenComparing(host -> !host.details().isEstablished())
+                        .thenComparing(host -> found.stream().noneMatch(other -> other.fleet().equals(host.fleet()) && other.details().isEstablished()))
                         .thenComparing(host -> !host.hasQuorum())
                         .thenComparing(host -> found.stream()
                                 .noneMatch(other -> other.fleet().equals(host.fleet()) && other.replicas() > 0))

@@ -56,7 +56,7 @@ final class Enrolment {
     /** Whether the replica was resumed after a failure, and has not enrolled the host since. */
     private boolean hasRetriedReplica;
 
-    /** A host of the same fleet that had a quorum when it was last asked; null if none had. Read by any thread. */
+    /** A host of this fleet that had a quorum when last asked, preferably the controller; or null. Read by any thread. */
     private volatile @Nullable HostInfo hostWithQuorum;
 
     private long nextRepairNanos;
@@ -201,7 +201,9 @@ final class Enrolment {
     /** A metadata group that went back to before a member joined never contacts it, so the host must join again. */
     private boolean isForgotten(@Nullable ReplicaView replica) {
         LocalMember member = replica == null ? null : replica.member();
-        return member != null && member.term().leader().isEmpty() && isUnknown() && formerAddress().isEmpty();
+        HostInfo other = hostWithQuorum;
+        boolean reachesLeader = other != null && other.details().isController();
+        return member != null && member.term().leader().isEmpty() && reachesLeader && formerAddress().isEmpty();
     }
 
     /** @param other null if the host did not respond */
@@ -211,7 +213,8 @@ final class Enrolment {
                 && other.hasQuorum()
                 && other.fleet().equals(fleet())
                 && other.address().equals(address)) {
-            hostWithQuorum = other;
+            boolean keepsController = before != null && before.details().isController() && !before.address().equals(address);
+            hostWithQuorum = keepsController ? before : other;
         } else if (before != null && before.address().equals(address)) {
             hostWithQuorum = null;
         }

@@ -27,7 +27,9 @@ final class ScriptedFleet {
 
     final Site site;
     final Disks disks;
-    private final Oracle oracle;
+    final LastCopyCheck lastCopies;
+    final Oracle oracle;
+
     private final List<String> events = new ArrayList<>();
 
     /** Starts a first host and others that join it, and writes the number 1 to a new group. */
@@ -42,7 +44,8 @@ final class ScriptedFleet {
             }
         });
         oracle = new Oracle(site);
-        disks = new Disks(site, oracle, new LastCopyCheck(site, oracle));
+        lastCopies = new LastCopyCheck(site, oracle);
+ disks = new Disks(site, oracle, lastCopies);
         site.addHost().start();
         addHosts(hosts - 1);
         run(via(host(0)).ensure(List.of(GROUP), replicas));
@@ -65,6 +68,19 @@ final class ScriptedFleet {
             added.start();
         }
         pass(8);
+    }
+
+    /** Returns a new machine with a copy of the host's disk, without starting it. */
+    OperatedHost copyOf(OperatedHost host) {
+        OperatedHost copy = site.addHost();
+        disks.install(disks.snapshot(host), copy);
+        return copy;
+    }
+
+    /** Throws unless the remedies end in a healthy fleet. */
+    void followRemedies(OperatedHost entry) {
+        Tools tools = new Tools(site, via(entry), disks, new Backups(), List.of());
+        new WayOut(tools, new Traffic(site, new ResponseChecks(site, oracle)), entry).follow();
     }
 
     Commands via(OperatedHost host) {

@@ -1,0 +1,47 @@
+package dev.pando.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.testkit.shrink.Shrinker;
+import dev.pando.testkit.shrink.Shrunk;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+final class FleetOperatorSeedsTest {
+    private static final SimulationOptions OPTIONS = SimulationOptions.DEFAULT.operator(true).groups(3).members(3, 5);
+
+    @Test
+    void seedsPassAndBringLostHostsBackAfterARecovery() {
+        List<SimulationResult> results = LongStream.rangeClosed(1, 5).mapToObj(seed -> Simulation.run(OPTIONS, seed)).toList();
+
+        assertThat(results).allSatisfy(result -> assertThat(result.violation()).isNull());
+        assertThat(results).anySatisfy(result -> assertThat(result.reached()).containsKeys("RECOVERY_RAN", "LOST_HOST_RETURNED"));
+    }
+
+    @Test
+    void runShrinksToFewerFaultsAndReplaysExactly() {
+        SimulationResult whole = failAtRecovery(OPTIONS);
+
+        Shrunk shrunk = new Shrinker(FleetOperatorSeedsTest::failAtRecovery, 20, () -> true).shrink(OPTIONS, whole);
+
+        assertThat(shrunk.result().virtualNanos()).isLessThan(whole.virtualNanos());
+        assertThat(shrunk.result().faults()).hasSizeLessThan(whole.faults().size());
+        assertThat(failAtRecovery(shrunk.options()).traceHash()).isEqualTo(shrunk.result().traceHash());
+    }
+
+    @Test
+    void seedDeterminesTheRun() {
+        assertThat(Simulation.run(OPTIONS, 3)).isEqualTo(Simulation.run(OPTIONS, 3));
+    }
+
+    /** Treats a recovery as a violation, to give the shrinker something to keep. */
+    private static SimulationResult failAtRecovery(SimulationOptions options) {
+        SimulationResult run = Simulation.run(options, 3);
+        Violation violation = run.reached().containsKey("RECOVERY_RAN") ? new Violation("Test", "a recovery ran") : null;
+        return new SimulationResult(run.seed(), violation, run.members(), run.virtualNanos(), run.operations(), run.leaderChanges(),
+                run.plannedFaults(), run.faults(), run.reached(), run.traceHash());
+    }
+}

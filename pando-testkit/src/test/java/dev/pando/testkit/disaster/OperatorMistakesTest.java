@@ -1,0 +1,45 @@
+package dev.pando.testkit.disaster;
+
+import static dev.pando.testkit.disaster.ScriptedFleet.GROUP;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The shortest forms of the failures that seeds with an operator have shown. */
+@Tag("slow")
+final class OperatorMistakesTest {
+    @Test
+    void copyOfTheOnlyMetadataVoterStopsOnceItReachesItsOriginal() {
+        ScriptedFleet fleet = new ScriptedFleet(1, 1);
+        OperatedHost copy = fleet.copyOf(fleet.host(0));
+        fleet.site.cutOff(List.of(copy));
+        copy.start();
+        fleet.pass(8);
+        fleet.write(copy, 2);
+
+        fleet.site.reconnect(List.of(copy));
+        fleet.pass(5);
+
+        assertThat(fleet.host(0).member(GROUP)).isPresent();
+        assertThat(copy.member(GROUP)).isEmpty();
+    }
+
+    @Test
+    void hostRejoinsMetadataThatWentBackToBeforeItsMemberJoined() {
+        ScriptedFleet fleet = new ScriptedFleet(1, 1);
+        fleet.addHosts(1);
+        OperatedHost voter = fleet.host(0);
+        Disks.Image before = fleet.disks.snapshot(voter);
+        fleet.disks.wipe(fleet.host(1));
+        fleet.host(1).start();
+        fleet.pass(8);
+
+        fleet.disks.install(before, voter);
+        voter.start();
+        fleet.pass(25);
+
+        fleet.run(fleet.via(fleet.host(1)).ensure(List.of(GROUP), 2));
+    }
+}
