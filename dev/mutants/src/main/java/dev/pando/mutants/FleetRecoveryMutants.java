@@ -24,7 +24,7 @@ final class FleetRecoveryMutants {
             mutant("disaster-wiped-host-forms-a-fleet", "A host that has lost its disk forms a second fleet before its own can claim it.",
                     RAFT.edit("runtime/fleet/FleetServer", "if (!agent.isStandalone() || !host.views().isEmpty()) {", "if (true) {")),
             mutant("disaster-reused-address-merges-fleets", "An ensure that reaches an unrelated host merges two established fleets.",
-                    RAFT.edit("fleet/metadata/Metadata", "return !groups.isEmpty() && (isRebuilt", "return false && (isRebuilt"),
+                    RAFT.edit("fleet/metadata/Metadata", "return !groups.isEmpty()", "return false"),
                     RAFT.edit("client/groups/FleetClient", "fleets > 1", "false")),
             mutant("disaster-rebuilt-copy-takes-the-fleet", "Healthy hosts follow a fleet that was rebuilt from a copy of one of them.",
                     RAFT.edit("runtime/fleet/Rebuilder", "if (host.details().hasMoved()) {", "if (false) {")),

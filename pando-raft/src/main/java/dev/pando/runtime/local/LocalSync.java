@@ -1,5 +1,6 @@
 package dev.pando.runtime.local;
 
+import java.util.LinkedHashMap;
 import dev.pando.InterruptedOperationException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
@@ -45,8 +46,8 @@ public final class LocalSync implements Sync {
     /** Barriers that have no ReadIndex request yet, keyed by whether a lease read suffices. */
     private final Map<Boolean, List<CompletableFuture<Long>>> queued = new HashMap<>();
 
-    /** Batches of barriers whose ReadIndex request is in flight. */
-    private final Set<List<CompletableFuture<Long>>> inFlight = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** Batches of barriers whose ReadIndex request is in flight, by their first barrier. Ordered for the simulator. */
+    private final Map<CompletableFuture<Long>, List<CompletableFuture<Long>>> inFlight = new LinkedHashMap<>();
 
     private @Nullable RaftException closed;
 
@@ -139,7 +140,7 @@ public final class LocalSync implements Sync {
             if (batch == null) {
                 return; // the member has stopped
             }
-            inFlight.add(batch);
+            inFlight.put(batch.get(0), batch);
         }
         requestReadIndex(batch, leaseSuffices, node.config().electionTimeoutNanos() / 200);
     }
@@ -165,7 +166,7 @@ public final class LocalSync implements Sync {
 
     private void forget(List<CompletableFuture<Long>> batch) {
         synchronized (lock) {
-            inFlight.remove(batch);
+            inFlight.remove(batch.get(0));
         }
     }
 
@@ -243,7 +244,7 @@ public final class LocalSync implements Sync {
             closed = cause;
             awaiting.values().forEach(waiting::addAll);
             queued.values().forEach(waiting::addAll);
-            inFlight.forEach(waiting::addAll);
+            inFlight.values().forEach(waiting::addAll);
             awaiting.clear();
             queued.clear();
             inFlight.clear();

@@ -13,6 +13,12 @@ final class FleetFacts {
     /** The fleet that this one was rebuilt from. */
     @Nullable FleetFacts predecessor;
 
+    /** The host on whose copy this fleet was rebuilt, if any. */
+    @Nullable OperatedHost original;
+
+    /** When that host was last in contact with a quorum of the predecessor, after the rebuild; or 0. */
+    long originalWorkedNanos;
+
     /** The highest index that a replica of the metadata group has applied. */
     long index;
 

@@ -98,6 +98,7 @@ public final class FleetSimulation implements OperatorFaults.Operator {
 
     public void runWorkload(int maxCalls, long nanos) {
         traffic.begin(maxCalls);
+ oracle.onMember(traffic::useNewMember);
         site.pass(nanos);
     }
 

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +32,7 @@ final class Oracle {
     private final Map<ClusterId, ClusterFacts> clusters = new LinkedHashMap<>();
     private final Map<ClusterId, FleetFacts> fleets = new HashMap<>();
     private final Map<OperatedHost, HostWatch> watches = new HashMap<>();
+ private BiConsumer<OperatedHost, String> onMember = (host, group) -> {};
 
     Oracle(Site site) {
         this.site = site;
@@ -60,6 +62,11 @@ final class Oracle {
         successor.acknowledged.or(predecessor.guaranteed(survivor.directory.stored.getOrDefault(predecessor, new BitSet())));
         site.log(survivor, "has recovered " + predecessor + " as " + to);
         site.reached.reached(Situation.RECOVERY_RAN);
+    }
+
+    /** Sets the listener for each member that a host starts to run. */
+    void onMember(BiConsumer<OperatedHost, String> listener) {
+        onMember = listener;
     }
 
     void samplePeriodically() {
@@ -93,6 +100,11 @@ final class Oracle {
         }
         directory.metadataIndex = Math.max(directory.metadataIndex, member.briefStatus().appliedIndex());
         fleet.index = Math.max(fleet.index, directory.metadataIndex);
+        for (FleetFacts rebuilt : fleets.values()) {
+            if (rebuilt.original == host && rebuilt.predecessor == fleet && member.readiness().isReady()) {
+                rebuilt.originalWorkedNanos = site.now();
+            }
+        }
     }
 
     /**
@@ -104,6 +116,7 @@ final class Oracle {
         FleetFacts former = host.directory.fleet;
         if (former != null) {
             formed.predecessor = former;
+ formed.original = host.directory.original;
             formed.inherit(former, host.directory.metadataIndex, site.now());
             site.reached.reached(Situation.RECOVERY_RAN);
             site.reached.reached(Situation.FLEET_REBUILT);
@@ -127,10 +140,15 @@ final class Oracle {
     /** After a merge, the operator of either fleet can move and delete the groups of the other. */
     private void checkMayEnter(OperatedHost host, FleetFacts entered) {
         FleetFacts left = host.directory.fleet;
-        if (left == null || left.root() == entered.root() || confirmations.has(Confirmations.Kind.MERGE)) {
+        if (left == null || confirmations.has(Confirmations.Kind.MERGE)) {
             return;
         }
-        if (isEstablished(left) && isEstablished(entered)) {
+        boolean followsCopy = entered.predecessor == left && site.now() - entered.originalWorkedNanos < GRACE_NANOS / 2;
+        if (followsCopy) {
+            site.violated(new Violation("FleetsStayApart", host + " has left the working " + left + " for " + entered
+                    + ", which was rebuilt from a copy of " + entered.original));
+        }
+        if (left.root() != entered.root() && isEstablished(left) && isEstablished(entered)) {
             site.violated(new Violation("FleetsStayApart", host + " has moved from " + left + " to the unrelated " + entered
                     + "; both had groups, and the operator requested no merge"));
         }
@@ -167,6 +185,7 @@ final class Oracle {
             fleet.grant(cluster, site.now());
         }
         cluster.hasRun = true;
+ onMember.accept(host, cluster.group);
     }
 
     /** A transfer that nothing allows becomes a violation once a client misses a write because of it. */

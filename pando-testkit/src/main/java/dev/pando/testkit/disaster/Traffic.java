@@ -49,6 +49,14 @@ final class Traffic {
         return completed;
     }
 
+    /** Uses a member as soon as it runs, as a service on its host would. A wrong member may not run for long. */
+    void useNewMember(OperatedHost host, String group) {
+        if (callsLeft > 0) {
+            callsLeft--;
+            site.schedule(0, () -> callMember(host, group, random.nextBoolean()));
+        }
+    }
+
     private void callAtRandom() {
         if (callsLeft == 0) {
             return;
