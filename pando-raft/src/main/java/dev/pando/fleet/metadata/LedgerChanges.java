@@ -40,7 +40,9 @@ record LedgerChanges(Metadata state, GroupChanges groups) {
         state.hosts().values().stream()
                 .filter(host -> !origin.survivors().contains(host.address()))
                 .forEach(ledger::addLostHost);
-        return state.withLedger(ledger);
+        Metadata rebuilt = state.withLedger(ledger);
+        predecessor.running().map(OperationRecord::goal).forEach(new GroupChanges(rebuilt)::release);
+        return rebuilt;
     }
 
     private static void copyEvidence(Ledger from, Ledger to) {

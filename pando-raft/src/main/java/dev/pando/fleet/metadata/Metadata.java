@@ -88,6 +88,11 @@ public record Metadata(
                 && find(name, cluster).isEmpty();
     }
 
+    /** Returns whether a running operation is deleting a cluster's files. */
+    public boolean isBeingDeleted(ClusterId cluster) {
+        return running().map(OperationRecord::goal).anyMatch(goal -> goal.deletes() && goal.clusters().contains(cluster));
+    }
+
     public boolean hasTombstone(ClusterId cluster) {
         return ledger.filter(known -> known.tombstones().contains(cluster)).isPresent();
     }
@@ -169,11 +174,15 @@ public record Metadata(
                 || !successionOf(first.cluster()).predecessors().isEmpty();
     }
 
-    /** Returns the state with only some names, and without its operations. */
+    /** Returns the state with only some names, and with no operations but the running restores. */
     public Metadata excerpt(Collection<String> names) {
         Map<String, List<GroupRecord>> selected = new TreeMap<>();
         names.forEach(name -> selected.put(name, named(name)));
-        return new Metadata(index, term, removals, lineage, hosts, selected, bindings, Set.of(), Map.of(), ledger);
+        Map<Long, OperationRecord> restores = new LinkedHashMap<>();
+        running()
+                .filter(operation -> operation.goal().kind() == Goal.Kind.RESTORE)
+                .forEach(restore -> restores.put(restore.token(), restore));
+        return new Metadata(index, term, removals, lineage, hosts, selected, bindings, Set.of(), restores, ledger);
     }
 
     public Stream<OperationRecord> running() {

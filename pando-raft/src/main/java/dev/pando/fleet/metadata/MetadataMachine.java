@@ -212,6 +212,9 @@ public final class MetadataMachine
         other.operations()
                 .values()
                 .forEach(operation -> operations.add(operation.token(), operation.goal(), operation.progress()));
+        if (ledger != null) {
+            operations.spareRecordedClusters();
+        }
     }
 
     private void setLineage(Lineage lineage) {

@@ -55,6 +55,10 @@ record NameChanges(Metadata state, Ledger ledger, GroupChanges groups) {
             throw new NotDoneException("Another caller has just changed which cluster owns the name '" + name
                     + "'. Nothing has changed. List the groups again.");
         }
+        if (state.isBeingDeleted(chosen)) {
+            throw new NotDoneException("Cluster " + chosen + " of group '" + name
+                    + "' is being deleted. Nothing has changed. When that operation has ended, list the groups again.");
+        }
         new OperationChanges(state, groups).withdraw(Set.of(name));
         List<ClusterId> replaced =
                 owners.stream().filter(owner -> !owner.equals(chosen)).toList();

@@ -2,6 +2,7 @@ package dev.pando.fleet.metadata;
 
 import dev.pando.Fleet;
 import dev.pando.NotDoneException;
+import dev.pando.core.membership.ClusterId;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -60,16 +61,25 @@ record OperationChanges(Metadata state, GroupChanges groups) {
             if (goal.creates() && !Collections.disjoint(goal.names(), names)) {
                 Set<String> rest = new LinkedHashSet<>(goal.names());
                 rest.removeAll(names);
-                state.operations()
-                        .put(
-                                earlier.token(),
-                                new OperationRecord(
-                                        earlier.token(),
-                                        earlier.id(),
-                                        goal.with(rest, goal.clusters()),
-                                        earlier.progress()));
+                setGoal(earlier, goal.with(rest, goal.clusters()));
             }
         }
+    }
+
+    /** A merge keeps a cluster that only one fleet has deleted, so that deletion must not go on to remove its files. */
+    void spareRecordedClusters() {
+        for (OperationRecord operation : state.running().toList()) {
+            Goal goal = operation.goal();
+            if (goal.deletes()) {
+                Set<ClusterId> rest = new LinkedHashSet<>(goal.clusters());
+                goal.names().stream().flatMap(name -> state.named(name).stream()).map(GroupRecord::cluster).forEach(rest::remove);
+                setGoal(operation, goal.with(goal.names(), rest));
+            }
+        }
+    }
+
+    private void setGoal(OperationRecord operation, Goal goal) {
+        state.operations().put(operation.token(), new OperationRecord(operation.token(), operation.id(), goal, operation.progress()));
     }
 
     void add(long token, Goal goal, Progress progress) {

@@ -228,9 +228,7 @@ final class Reconciler {
         if (!state.isDeleted(replica.group(), replica.cluster())) {
             return host.trash(replica, "The replica was removed from its group while this host was out of contact.");
         }
-        boolean isBeingDeleted = state.running()
-                .anyMatch(operation -> operation.goal().deletes()
-                        && operation.goal().clusters().contains(replica.cluster()));
+        boolean isBeingDeleted = state.isBeingDeleted(replica.cluster());
         boolean isRecorded = state.hasTombstone(replica.cluster());
         boolean isAbandoned = replica.state() == HostedGroup.State.STARTING && (isRecorded || wasInContact);
         if (isBeingDeleted || isAbandoned) {

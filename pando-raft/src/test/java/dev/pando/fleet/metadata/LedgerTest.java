@@ -131,6 +131,35 @@ final class LedgerTest {
     }
 
     @Test
+    void rebuildDuringARestoreReturnsTheNameToTheLostCluster() {
+        fleet.accept(new Command.Submit(
+                -1, Goal.restore(Map.of("g", new Goal.Upload(1, List.of("a:1"), 0)), 1, Set.of(OLD.cluster()))));
+        Replica rebuilt = new Replica(2);
+
+        rebuilt.accept(new Command.Rebuild(Origin.NONE, fleet.state().excerpt(List.of("g"))));
+
+        assertThat(rebuilt.state().owners("g")).containsExactly(OLD.cluster());
+    }
+
+    @Test
+    void clusterCannotBeAdoptedWhileItsFilesAreBeingDeleted() {
+        fleet.accept(new Command.Submit(-1, Goal.deletion(List.of("g"))));
+
+        assertThat(fleet.apply(assign(OLD))).contains("is being deleted");
+        assertThat(owners()).isEmpty();
+    }
+
+    @Test
+    void mergeEndsTheDeletionOfAClusterThatTheOtherFleetUses() {
+        fleet.accept(new Command.Submit(-1, Goal.deletion(List.of("g"))));
+
+        absorb(fleetWithOldCluster(2));
+
+        assertThat(owners()).containsExactly(OLD.cluster());
+        assertThat(fleet.state().isBeingDeleted(OLD.cluster())).isFalse();
+    }
+
+    @Test
     void removedHostIsRecordedUntilItReturns() {
         fleet.accept(new Command.RemoveHost("a:1"));
         assertThat(fleet.state().ledger().orElseThrow().lostHosts())

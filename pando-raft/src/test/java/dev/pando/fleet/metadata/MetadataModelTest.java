@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Sends random commands to three fleets that may merge, and delays, reorders and repeats them. After each command, the
  * result and the whole state must be those of the {@link MetadataModel}. The fleets stay below protocol level 4;
- * {@link LedgerTest} covers the rest.
+ * {@link LedgerInvariantsTest} covers the rest.
  */
 final class MetadataModelTest {
     private static final int SEEDS = 210;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -60,6 +61,44 @@ final class RandomCommands {
                     default -> operationCommand(own);
                 };
         return oneIn(4) ? new Command.Fenced(Math.max(0, own.term() + random.nextInt(-1, 2)), command) : command;
+    }
+
+    /** Like {@link #next}, with the commands of protocol level 4 except for a rebuild. */
+    Command nextWithLedger(Metadata own, List<Metadata> others) {
+        GroupRecord known = group(own);
+        Lineage other = any(others).lineage();
+        return switch (random.nextInt(24)) {
+            case 0 -> new Command.Upgrade();
+            case 1, 2, 3 -> new Command.Import(List.of(claim(own), claim(own)));
+            case 4, 5 -> new Command.Assign(known.name(), known.cluster(), Set.copyOf(own.owners(known.name())));
+            case 6 -> oneIn(4) ? new Command.Cede(other) : new Command.Invite(any(HOSTS), other.id());
+            case 7 -> new Command.MarkCopy(oneIn(4) ? other.id() : own.lineage().id(), oneIn(2));
+            case 8 -> new Command.Submit(anyToken(), restoreOver(known));
+            default -> next(own, others);
+        };
+    }
+
+    Command.Rebuild rebuild(Metadata predecessor) {
+        Origin.Relocation moved = new Origin.Relocation(predecessor.lineage().id(), member(), any(HOSTS));
+        Origin origin = new Origin(some(HOSTS), oneIn(2) ? List.of(moved) : List.of(), false);
+        return new Command.Rebuild(origin, predecessor.excerpt(predecessor.groups().keySet()));
+    }
+
+    private Goal restoreOver(GroupRecord lost) {
+        return Goal.restore(Map.of(lost.name(), new Goal.Upload(1, some(HOSTS), 0)), 3, Set.of(lost.cluster()));
+    }
+
+    /** Returns the claim of a cluster that was found on a host, or recovered from another. */
+    private Command.Claim claim(Metadata own) {
+        GroupRecord rival = group(own);
+        ClusterId cluster = cluster(rival.name(), random.nextInt(FLEETS + 1));
+        GroupRecord group = roster(rival.name(), cluster).asOrphan(oneIn(6));
+        boolean mayHaveOwned = oneIn(3);
+        if (oneIn(2) || cluster.equals(rival.cluster())) {
+            return new Command.Claim(group, mayHaveOwned, Succession.NONE, Optional.empty());
+        }
+        Succession recovery = new Succession(List.of(rival.cluster()), some(HOSTS), mayHaveOwned);
+        return new Command.Claim(group, mayHaveOwned, recovery, oneIn(3) ? Optional.empty() : Optional.of(rival));
     }
 
     /** A dissolution is rare, because the fleet then rejects every other command. */
