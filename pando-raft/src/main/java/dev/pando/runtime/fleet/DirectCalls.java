@@ -78,9 +78,12 @@ final class DirectCalls {
                 binding -> group.submit(new Command.Abandon(binding.cluster())));
     }
 
-    /** Frees a name whose last replica was discarded. The hosts are asked twice, because a moving group can elude one round. */
-    CompletableFuture<Boolean> forgetIfGone(MetadataGroup group, Hosts hosts, String name) {
-        List<GroupRecord> clusters = group.state().active(name);
+    /** Frees a name whose owner's last replica was discarded. The hosts are asked twice, because a moving group can elude one round. */
+    CompletableFuture<Boolean> forgetIfGone(MetadataGroup group, Hosts hosts, String name, ClusterId discarded) {
+        boolean isOnlyCandidate = discarded.equals(ClusterId.UNKNOWN) && group.state().named(name).size() == 1;
+        List<GroupRecord> clusters = group.state().active(name).stream()
+                .filter(owner -> isOnlyCandidate || owner.cluster().equals(discarded))
+                .toList();
         List<String> all = Stream.concat(
                         group.state().hosts().keySet().stream()
                                 .filter(address -> !group.state().isDrained(address)),

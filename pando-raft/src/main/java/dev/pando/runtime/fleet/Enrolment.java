@@ -50,6 +50,7 @@ final class Enrolment {
     private final List<String> seeds;
 
     private @Nullable CompletableFuture<Discovered> discovery;
+    private CompletableFuture<?> untrashing = completedFuture(true);
     private boolean isBootstrapping;
     private boolean isLaunching;
 
@@ -172,6 +173,9 @@ final class Enrolment {
             return async.onLoop(host.purge(replica))
                     .thenCompose(purged ->
                             host.view(GroupNames.METADATA) == null ? Async.succeeds(advance()) : completedFuture(true));
+        }
+        if (replica == null && untrashing.isDone() && isReplicaSetAside()) {
+            untrashing = async.onLoop(host.untrash(GroupNames.METADATA, fleet()));
         }
         forgottenSteps = isForgotten(replica) ? forgottenSteps + 1 : 0;
         if (replica != null && forgottenSteps > RETRY_ELECTIONS) {
@@ -353,7 +357,7 @@ final class Enrolment {
         ClusterId id = new ClusterId(
                 resources.environment().random(), resources.environment().random());
         ReplicaView old = host.view(GroupNames.METADATA);
-        return (old == null ? completedFuture(true) : async.onLoop(host.purge(old)))
+        return (old == null ? completedFuture(true) : async.onLoop(setAside(old)))
                 .thenCompose(purged -> run(Operation.START, id, List.of()))
                 .thenCompose(started -> {
                     LocalMember member = Objects.requireNonNull(Objects.requireNonNull(host.view(GroupNames.METADATA))
@@ -369,6 +373,22 @@ final class Enrolment {
                     return true;
                 })
                 .whenComplete((done, failure) -> isBootstrapping = false);
+    }
+
+    /** The replica may hold the last record of the fleet's names, which must outlast an interrupted rebuild. */
+    private CompletableFuture<?> setAside(ReplicaView replica) {
+        return hasFleet() && replica.cluster().equals(fleet())
+                ? host.trash(replica, "The fleet was rebuilt.")
+                : host.purge(replica);
+    }
+
+    /** Returns whether the replica that an unfinished rebuild has set aside has yet to resume. */
+    boolean isUndoingRebuild() {
+        return isReplicaSetAside() || !untrashing.isDone();
+    }
+
+    private boolean isReplicaSetAside() {
+        return hasFleet() && resources.directory().trash().find(GroupNames.METADATA, fleet()).isPresent();
     }
 
     private CompletableFuture<Boolean> run(Operation operation, ClusterId cluster, List<String> via) {

@@ -1,7 +1,5 @@
 package dev.pando.runtime.fleet;
 
-import dev.pando.fleet.protocol.NoResponseException;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.Fleet;
 import dev.pando.Member;
@@ -18,6 +16,7 @@ import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Hosts;
+import dev.pando.fleet.protocol.NoResponseException;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
@@ -41,8 +40,10 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /**
  * Runs a host's part in its fleet on one loop, which may block. Any thread may call the public methods. A standalone
@@ -176,11 +177,17 @@ public final class FleetAgent implements Hosts {
                         cluster -> requests.run(() -> attached.group.submit(new Command.Forget(group, cluster)))));
     }
 
-    /** Frees a group's name if no host has a replica left. Does not fail. */
-    public CompletableFuture<Boolean> onDiscarded(String group) {
+    /** Runs the discarding of a replica, and frees the name if that was its owner's last one. */
+    public CompletableFuture<Boolean> discard(String group, Supplier<CompletableFuture<Void>> discarding) {
+        ReplicaView replica = host.view(group);
+        ClusterId cluster = replica == null ? ClusterId.UNKNOWN : replica.cluster();
+        return discarding.get().thenCompose(done -> onDiscarded(group, cluster));
+    }
+
+    private CompletableFuture<Boolean> onDiscarded(String group, ClusterId cluster) {
         return !enrolment.hasFleet()
                 ? completedFuture(false)
-                : Async.succeeds(requests.run(() -> direct.forgetIfGone(metadata(), this, group)));
+                : Async.succeeds(requests.run(() -> direct.forgetIfGone(metadata(), this, group, cluster)));
     }
 
     /** Completes when callers may use a new replica. The caller completes the future itself if the replica stops. */
@@ -280,6 +287,21 @@ public final class FleetAgent implements Hosts {
     MetadataGroup metadata() {
         return group().orElseThrow(() -> new NoLeaderException(
                 resources.address() + ": " + (isStandalone() ? "The host belongs to no fleet." : enrolment.problem())));
+    }
+
+    /** Like {@link #metadata}, but waits some time for a replica that is about to start. */
+    CompletableFuture<MetadataGroup> awaitMetadata() {
+        long endNanos = async.loop().nanoTime() + ENROL_ELECTIONS * resources.electionNanos();
+        return async.retry(
+                () -> {
+                    attach();
+                    return completedFuture(metadata());
+                },
+                failure -> isLoadingMetadata() && async.loop().nanoTime() - endNanos < 0);
+    }
+
+    private boolean isLoadingMetadata() {
+        return !hasResumed || enrolment.isUndoingRebuild();
     }
 
     Metadata state() {

@@ -2,6 +2,7 @@ package dev.pando.runtime.host;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.Failures;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.storage.host.ReplicaRecord;
@@ -42,8 +43,11 @@ final class HostTrash {
         this.agedUntilMs = monotonicMs();
     }
 
+    /** Leaves out the replicas of the metadata group, which only the host itself can take back. */
     List<TrashEntry> entries() {
-        return trash.entries(host.environment.wallClockMs(loop));
+        return trash.entries(host.environment.wallClockMs(loop)).stream()
+                .filter(entry -> !entry.group().equals(GroupNames.METADATA))
+                .toList();
     }
 
     /** Moves a replica that has stopped to the trash, on the calling thread. */
@@ -55,6 +59,9 @@ final class HostTrash {
                     "The files of group '{}' may lack its last writes: {}", replica.group(), Failures.messageOf(e));
         }
         TrashEntry entry = trash.add(replica, reason, host.environment.wallClockMs(loop));
+        if (entry.group().equals(GroupNames.METADATA)) {
+            return;
+        }
         host.log.logLimited(
                 Level.WARN,
                 "The replica of group '{}' was moved to the trash in {}. {} It is kept for {} days, unless the disk"

@@ -43,7 +43,7 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
                 LocalMember unused = running(request);
                 yield host.delete(group);
             }
-            case DISCARD -> discard(request).thenCompose(done -> host.resources.fleet.onDiscarded(group));
+            case DISCARD -> host.resources.fleet.discard(group, () -> discard(request));
             case LEAVE -> running(request).leaveAsync();
             case LEAD -> {
                 LocalMember local = running(request);

@@ -125,6 +125,11 @@ final class OperatedHost {
         return runtime != null;
     }
 
+    /** Returns the host, which must be up. */
+    HostRuntime runtime() {
+        return Objects.requireNonNull(runtime);
+    }
+
     boolean isSupervised() {
         return isSupervised;
     }
