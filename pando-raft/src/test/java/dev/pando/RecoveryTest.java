@@ -90,9 +90,12 @@ final class RecoveryTest {
     void clientWithAddressesOfTwoClustersFailsAndNamesBoth() {
         try (Member one = options("1").start(":0");
                 Member other = options("2").start(":0")) {
-            assertThatThrownBy(() -> PandoClient.connect(List.of(one.self().address(), other.self().address())))
+            assertThatThrownBy(() -> PandoClient.connect(
+                            List.of(one.self().address(), other.self().address())))
                     .isInstanceOf(NotDoneException.class)
-                    .hasMessageContainingAll(one.status().cluster().toString(), other.status().cluster().toString());
+                    .hasMessageContainingAll(
+                            one.status().cluster().toString(),
+                            other.status().cluster().toString());
         }
     }
 

@@ -30,7 +30,10 @@ final class DisplacedMemberTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
     private RaftOptions options(String name) {
-        return Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).segmentBytes(64 << 10).dataDir(dir.resolve(name));
+        return Raft.options()
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                .segmentBytes(64 << 10)
+                .dataDir(dir.resolve(name));
     }
 
     @Test
@@ -41,7 +44,8 @@ final class DisplacedMemberTest {
                 Member second = options("b").join(lost, List.of(first.self().address()))) {
             second.log().append("precious".getBytes(UTF_8));
         }
-        assertThat(cli.run("recover", "--data", dir.resolve("a").toString(), "--yes")).isZero();
+        assertThat(cli.run("recover", "--data", dir.resolve("a").toString(), "--yes"))
+                .isZero();
         assertThat(cli.out()).contains("gives up member", lost);
         String data = dir.resolve("b").toString();
 
@@ -52,7 +56,8 @@ final class DisplacedMemberTest {
                     .withCauseInstanceOf(InvalidDataException.class);
 
             assertThat(cli.run("recover", "--data", data)).isZero();
-            assertThat(cli.out()).contains("gives up cluster " + recovered.status().cluster());
+            assertThat(cli.out())
+                    .contains("gives up cluster " + recovered.status().cluster());
         }
         assertThat(cli.run("dump", data)).isZero();
         assertThat(cli.out()).contains("precious");

@@ -85,7 +85,18 @@ public record SimulationOptions(
             PlanLimits plan,
             int groups,
             boolean standalone) {
-        this(minMembers, maxMembers, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, groups, standalone, false);
+        this(
+                minMembers,
+                maxMembers,
+                faultTime,
+                maxOperationsPerSecond,
+                faults,
+                often,
+                logUse,
+                plan,
+                groups,
+                standalone,
+                false);
     }
 
     /** Creates options whose hosts, if there are groups, form a fleet. */
@@ -126,7 +137,17 @@ public record SimulationOptions(
 
     public SimulationOptions faultTime(Duration time) {
         return new SimulationOptions(
-                minMembers, maxMembers, time, maxOperationsPerSecond, faults, often, logUse, plan, groups, standalone, operator);
+                minMembers,
+                maxMembers,
+                time,
+                maxOperationsPerSecond,
+                faults,
+                often,
+                logUse,
+                plan,
+                groups,
+                standalone,
+                operator);
     }
 
     public SimulationOptions operationsPerSecond(int max) {
@@ -145,7 +166,8 @@ public record SimulationOptions(
                 logUse,
                 plan,
                 groups,
-                standalone, operator);
+                standalone,
+                operator);
     }
 
     public SimulationOptions often(Set<FaultKind> kinds) {
@@ -159,7 +181,8 @@ public record SimulationOptions(
                 logUse,
                 plan,
                 groups,
-                standalone, operator);
+                standalone,
+                operator);
     }
 
     public SimulationOptions logUse(LogUse use) {
@@ -173,7 +196,8 @@ public record SimulationOptions(
                 use,
                 plan,
                 groups,
-                standalone, operator);
+                standalone,
+                operator);
     }
 
     public SimulationOptions plan(PlanLimits limits) {
@@ -187,7 +211,8 @@ public record SimulationOptions(
                 logUse,
                 limits,
                 groups,
-                standalone, operator);
+                standalone,
+                operator);
     }
 
     public SimulationOptions groups(int count) {
@@ -201,7 +226,8 @@ public record SimulationOptions(
                 logUse,
                 plan,
                 count,
-                standalone, operator);
+                standalone,
+                operator);
     }
 
     /** @since 0.3 */
@@ -216,12 +242,23 @@ public record SimulationOptions(
                 logUse,
                 plan,
                 groups,
-                withoutFleet, operator);
+                withoutFleet,
+                operator);
     }
 
     /** @since 0.4 */
     public SimulationOptions operator(boolean withOperator) {
         return new SimulationOptions(
-                minMembers, maxMembers, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, groups, standalone, withOperator);
+                minMembers,
+                maxMembers,
+                faultTime,
+                maxOperationsPerSecond,
+                faults,
+                often,
+                logUse,
+                plan,
+                groups,
+                standalone,
+                withOperator);
     }
 }

@@ -14,10 +14,14 @@ final class ClusterOperatorSeedsTest {
 
     @Test
     void seedsPassAndMostBringALostMemberBackAfterARecovery() {
-        List<SimulationResult> results = LongStream.rangeClosed(1, 12).mapToObj(seed -> Simulation.run(OPTIONS, seed)).toList();
+        List<SimulationResult> results = LongStream.rangeClosed(1, 12)
+                .mapToObj(seed -> Simulation.run(OPTIONS, seed))
+                .toList();
 
         assertThat(results).allSatisfy(result -> assertThat(result.violation()).isNull());
-        assertThat(results).filteredOn(result -> result.reached().containsKey("LOST_HOST_RETURNED")).hasSizeGreaterThan(4);
+        assertThat(results)
+                .filteredOn(result -> result.reached().containsKey("LOST_HOST_RETURNED"))
+                .hasSizeGreaterThan(4);
     }
 
     @Test

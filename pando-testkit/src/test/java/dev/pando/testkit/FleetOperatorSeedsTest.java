@@ -11,14 +11,18 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 final class FleetOperatorSeedsTest {
-    private static final SimulationOptions OPTIONS = SimulationOptions.DEFAULT.operator(true).groups(3).members(3, 5);
+    private static final SimulationOptions OPTIONS =
+            SimulationOptions.DEFAULT.operator(true).groups(3).members(3, 5);
 
     @Test
     void seedsPassAndBringLostHostsBackAfterARecovery() {
-        List<SimulationResult> results = LongStream.rangeClosed(1, 5).mapToObj(seed -> Simulation.run(OPTIONS, seed)).toList();
+        List<SimulationResult> results = LongStream.rangeClosed(1, 5)
+                .mapToObj(seed -> Simulation.run(OPTIONS, seed))
+                .toList();
 
         assertThat(results).allSatisfy(result -> assertThat(result.violation()).isNull());
-        assertThat(results).anySatisfy(result -> assertThat(result.reached()).containsKeys("RECOVERY_RAN", "LOST_HOST_RETURNED"));
+        assertThat(results)
+                .anySatisfy(result -> assertThat(result.reached()).containsKeys("RECOVERY_RAN", "LOST_HOST_RETURNED"));
     }
 
     @Test
@@ -29,7 +33,8 @@ final class FleetOperatorSeedsTest {
 
         assertThat(shrunk.result().virtualNanos()).isLessThan(whole.virtualNanos());
         assertThat(shrunk.result().faults()).hasSizeLessThan(whole.faults().size());
-        assertThat(failAtRecovery(shrunk.options()).traceHash()).isEqualTo(shrunk.result().traceHash());
+        assertThat(failAtRecovery(shrunk.options()).traceHash())
+                .isEqualTo(shrunk.result().traceHash());
     }
 
     @Test
@@ -40,8 +45,18 @@ final class FleetOperatorSeedsTest {
     /** Treats a recovery as a violation, to give the shrinker something to keep. */
     private static SimulationResult failAtRecovery(SimulationOptions options) {
         SimulationResult run = Simulation.run(options, 3);
-        Violation violation = run.reached().containsKey("RECOVERY_RAN") ? new Violation("Test", "a recovery ran") : null;
-        return new SimulationResult(run.seed(), violation, run.members(), run.virtualNanos(), run.operations(), run.leaderChanges(),
-                run.plannedFaults(), run.faults(), run.reached(), run.traceHash());
+        Violation violation =
+                run.reached().containsKey("RECOVERY_RAN") ? new Violation("Test", "a recovery ran") : null;
+        return new SimulationResult(
+                run.seed(),
+                violation,
+                run.members(),
+                run.virtualNanos(),
+                run.operations(),
+                run.leaderChanges(),
+                run.plannedFaults(),
+                run.faults(),
+                run.reached(),
+                run.traceHash());
     }
 }

@@ -39,9 +39,27 @@ public record Hello(
     public static final int LEVEL = ProtocolLevel.HIGHEST;
 
     /** Creates the hello of a sender whose cluster was not created by a recovery. */
-    public Hello(int minLevel, int maxLevel, ClusterId cluster, @Nullable MemberId sender, @Nullable MemberId expected,
-            int maxEntryBytes, int electionTimeoutMs, long incarnation, String address) {
-        this(minLevel, maxLevel, cluster, sender, expected, maxEntryBytes, electionTimeoutMs, incarnation, address, Descent.NONE);
+    public Hello(
+            int minLevel,
+            int maxLevel,
+            ClusterId cluster,
+            @Nullable MemberId sender,
+            @Nullable MemberId expected,
+            int maxEntryBytes,
+            int electionTimeoutMs,
+            long incarnation,
+            String address) {
+        this(
+                minLevel,
+                maxLevel,
+                cluster,
+                sender,
+                expected,
+                maxEntryBytes,
+                electionTimeoutMs,
+                incarnation,
+                address,
+                Descent.NONE);
     }
 
     /** Creates a hello that does not state the sender's address. */

@@ -31,10 +31,18 @@ public sealed interface Verdict {
             int maxEntryBytes,
             long incarnation,
             int priority,
-            int electionTimeoutMs, Descent descent)
+            int electionTimeoutMs,
+            Descent descent)
             implements Verdict {
         /** Creates the welcome of a member whose cluster was not created by a recovery. */
-        public Welcome(int level, ClusterId cluster, MemberId member, int maxEntryBytes, long incarnation, int priority, int electionTimeoutMs) {
+        public Welcome(
+                int level,
+                ClusterId cluster,
+                MemberId member,
+                int maxEntryBytes,
+                long incarnation,
+                int priority,
+                int electionTimeoutMs) {
             this(level, cluster, member, maxEntryBytes, incarnation, priority, electionTimeoutMs, Descent.NONE);
         }
 
@@ -46,7 +54,8 @@ public sealed interface Verdict {
 
         /** Returns a copy with the agreed protocol level. */
         public Welcome atLevel(int agreed) {
-            return new Welcome(agreed, cluster, member, maxEntryBytes, incarnation, priority, electionTimeoutMs, descent);
+            return new Welcome(
+                    agreed, cluster, member, maxEntryBytes, incarnation, priority, electionTimeoutMs, descent);
         }
     }
 

@@ -9,15 +9,54 @@ final class ClusterRecoveryMutants {
     private ClusterRecoveryMutants() {}
 
     static final List<Mutant> ALL = List.of(
-            mutant("recovery-predecessor-keeps-serving", "Lost members that return ignore the cluster that has replaced theirs.", RAFT.edit("runtime/recovery/SuccessorCheck", "if (!descent.includes(node.cluster())) {", "if (true) {")),
-            mutant("recovery-stop-is-forgotten", "A displaced member serves again after a restart.", RAFT.edit("runtime/context/IdentityStore", "save(displaced,", "save(identity,")),
-            mutant("recovery-record-stays-on-one-member", "Members that join a recovered cluster do not learn of its predecessor.", RAFT.edit("runtime/recovery/RecoveryGuard", "predecessors.adopt(descent)", "{}")),
-            mutant("recovery-displaces-a-working-cluster", "A recovered member starts although a majority of its old cluster runs.", RAFT.edit("runtime/recovery/FirstStartCheck", "if (!hasServed(node)) {", "if (false) {")),
-            mutant("recovery-copy-keeps-serving", "A recovered copy that started alone goes on beside its original.", RAFT.edit("runtime/recovery/PredecessorWatch", "if (hasQuorum && survey.hasOriginal(predecessor)) {", "if (false) {")),
-            mutant("recovery-client-takes-first-cluster", "A new client uses whichever cluster responds first.", RAFT.edit("client/connection/FailoverConnection", "choice.start(addresses.all());", "choice.start(java.util.List.of());")),
-            mutant("recovery-joiner-takes-first-cluster", "An empty member joins whichever cluster responds first.", RAFT.edit("runtime/membership/JoinProcedure", "choice.start(admission.via());", "choice.start(java.util.List.of());")),
-            mutant("recovery-rejects-displaced-data", "The data of a displaced member cannot be recovered.", RAFT.edit("runtime/bootstrap/LocalRecovery", " && !identity.isDisplaced()", "")),
-            mutant("recovery-stop-has-no-remedy", "A displaced member names no remedy.", RAFT.edit("internal/MemberRemedy", "MEMBER_REMOVED, DISPLACED,", "MEMBER_REMOVED,")));
+            mutant(
+                    "recovery-predecessor-keeps-serving",
+                    "Lost members that return ignore the cluster that has replaced theirs.",
+                    RAFT.edit(
+                            "runtime/recovery/SuccessorCheck",
+                            "if (!descent.includes(node.cluster())) {",
+                            "if (true) {")),
+            mutant(
+                    "recovery-stop-is-forgotten",
+                    "A displaced member serves again after a restart.",
+                    RAFT.edit("runtime/context/IdentityStore", "save(displaced,", "save(identity,")),
+            mutant(
+                    "recovery-record-stays-on-one-member",
+                    "Members that join a recovered cluster do not learn of its predecessor.",
+                    RAFT.edit("runtime/recovery/RecoveryGuard", "predecessors.adopt(descent)", "{}")),
+            mutant(
+                    "recovery-displaces-a-working-cluster",
+                    "A recovered member starts although a majority of its old cluster runs.",
+                    RAFT.edit("runtime/recovery/FirstStartCheck", "if (!hasServed(node)) {", "if (false) {")),
+            mutant(
+                    "recovery-copy-keeps-serving",
+                    "A recovered copy that started alone goes on beside its original.",
+                    RAFT.edit(
+                            "runtime/recovery/PredecessorWatch",
+                            "if (hasQuorum && survey.hasOriginal(predecessor)) {",
+                            "if (false) {")),
+            mutant(
+                    "recovery-client-takes-first-cluster",
+                    "A new client uses whichever cluster responds first.",
+                    RAFT.edit(
+                            "client/connection/FailoverConnection",
+                            "choice.start(addresses.all());",
+                            "choice.start(java.util.List.of());")),
+            mutant(
+                    "recovery-joiner-takes-first-cluster",
+                    "An empty member joins whichever cluster responds first.",
+                    RAFT.edit(
+                            "runtime/membership/JoinProcedure",
+                            "choice.start(admission.via());",
+                            "choice.start(java.util.List.of());")),
+            mutant(
+                    "recovery-rejects-displaced-data",
+                    "The data of a displaced member cannot be recovered.",
+                    RAFT.edit("runtime/bootstrap/LocalRecovery", " && !identity.isDisplaced()", "")),
+            mutant(
+                    "recovery-stop-has-no-remedy",
+                    "A displaced member names no remedy.",
+                    RAFT.edit("internal/MemberRemedy", "MEMBER_REMOVED, DISPLACED,", "MEMBER_REMOVED,")));
 
     private static Mutant mutant(String name, String breaks, Edit edit) {
         return Mutant.of(name, breaks, edit).withOperator(0);

@@ -41,21 +41,25 @@ final class ControllerMutants {
             Mutant.of(
                     "controller-imports-a-deleted-group",
                     "A host that missed a deletion brings the group back.",
-                    RAFT.edit(
-                            "fleet/metadata/Metadata",
-                            "(hasTombstone(cluster) || isInferred)", "isInferred")),
+                    RAFT.edit("fleet/metadata/Metadata", "(hasTombstone(cluster) || isInferred)", "isInferred")),
             Mutant.of(
                     "controller-keeps-deleted-replicas",
                     "A host that missed a deletion keeps its replica.",
                     RAFT.edit(
                             "runtime/fleet/Reconciler",
-                            "return state.isDeleted(replica.group(), replica.cluster())", "return false")),
+                            "return state.isDeleted(replica.group(), replica.cluster())",
+                            "return false")),
             Mutant.of(
                     "controller-deletes-unknown-replicas",
-                    "A fleet takes the groups that its metadata has forgotten for deleted.", RAFT.edit("fleet/metadata/Metadata", "ledger.filter(Ledger::isComplete).isEmpty()", "true")),
+                    "A fleet takes the groups that its metadata has forgotten for deleted.",
+                    RAFT.edit("fleet/metadata/Metadata", "ledger.filter(Ledger::isComplete).isEmpty()", "true")),
             Mutant.of(
                     "controller-loses-groups-in-a-merge",
-                    "A fleet absorbs another without its groups, and takes them for deleted.", RAFT.edit("fleet/metadata/LedgerChanges", "new NameChanges(state, ledger, groups).inherit(other);", "other.allGroups().forEach(group -> ledger.addTombstone(group.cluster()));")),
+                    "A fleet absorbs another without its groups, and takes them for deleted.",
+                    RAFT.edit(
+                            "fleet/metadata/LedgerChanges",
+                            "new NameChanges(state, ledger, groups).inherit(other);",
+                            "other.allGroups().forEach(group -> ledger.addTombstone(group.cluster()));")),
             Mutant.of(
                     "controller-merges-a-shared-name",
                     "Two fleets merge although both have a group of one name.",

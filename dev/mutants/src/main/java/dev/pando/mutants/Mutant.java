@@ -24,7 +24,14 @@ import java.util.regex.Pattern;
  * @param note why only the rule tests run; otherwise empty
  * @param operatorGroups present if the simulation has an operator: its number of groups, or 0 for a single cluster
  */
-record Mutant(String name, List<String> rows, String breaks, List<Edit> edits, Set<Detector> detectors, String note, OptionalInt operatorGroups) {
+record Mutant(
+        String name,
+        List<String> rows,
+        String breaks,
+        List<Edit> edits,
+        Set<Detector> detectors,
+        String note,
+        OptionalInt operatorGroups) {
     private static final Pattern NAME = Pattern.compile("[a-z0-9]+(-[a-z0-9]+)+");
     private static final Pattern ROW = Pattern.compile("[SLP]\\d+");
 

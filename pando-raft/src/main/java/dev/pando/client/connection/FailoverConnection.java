@@ -385,9 +385,9 @@ public final class FailoverConnection {
         /** Cancels the timers and probes that belong to this connection. */
         void stop() {
             connectTimer.cancel();
- if (choice != null) {
- choice.cancel();
- }
+            if (choice != null) {
+                choice.cancel();
+            }
             if (monitor != null) {
                 monitor.stop();
             }
@@ -433,13 +433,14 @@ public final class FailoverConnection {
                 return;
             }
             connectTimer.cancel();
-            choice = new ClusterChoice(loop, transport, address, welcome, handshakeNanos, addresses.successors(), objection -> {
-                if (objection == null) {
-                    accept(welcome, handshakeNanos);
-                } else {
-                    onObjection(objection);
-                }
-            });
+            choice = new ClusterChoice(
+                    loop, transport, address, welcome, handshakeNanos, addresses.successors(), objection -> {
+                        if (objection == null) {
+                            accept(welcome, handshakeNanos);
+                        } else {
+                            onObjection(objection);
+                        }
+                    });
             choice.start(addresses.all());
         }
 
@@ -473,8 +474,7 @@ public final class FailoverConnection {
                 lastUsed = peer;
             }
             stop();
-            monitor = new MemberMonitor(
-                    loop, connection(), welcome, handshakeNanos, addresses.isOfGroup(), this);
+            monitor = new MemberMonitor(loop, connection(), welcome, handshakeNanos, addresses.isOfGroup(), this);
             monitor.start();
             owner.onConnected();
         }

@@ -163,7 +163,8 @@ public final class KnownAddresses {
 
     /** Fails the pending calls, in a later task, because the addresses lead to several clusters. */
     void reportConflict(EventLoop loop, String detail) {
-        RaftException failure = new NotDoneException(detail, new FailureCause(FailureCause.Kind.SEVERAL_CLUSTERS, detail));
+        RaftException failure =
+                new NotDoneException(detail, new FailureCause(FailureCause.Kind.SEVERAL_CLUSTERS, detail));
         loop.execute(() -> onLookupFailure.accept(failure));
     }
 

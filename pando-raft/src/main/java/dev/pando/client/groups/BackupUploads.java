@@ -107,6 +107,7 @@ public record BackupUploads(FleetClient client, Survey survey) {
     }
 
     private <T> CompletableFuture<?> toAll(Goal.Upload upload, Function<String, CompletableFuture<T>> request) {
-        return client.hosts.run(() -> Async.forAll(upload.hosts(), host -> request.apply(survey.census().route(host))));
+        return client.hosts.run(() -> Async.forAll(
+                upload.hosts(), host -> request.apply(survey.census().route(host))));
     }
 }

@@ -90,7 +90,9 @@ public record Metadata(
 
     /** Returns whether a running operation is deleting a cluster's files. */
     public boolean isBeingDeleted(ClusterId cluster) {
-        return running().map(OperationRecord::goal).anyMatch(goal -> goal.deletes() && goal.clusters().contains(cluster));
+        return running()
+                .map(OperationRecord::goal)
+                .anyMatch(goal -> goal.deletes() && goal.clusters().contains(cluster));
     }
 
     public boolean hasTombstone(ClusterId cluster) {

@@ -72,14 +72,20 @@ record OperationChanges(Metadata state, GroupChanges groups) {
             Goal goal = operation.goal();
             if (goal.deletes()) {
                 Set<ClusterId> rest = new LinkedHashSet<>(goal.clusters());
-                goal.names().stream().flatMap(name -> state.named(name).stream()).map(GroupRecord::cluster).forEach(rest::remove);
+                goal.names().stream()
+                        .flatMap(name -> state.named(name).stream())
+                        .map(GroupRecord::cluster)
+                        .forEach(rest::remove);
                 setGoal(operation, goal.with(goal.names(), rest));
             }
         }
     }
 
     private void setGoal(OperationRecord operation, Goal goal) {
-        state.operations().put(operation.token(), new OperationRecord(operation.token(), operation.id(), goal, operation.progress()));
+        state.operations()
+                .put(
+                        operation.token(),
+                        new OperationRecord(operation.token(), operation.id(), goal, operation.progress()));
     }
 
     void add(long token, Goal goal, Progress progress) {

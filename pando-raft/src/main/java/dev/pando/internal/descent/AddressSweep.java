@@ -59,7 +59,10 @@ public final class AddressSweep {
     /** Probes the addresses that are new to this sweep. If nothing is left to wait for, the sweep ends at once. */
     public void visit(Collection<String> addresses) {
         for (String address : addresses) {
-            if (!isOver && visited.size() < MAX_ADDRESSES && !visited.contains(address) && !UnknownAddress.is(address)) {
+            if (!isOver
+                    && visited.size() < MAX_ADDRESSES
+                    && !visited.contains(address)
+                    && !UnknownAddress.is(address)) {
                 visited.add(address);
                 probes.add(new Probe(address));
             }

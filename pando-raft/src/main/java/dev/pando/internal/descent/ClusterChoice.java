@@ -62,7 +62,8 @@ public final class ClusterChoice implements AddressSweep.Listener {
         this.candidate = candidate;
         this.successors = successors;
         this.onResult = onResult;
-        long timeoutNanos = Math.min(MAX_TIMEOUT_NANOS, Math.max(MIN_TIMEOUT_NANOS, TIMEOUT_HANDSHAKES * handshakeNanos));
+        long timeoutNanos =
+                Math.min(MAX_TIMEOUT_NANOS, Math.max(MIN_TIMEOUT_NANOS, TIMEOUT_HANDSHAKES * handshakeNanos));
         this.sweep = new AddressSweep(loop, transport, timeoutNanos, this);
     }
 
@@ -91,7 +92,8 @@ public final class ClusterChoice implements AddressSweep.Listener {
     }
 
     private boolean mayBeCopy(Verdict.Welcome member) {
-        return found.values().stream().anyMatch(other -> member.descent().originals().containsKey(other.cluster()));
+        return found.values().stream()
+                .anyMatch(other -> member.descent().originals().containsKey(other.cluster()));
     }
 
     private boolean isOriginal(Verdict.Welcome member) {

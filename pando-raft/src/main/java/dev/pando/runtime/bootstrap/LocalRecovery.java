@@ -140,7 +140,10 @@ public final class LocalRecovery implements Recovery {
     private static Recovery open(
             Disk disk, CustomLogStore.@Nullable Factory logStore, RandomGenerator random, Path path, int highestLevel) {
         try {
-            LogOptions options = LogOptions.defaults().withHighestLevel(highestLevel).withRandom(random).withFirstSegmentBytes(FIRST_SEGMENT_BYTES);
+            LogOptions options = LogOptions.defaults()
+                    .withHighestLevel(highestLevel)
+                    .withRandom(random)
+                    .withFirstSegmentBytes(FIRST_SEGMENT_BYTES);
             Opened opened = Opened.of(ReplayedDirectory.inMemory(disk, path), options, logStore);
             try {
                 rejectMetadata(opened.replayed().path());

@@ -376,8 +376,15 @@ public final class MemberBootstrap {
         List<String> hints = resources.descent().isEmpty() ? resources.hints() : List.of();
         Runnable unlessDuplicate = former == null
                 ? begin
-                : () -> new DuplicateMemberCheck(node.loop(), environment.transport(), identity, former, hints,
-                        resources.incarnation(), config.electionTimeoutNanos()).start(begin, node::fail);
+                : () -> new DuplicateMemberCheck(
+                                node.loop(),
+                                environment.transport(),
+                                identity,
+                                former,
+                                hints,
+                                resources.incarnation(),
+                                config.electionTimeoutNanos())
+                        .start(begin, node::fail);
         if (environment.groupName() != null || identity.ancestry().unchecked() == 0) {
             return unlessDuplicate;
         }

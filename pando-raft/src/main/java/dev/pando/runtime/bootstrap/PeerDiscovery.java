@@ -228,10 +228,11 @@ public final class PeerDiscovery {
                 }
             } else if (status != null && status.cluster().equals(unlisted.get(peer))) {
                 acceptor.claimedBy(status.cluster());
-                unlistedDescents.put(peer, Objects.requireNonNull(result.welcome()).descent());
+                unlistedDescents.put(
+                        peer, Objects.requireNonNull(result.welcome()).descent());
             } else {
                 unlisted.remove(peer);
- unlistedDescents.remove(peer);
+                unlistedDescents.remove(peer);
                 probes.remove(peer);
                 return;
             }

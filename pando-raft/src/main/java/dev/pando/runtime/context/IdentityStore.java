@@ -131,7 +131,13 @@ public final class IdentityStore {
     }
 
     private void warnOfResuming(String why, IOException full) {
-        log.log(Level.ERROR, null, "Never resume the member in {}: {}, and the disk was too full to record that. {}", directory.path(), why, full.getMessage());
+        log.log(
+                Level.ERROR,
+                null,
+                "Never resume the member in {}: {}, and the disk was too full to record that. {}",
+                directory.path(),
+                why,
+                full.getMessage());
     }
 
     private void save(Identity changed, Runnable then, Consumer<IOException> onDiskFull) {

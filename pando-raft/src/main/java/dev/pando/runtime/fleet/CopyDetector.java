@@ -141,7 +141,9 @@ final class CopyDetector {
                 movedFrom = "";
             }
             boolean isOriginal = !movedFrom.isEmpty() && other.fleet().equals(own.fleet()) && isInService(other);
-            return isOriginal ? set(new HostFence(HostFence.Kind.COPY, other.address(), List.of())) : completedFuture(true);
+            return isOriginal
+                    ? set(new HostFence(HostFence.Kind.COPY, other.address(), List.of()))
+                    : completedFuture(true);
         });
     }
 

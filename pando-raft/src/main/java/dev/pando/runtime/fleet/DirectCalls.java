@@ -80,7 +80,8 @@ final class DirectCalls {
 
     /** Frees a name whose owner's last replica was discarded. The hosts are asked twice, because a moving group can elude one round. */
     CompletableFuture<Boolean> forgetIfGone(MetadataGroup group, Hosts hosts, String name, ClusterId discarded) {
-        boolean isOnlyCandidate = discarded.equals(ClusterId.UNKNOWN) && group.state().named(name).size() == 1;
+        boolean isOnlyCandidate =
+                discarded.equals(ClusterId.UNKNOWN) && group.state().named(name).size() == 1;
         List<GroupRecord> clusters = group.state().active(name).stream()
                 .filter(owner -> isOnlyCandidate || owner.cluster().equals(discarded))
                 .toList();

@@ -134,7 +134,7 @@ final class Enrolment {
 
     /** Called while the host is enrolled and in contact with a quorum. */
     void onInService() {
- forgottenSteps = 0;
+        forgottenSteps = 0;
         hasRetriedReplica = false;
         hostWithQuorum = null;
     }
@@ -207,7 +207,10 @@ final class Enrolment {
         LocalMember member = replica == null ? null : replica.member();
         HostInfo other = hostWithQuorum;
         boolean reachesLeader = other != null && other.details().isController();
-        return member != null && member.term().leader().isEmpty() && reachesLeader && formerAddress().isEmpty();
+        return member != null
+                && member.term().leader().isEmpty()
+                && reachesLeader
+                && formerAddress().isEmpty();
     }
 
     /** @param other null if the host did not respond */
@@ -217,7 +220,9 @@ final class Enrolment {
                 && other.hasQuorum()
                 && other.fleet().equals(fleet())
                 && other.address().equals(address)) {
-            boolean keepsController = before != null && before.details().isController() && !before.address().equals(address);
+            boolean keepsController = before != null
+                    && before.details().isController()
+                    && !before.address().equals(address);
             hostWithQuorum = keepsController ? before : other;
         } else if (before != null && before.address().equals(address)) {
             hostWithQuorum = null;
@@ -388,7 +393,12 @@ final class Enrolment {
     }
 
     private boolean isReplicaSetAside() {
-        return hasFleet() && resources.directory().trash().find(GroupNames.METADATA, fleet()).isPresent();
+        return hasFleet()
+                && resources
+                        .directory()
+                        .trash()
+                        .find(GroupNames.METADATA, fleet())
+                        .isPresent();
     }
 
     private CompletableFuture<Boolean> run(Operation operation, ClusterId cluster, List<String> via) {

@@ -1,5 +1,6 @@
 package dev.pando.runtime.fleet;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.Fleet;
 import dev.pando.Member;
@@ -43,7 +44,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /**
  * Runs a host's part in its fleet on one loop, which may block. Any thread may call the public methods. A standalone
@@ -97,7 +97,7 @@ public final class FleetAgent implements Hosts {
         this.requests = new HostRequests(resources.mux().channels(Multiplexer.ADMIN), loop);
         this.copies = new CopyDetector(host, resources, this, async, this::self);
         this.lookForOriginal = new SingleFlight(copies::lookForOriginal);
- this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
+        this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
         this.screening = new Screening(host, resources, this, async, copies, this::state);
         this.enrolment = new Enrolment(host, resources, this, async, screening, copies);
         this.enrol = new SingleFlight(() -> enrolment.advance().thenRun(this::wake));
@@ -216,7 +216,8 @@ public final class FleetAgent implements Hosts {
         }
         CompletableFuture<T> response = requests.call(address, request);
         return request instanceof Request.Describe
-                ? response.exceptionallyCompose(failure -> describeTwin(address, failure).thenApply(request.responseType()::cast))
+                ? response.exceptionallyCompose(
+                        failure -> describeTwin(address, failure).thenApply(request.responseType()::cast))
                 : response;
     }
 
@@ -373,7 +374,7 @@ public final class FleetAgent implements Hosts {
             askLeaders.run();
         } else {
             enrolment.onInService();
- lookForOriginal.run();
+            lookForOriginal.run();
         }
         react();
         if (controller != null) {

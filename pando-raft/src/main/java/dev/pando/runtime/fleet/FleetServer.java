@@ -392,17 +392,19 @@ final class FleetServer {
                             ? enrolment.bootstrap(false, expected, List.of(), List.of())
                             : completedFuture(false));
         }
-        return Async.succeeds(agent.awaitMetadata().thenCompose(MetadataGroup::read)).thenCompose(hasQuorum -> {
-            if (!request.replaced().equals(enrolment.fleet())) {
-                return completedFuture(false);
-            }
-            if (hasQuorum) {
-                throw new NotDoneException(MetadataGroup.HAS_QUORUM);
-            }
-            if (agent.copies.stopsMetadata()) {
-                throw new NotDoneException(agent.whyNotEnrolled());
-            }
-            return new Rebuilder(enrolment, agent).rebuild(request.replaced(), agent.state(), request.expected());
-        });
+        return Async.succeeds(agent.awaitMetadata().thenCompose(MetadataGroup::read))
+                .thenCompose(hasQuorum -> {
+                    if (!request.replaced().equals(enrolment.fleet())) {
+                        return completedFuture(false);
+                    }
+                    if (hasQuorum) {
+                        throw new NotDoneException(MetadataGroup.HAS_QUORUM);
+                    }
+                    if (agent.copies.stopsMetadata()) {
+                        throw new NotDoneException(agent.whyNotEnrolled());
+                    }
+                    return new Rebuilder(enrolment, agent)
+                            .rebuild(request.replaced(), agent.state(), request.expected());
+                });
     }
 }

@@ -139,7 +139,8 @@ public final class HostRuntime {
 
     public CompletableFuture<Void> discard(String group) {
         GroupNames.check(group);
-        return Async.start(() -> resources.fleet
+        return Async.start(() -> resources
+                .fleet
                 .discard(group, () -> replicas.submit(group, Replica::discard))
                 .thenAccept(isFreed -> {}));
     }

@@ -1,6 +1,5 @@
 package dev.pando.runtime.local;
 
-import java.util.LinkedHashMap;
 import dev.pando.InterruptedOperationException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
@@ -17,12 +16,10 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -250,9 +250,9 @@ final class JoinProcedure {
 
         void stop() {
             isFinished = true;
- if (choice != null) {
- choice.cancel();
- }
+            if (choice != null) {
+                choice.cancel();
+            }
             if (timeout != null) {
                 timeout.cancel();
             }
@@ -277,7 +277,8 @@ final class JoinProcedure {
                 fail("The node at this address does not belong to a cluster yet.", null);
                 return;
             }
-            if (node.cluster().equals(ClusterId.UNKNOWN) && resources.environment().groupName() == null) {
+            if (node.cluster().equals(ClusterId.UNKNOWN)
+                    && resources.environment().groupName() == null) {
                 choose(opened, welcome);
             } else {
                 enter(opened, welcome);
@@ -287,13 +288,14 @@ final class JoinProcedure {
         private void choose(Connection opened, Verdict.Welcome welcome) {
             Transport transport = resources.environment().transport();
             long handshakeNanos = node.loop().nanoTime() - startNanos;
-            choice = new ClusterChoice(node.loop(), transport, address, welcome, handshakeNanos, successors, objection -> {
-                if (objection == null) {
-                    enter(opened, welcome);
-                } else {
-                    fail(objection.detail(), null);
-                }
-            });
+            choice = new ClusterChoice(
+                    node.loop(), transport, address, welcome, handshakeNanos, successors, objection -> {
+                        if (objection == null) {
+                            enter(opened, welcome);
+                        } else {
+                            fail(objection.detail(), null);
+                        }
+                    });
             choice.start(admission.via());
         }
 

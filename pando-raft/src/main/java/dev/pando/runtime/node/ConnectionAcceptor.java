@@ -72,7 +72,8 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
                         target.config().maxEntryBytes(),
                         incarnation,
                         target.config().options().priority(),
-                        target.config().electionTimeoutMs(), target.descent());
+                        target.config().electionTimeoutMs(),
+                        target.descent());
     }
 
     private static Verdict.@Nullable Refusal check(RaftNode target, Hello hello) {

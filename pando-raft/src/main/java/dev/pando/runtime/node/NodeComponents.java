@@ -161,7 +161,8 @@ public final class NodeComponents {
                 this::connect,
                 this::committedLevel,
                 event -> onConnectionEvent(node, event),
-                this::onResponse, this::onRejected,
+                this::onResponse,
+                this::onRejected,
                 member -> {
                     sendRegistrations(member);
                     reconnected(member);
@@ -177,7 +178,9 @@ public final class NodeComponents {
         level = new ProtocolLevelManager(node, peers, config.highestLevel());
         validator = new CommandValidator(node, registry, registrations, usage, health, level::demand);
         dialer = new PeerDialer(node, resources, level);
-        recoveryGuard = resources.environment().groupName() == null ? new RecoveryGuard(node, resources, dialer, peers::isOpen) : null;
+        recoveryGuard = resources.environment().groupName() == null
+                ? new RecoveryGuard(node, resources, dialer, peers::isOpen)
+                : null;
         repairCoordinator = new RepairCoordinator(node, resources, monitor, dialer, pipeline, this::machines);
         applier = new Applier(
                 loops.node,

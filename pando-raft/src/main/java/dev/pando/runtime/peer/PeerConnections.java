@@ -77,7 +77,8 @@ public final class PeerConnections {
             IntSupplier committedLevel,
             Consumer<Event> step,
             BiConsumer<MemberId, Packet> onResponse,
-            BiConsumer<String, Verdict.Code> onRejected, Consumer<MemberId> onConnected) {
+            BiConsumer<String, Verdict.Code> onRejected,
+            Consumer<MemberId> onConnected) {
         this.node = node;
         this.incarnations = incarnations;
         this.hints = hints;
@@ -87,7 +88,7 @@ public final class PeerConnections {
         this.step = step;
         this.onResponse = onResponse;
         this.onConnected = onConnected;
- this.onRejected = onRejected;
+        this.onRejected = onRejected;
         this.commitUpdates = new CommitIndexCoalescer(node.loop(), node.config().electionTimeoutNanos(), this::sendNow);
     }
 

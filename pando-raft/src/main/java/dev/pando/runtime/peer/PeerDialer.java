@@ -56,7 +56,7 @@ public final class PeerDialer {
                 node.config().electionTimeoutMs(),
                 resources.incarnation(),
                 resources.environment().groupName() == null ? node.advertised() : "", // hosts discover no peers
- resources.descent());
+                resources.descent());
     }
 
     /** Sends this member's handshake to a member of another cluster, which reads it and then rejects it. */

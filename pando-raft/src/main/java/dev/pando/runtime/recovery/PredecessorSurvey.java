@@ -48,14 +48,18 @@ final class PredecessorSurvey implements AddressSweep.Listener {
 
     /** Returns whether a majority of the voters in the latest configuration has responded. It may lack a leader yet. */
     boolean hasMajority(ClusterId predecessor) {
-        List<MemberId> voters = membersOf(predecessor)
-                .max(Comparator.comparingLong(Packet.StatusReply::configurationIndex))
-                .stream()
-                .flatMap(latest -> latest.members().stream())
-                .filter(member -> member.role().equals("voter") || member.role().equals("leader"))
-                .map(Packet.MemberStatus::id)
-                .toList();
-        long responding = membersOf(predecessor).map(Packet.StatusReply::self).distinct().filter(voters::contains).count();
+        List<MemberId> voters =
+                membersOf(predecessor).max(Comparator.comparingLong(Packet.StatusReply::configurationIndex)).stream()
+                        .flatMap(latest -> latest.members().stream())
+                        .filter(member ->
+                                member.role().equals("voter") || member.role().equals("leader"))
+                        .map(Packet.MemberStatus::id)
+                        .toList();
+        long responding = membersOf(predecessor)
+                .map(Packet.StatusReply::self)
+                .distinct()
+                .filter(voters::contains)
+                .count();
         return responding > voters.size() / 2;
     }
 

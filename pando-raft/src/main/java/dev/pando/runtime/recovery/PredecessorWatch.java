@@ -73,7 +73,8 @@ public final class PredecessorWatch {
         addresses.addAll(suspects);
         suspects.clear();
         quietRounds++;
-        new PredecessorSurvey(node, resources.environment().transport(), resources.descent(), new Round()).start(addresses);
+        new PredecessorSurvey(node, resources.environment().transport(), resources.descent(), new Round())
+                .start(addresses);
     }
 
     private final class Round implements PredecessorSurvey.Observer {

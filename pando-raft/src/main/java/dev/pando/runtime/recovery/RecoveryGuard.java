@@ -20,7 +20,8 @@ public final class RecoveryGuard {
     private final PredecessorWatch predecessors;
     private final SuccessorCheck successors;
 
-    public RecoveryGuard(NodeContext node, NodeResources resources, PeerDialer dialer, Predicate<MemberId> isConnected) {
+    public RecoveryGuard(
+            NodeContext node, NodeResources resources, PeerDialer dialer, Predicate<MemberId> isConnected) {
         this.node = node;
         this.resources = resources;
         this.predecessors = new PredecessorWatch(node, resources, dialer);

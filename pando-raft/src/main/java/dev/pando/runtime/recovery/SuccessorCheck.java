@@ -35,7 +35,8 @@ public final class SuccessorCheck {
     private final Set<String> inspecting = new HashSet<>();
     private final Set<MemberId> sought = new HashSet<>();
 
-    public SuccessorCheck(NodeContext node, NodeResources resources, PeerDialer dialer, Predicate<MemberId> isConnected) {
+    public SuccessorCheck(
+            NodeContext node, NodeResources resources, PeerDialer dialer, Predicate<MemberId> isConnected) {
         this.node = node;
         this.resources = resources;
         this.dialer = dialer;
@@ -60,7 +61,11 @@ public final class SuccessorCheck {
                 inspecting.remove(address);
             }
         };
-        new AddressSweep(node.loop(), resources.environment().transport(), node.config().electionTimeoutNanos(), listener)
+        new AddressSweep(
+                        node.loop(),
+                        resources.environment().transport(),
+                        node.config().electionTimeoutNanos(),
+                        listener)
                 .visit(List.of(address));
     }
 
@@ -91,7 +96,10 @@ public final class SuccessorCheck {
                 sought.remove(original);
                 warnOfCopy(other, original);
             } else if (answer.isOnlyStarting() && attempts > 1) {
-                node.loop().schedule(node.config().electionTimeoutNanos() / ATTEMPTS, () -> seek(original, other, attempts - 1));
+                node.loop()
+                        .schedule(
+                                node.config().electionTimeoutNanos() / ATTEMPTS,
+                                () -> seek(original, other, attempts - 1));
             } else {
                 Displacement.stop(node, resources, other);
             }

@@ -20,15 +20,20 @@ record LedgerInvariants(Metadata before, Command command, Metadata after) {
         for (GroupRecord group : predecessor.allGroups().toList()) {
             assertThat(rebuilt.owners(group.name())).containsAll(predecessor.owners(group.name()));
             if (isBeingReplaced(predecessor, group)) {
-                assertThat(rebuilt.owners(group.name())).as("owners after an interrupted restore").isNotEmpty();
+                assertThat(rebuilt.owners(group.name()))
+                        .as("owners after an interrupted restore")
+                        .isNotEmpty();
             }
         }
     }
 
     private void check() {
         Ledger ledger = after.ledger().orElseThrow();
-        assertThat(ledger.tombstones()).containsAll(before.ledger().orElseThrow().tombstones());
-        assertThat(clustersOf(after)).doesNotHaveDuplicates().containsAll(ledger.successions().keySet());
+        assertThat(ledger.tombstones())
+                .containsAll(before.ledger().orElseThrow().tombstones());
+        assertThat(clustersOf(after))
+                .doesNotHaveDuplicates()
+                .containsAll(ledger.successions().keySet());
         assertThat(ledger.lostHosts()).extracting(HostRecord::address).doesNotHaveDuplicates();
         before.allGroups().forEach(this::checkFormerRecord);
         after.allGroups().forEach(this::checkRecord);
@@ -37,11 +42,17 @@ record LedgerInvariants(Metadata before, Command command, Metadata after) {
     private void checkFormerRecord(GroupRecord group) {
         GroupRecord now = after.find(group.name(), group.cluster()).orElse(null);
         if (now == null) {
-            assertThat(isDeletionOf(group)).as("only a deletion removes a record").isTrue();
-            assertThat(after.hasTombstone(group.cluster())).as("a deletion leaves a tombstone").isTrue();
+            assertThat(isDeletionOf(group))
+                    .as("only a deletion removes a record")
+                    .isTrue();
+            assertThat(after.hasTombstone(group.cluster()))
+                    .as("a deletion leaves a tombstone")
+                    .isTrue();
             assertThat(after.removals()).isGreaterThan(before.removals());
         } else if (now.isOrphan() && !group.isOrphan()) {
-            assertThat(mayDepose(group)).as("only a command that names an owner deposes it").isTrue();
+            assertThat(mayDepose(group))
+                    .as("only a command that names an owner deposes it")
+                    .isTrue();
             boolean isTaken = !after.owners(group.name()).isEmpty() || isBeingReplaced(after, group);
             assertThat(isTaken).as("only a deletion frees a name").isTrue();
         }
@@ -50,14 +61,19 @@ record LedgerInvariants(Metadata before, Command command, Metadata after) {
     private void checkRecord(GroupRecord group) {
         GroupRecord former = before.find(group.name(), group.cluster()).orElse(null);
         if (command instanceof Command.Import || command instanceof Command.Report) {
-            assertThat(before.isDeleted(group.name(), group.cluster())).as("a host revives a deleted cluster").isFalse();
+            assertThat(before.isDeleted(group.name(), group.cluster()))
+                    .as("a host revives a deleted cluster")
+                    .isFalse();
             boolean hasLostName = former != null && former.isOrphan();
-            assertThat(hasLostName && !group.isOrphan()).as("a host revives an orphan").isFalse();
+            assertThat(hasLostName && !group.isOrphan())
+                    .as("a host revives an orphan")
+                    .isFalse();
         }
         if (former == null && (command instanceof Command.Assign || command instanceof Command.Absorb)) {
             assertThat(after.running())
                     .as("deletions of a cluster that has come back")
-                    .noneMatch(each -> each.goal().deletes() && each.goal().clusters().contains(group.cluster()));
+                    .noneMatch(each ->
+                            each.goal().deletes() && each.goal().clusters().contains(group.cluster()));
         }
     }
 
@@ -72,7 +88,9 @@ record LedgerInvariants(Metadata before, Command command, Metadata after) {
 
     private boolean mayDepose(GroupRecord owner) {
         if (command instanceof Command.Import found) {
-            return found.claims().stream().flatMap(claim -> claim.deposed().stream()).anyMatch(owner::equals);
+            return found.claims().stream()
+                    .flatMap(claim -> claim.deposed().stream())
+                    .anyMatch(owner::equals);
         } else if (command instanceof Command.Assign decision) {
             return decision.expectedOwners().contains(owner.cluster());
         } else if (command instanceof Command.Absorb merge) {
@@ -85,7 +103,8 @@ record LedgerInvariants(Metadata before, Command command, Metadata after) {
         return state.running()
                 .map(OperationRecord::goal)
                 .filter(goal -> goal.kind() == Goal.Kind.RESTORE)
-                .anyMatch(goal -> goal.names().contains(group.name()) && goal.clusters().contains(group.cluster()));
+                .anyMatch(goal ->
+                        goal.names().contains(group.name()) && goal.clusters().contains(group.cluster()));
     }
 
     private static List<ClusterId> clustersOf(Metadata state) {

@@ -51,12 +51,16 @@ final class LedgerInvariantsTest {
         for (int step = 1; step < 3 * STEPS_PER_REBUILD; step++) {
             CheckedFleet fleet = fleets.get(random.nextInt(fleets.size()));
             if (step % STEPS_PER_REBUILD == 0) {
-                CheckedFleet rebuilt = new CheckedFleet(seed, fleets.size() + 1, List.of(fleet.state().lineage().id()));
+                CheckedFleet rebuilt = new CheckedFleet(
+                        seed, fleets.size() + 1, List.of(fleet.state().lineage().id()));
                 rebuilt.apply(commands.rebuild(fleet.state()));
                 LedgerInvariants.checkRebuild(fleet.state(), rebuilt.state());
                 fleets.add(rebuilt);
             }
-            List<Metadata> others = fleets.stream().filter(other -> other != fleet).map(CheckedFleet::state).toList();
+            List<Metadata> others = fleets.stream()
+                    .filter(other -> other != fleet)
+                    .map(CheckedFleet::state)
+                    .toList();
             Command command = commands.nextWithLedger(fleet.state(), others);
             fleet.sent.add(command);
             switch (random.nextInt(10)) {
@@ -114,7 +118,8 @@ final class LedgerInvariantsTest {
             MetadataMachine.Result second = restarted.apply(context, CODEC.decode(entry));
 
             Metadata after = state();
-            boolean hasChanged = !after.equals(before.with(after.index(), after.term(), after.removals(), before.lineage()));
+            boolean hasChanged =
+                    !after.equals(before.with(after.index(), after.term(), after.removals(), before.lineage()));
             try {
                 assertThat(second).isEqualTo(result);
                 assertThat(restarted.read("")).isEqualTo(after);

@@ -81,7 +81,8 @@ final class RandomCommands {
     Command.Rebuild rebuild(Metadata predecessor) {
         Origin.Relocation moved = new Origin.Relocation(predecessor.lineage().id(), member(), any(HOSTS));
         Origin origin = new Origin(some(HOSTS), oneIn(2) ? List.of(moved) : List.of(), false);
-        return new Command.Rebuild(origin, predecessor.excerpt(predecessor.groups().keySet()));
+        return new Command.Rebuild(
+                origin, predecessor.excerpt(predecessor.groups().keySet()));
     }
 
     private Goal restoreOver(GroupRecord lost) {

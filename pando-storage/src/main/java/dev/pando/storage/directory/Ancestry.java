@@ -23,7 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Ancestry(
-        Descent descent, String formerAddress, List<String> lostAddresses, int unchecked, @Nullable ClusterId displacedBy) {
+        Descent descent,
+        String formerAddress,
+        List<String> lostAddresses,
+        int unchecked,
+        @Nullable ClusterId displacedBy) {
     public static final int MAX_PREDECESSORS = Descent.MAX_PREDECESSORS;
 
     /** The ancestry of a cluster that was not created by a recovery. */
@@ -68,7 +72,8 @@ public record Ancestry(
         List<String> addresses = new ArrayList<>(List.of(recovered.address()));
         addresses.addAll(lost);
         addresses.addAll(descent.addresses());
-        return new Ancestry(new Descent(predecessors, originals, addresses), recovered.address(), lost, unchecked + 1, null);
+        return new Ancestry(
+                new Descent(predecessors, originals, addresses), recovered.address(), lost, unchecked + 1, null);
     }
 
     /** Returns the ancestry after the first start. A member that has its former address is no copy. */

@@ -75,7 +75,17 @@ public record Identity(
             boolean isLoneSeed,
             int raisedEntryLimit,
             Map<Integer, Long> wrongSnapshots) {
-        this(member, cluster, state, advertised, admission, mayRejoin, isLoneSeed, raisedEntryLimit, wrongSnapshots, Ancestry.NONE);
+        this(
+                member,
+                cluster,
+                state,
+                advertised,
+                admission,
+                mayRejoin,
+                isLoneSeed,
+                raisedEntryLimit,
+                wrongSnapshots,
+                Ancestry.NONE);
     }
 
     /** Creates the identity of a member that is not a lone seed, and has no raised entry limit. */
@@ -169,7 +179,8 @@ public record Identity(
                 mayRejoin,
                 isLoneSeed,
                 raisedEntryLimit,
-                wrongSnapshots, ancestry);
+                wrongSnapshots,
+                ancestry);
     }
 
     /** Returns a copy for a member that has left or was removed. */
@@ -183,7 +194,8 @@ public record Identity(
                 mayJoinAgain,
                 isLoneSeed,
                 raisedEntryLimit,
-                wrongSnapshots, ancestry);
+                wrongSnapshots,
+                ancestry);
     }
 
     /** Returns a copy with the ID of the cluster that the member is joining. */
@@ -197,19 +209,38 @@ public record Identity(
                 mayRejoin,
                 isLoneSeed,
                 raisedEntryLimit,
-                wrongSnapshots, ancestry);
+                wrongSnapshots,
+                ancestry);
     }
 
     /** Returns a copy with another advertised address. */
     public Identity withAdvertised(String address) {
         return new Identity(
-                member, cluster, state, address, admission, mayRejoin, isLoneSeed, raisedEntryLimit, wrongSnapshots, ancestry);
+                member,
+                cluster,
+                state,
+                address,
+                admission,
+                mayRejoin,
+                isLoneSeed,
+                raisedEntryLimit,
+                wrongSnapshots,
+                ancestry);
     }
 
     /** Returns a copy with another admission. */
     public Identity withAdmission(Admission other) {
         return new Identity(
-                member, cluster, state, advertised, other, mayRejoin, isLoneSeed, raisedEntryLimit, wrongSnapshots, ancestry);
+                member,
+                cluster,
+                state,
+                advertised,
+                other,
+                mayRejoin,
+                isLoneSeed,
+                raisedEntryLimit,
+                wrongSnapshots,
+                ancestry);
     }
 
     /**
@@ -219,7 +250,16 @@ public record Identity(
      */
     public Identity withLoneSeed(boolean isAlone) {
         return new Identity(
-                member, cluster, state, advertised, admission, mayRejoin, isAlone, raisedEntryLimit, wrongSnapshots, ancestry);
+                member,
+                cluster,
+                state,
+                advertised,
+                admission,
+                mayRejoin,
+                isAlone,
+                raisedEntryLimit,
+                wrongSnapshots,
+                ancestry);
     }
 
     /**
@@ -241,7 +281,16 @@ public record Identity(
         Map<Integer, Long> wrong = new TreeMap<>(wrongSnapshots);
         wrong.put(machine, index);
         return new Identity(
-                member, cluster, state, advertised, admission, mayRejoin, isLoneSeed, raisedEntryLimit, wrong, ancestry);
+                member,
+                cluster,
+                state,
+                advertised,
+                admission,
+                mayRejoin,
+                isLoneSeed,
+                raisedEntryLimit,
+                wrong,
+                ancestry);
     }
 
     /**
@@ -251,7 +300,16 @@ public record Identity(
      */
     public Identity withAncestry(Ancestry other) {
         return new Identity(
-                member, cluster, state, advertised, admission, mayRejoin, isLoneSeed, raisedEntryLimit, wrongSnapshots, other);
+                member,
+                cluster,
+                state,
+                advertised,
+                admission,
+                mayRejoin,
+                isLoneSeed,
+                raisedEntryLimit,
+                wrongSnapshots,
+                other);
     }
 
     static void checkLine(String address) {

@@ -156,7 +156,8 @@ final class IdentityFile {
             int space = Math.max(0, value.indexOf(' '));
             originals.put(ClusterId.parse(value.substring(0, space)), MemberId.parse(value.substring(space + 1)));
         }
-        return new Descent(text.values(PREDECESSOR).stream().map(ClusterId::parse).toList(), originals, text.values(WATCHED));
+        return new Descent(
+                text.values(PREDECESSOR).stream().map(ClusterId::parse).toList(), originals, text.values(WATCHED));
     }
 
     private static Map<Integer, Long> wrongSnapshots(ChecksummedText text) {

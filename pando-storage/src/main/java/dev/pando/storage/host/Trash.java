@@ -94,7 +94,8 @@ public final class Trash {
     /** Returns the number of a cluster's latest replica, preferring those that had finished joining. Does no I/O. */
     public Optional<Long> find(String group, ClusterId cluster) {
         return items.values().stream()
-                .filter(item -> item.name().group().equals(group) && item.cluster().equals(cluster))
+                .filter(item ->
+                        item.name().group().equals(group) && item.cluster().equals(cluster))
                 .max(Comparator.comparing(Item::hasHistory)
                         .thenComparingLong(item -> item.name().number()))
                 .map(item -> item.name().number());

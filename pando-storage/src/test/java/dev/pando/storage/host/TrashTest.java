@@ -173,7 +173,8 @@ class TrashTest {
 
             new TestHost(crashing).close();
             assertThat(crashing.list(TestHost.JOURNAL)).doesNotContain("1.records");
-            try (LogStore store = SegmentedLog.open(crashing, TRASHED, LogStoreContract.GROUP, Replicas.options(), true)) {
+            try (LogStore store =
+                    SegmentedLog.open(crashing, TRASHED, LogStoreContract.GROUP, Replicas.options(), true)) {
                 assertThat(store.lastIndex()).isEqualTo(3);
             }
         }

@@ -18,7 +18,8 @@ final class Backups {
 
     /** Backs up the group if the host leads it and has its whole log. */
     void take(OperatedHost host, String group) {
-        LocalMember member = host.member(group).filter(OperatedHost::leadsQuorum).orElse(null);
+        LocalMember member =
+                host.member(group).filter(OperatedHost::leadsQuorum).orElse(null);
         if (member == null || host.log(group).baseIndex() > 0) {
             return;
         }
@@ -28,7 +29,8 @@ final class Backups {
         try {
             BackupWriter writer = new BackupWriter(backup, member.cluster());
             while (writer.lastIndex() < lastIndex) {
-                writer.write(log.read(writer.lastIndex() + 1, Long.MAX_VALUE, READ_BYTES).get(0));
+                writer.write(log.read(writer.lastIndex() + 1, Long.MAX_VALUE, READ_BYTES)
+                        .get(0));
             }
             writer.finish();
         } catch (IOException e) {

@@ -49,8 +49,10 @@ final class ClientProcess {
 
     /** Returns the group's client, which stays open until {@link #closeGroup}. */
     ThreadlessClient group(String name) {
-        return groups.computeIfAbsent(name, unused ->
-                connections.threadlessClient(name, newLoop(), new SeededRandom(process.random()), SESSION_TTL_MS));
+        return groups.computeIfAbsent(
+                name,
+                unused -> connections.threadlessClient(
+                        name, newLoop(), new SeededRandom(process.random()), SESSION_TTL_MS));
     }
 
     void closeGroup(String name, ThreadlessClient client) {

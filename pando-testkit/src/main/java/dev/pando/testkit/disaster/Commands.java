@@ -45,13 +45,15 @@ record Commands(Site site, Oracle oracle, List<String> via) {
     }
 
     CompletableFuture<Optional<GroupListing>> list() {
-        return launch("list", client -> client.survey(List.of(), Set.of()).thenApply(survey -> survey.listing(List.of())))
+        return launch("list", client -> client.survey(List.of(), Set.of())
+                        .thenApply(survey -> survey.listing(List.of())))
                 .handle((listing, failure) -> Optional.ofNullable(listing));
     }
 
     CompletableFuture<Boolean> ensure(List<String> groups, int replicas) {
         Goal goal = Goal.creation(Goal.Kind.ENSURE, groups, replicas);
-        return run("ensure " + groups + " --replicas " + replicas, client -> client.maySkip(goal).thenCompose(isComplete -> isComplete ? completedFuture(true) : operate(client, goal)));
+        return run("ensure " + groups + " --replicas " + replicas, client -> client.maySkip(goal)
+                .thenCompose(isComplete -> isComplete ? completedFuture(true) : operate(client, goal)));
     }
 
     /** @param cluster empty to delete the whole name */
@@ -65,7 +67,11 @@ record Commands(Site site, Oracle oracle, List<String> via) {
     }
 
     CompletableFuture<Boolean> restore(String group, int replicas, byte[] backup) {
-        return confirm(Confirmations.Kind.RESTORE, each -> each.group.equals(group), "restore " + group, client -> restore(client, group, replicas, backup));
+        return confirm(
+                Confirmations.Kind.RESTORE,
+                each -> each.group.equals(group),
+                "restore " + group,
+                client -> restore(client, group, replicas, backup));
     }
 
     private CompletableFuture<Boolean> restore(FleetClient client, String group, int replicas, byte[] backup) {
@@ -82,15 +88,21 @@ record Commands(Site site, Oracle oracle, List<String> via) {
     }
 
     CompletableFuture<Boolean> adopt(String group, ClusterId cluster) {
-        return confirm(Confirmations.Kind.ADOPT, each -> each.id.equals(cluster), "adopt " + group + " --cluster " + cluster, client -> client.repairs().adopt(group, cluster));
+        return confirm(
+                Confirmations.Kind.ADOPT,
+                each -> each.id.equals(cluster),
+                "adopt " + group + " --cluster " + cluster,
+                client -> client.repairs().adopt(group, cluster));
     }
 
     CompletableFuture<Boolean> merge(String host) {
-        return confirm(Confirmations.Kind.MERGE, each -> false, "merge " + host, client -> client.repairs().merge(host));
+        return confirm(Confirmations.Kind.MERGE, each -> false, "merge " + host, client -> client.repairs()
+                .merge(host));
     }
 
     CompletableFuture<Boolean> unfence(String host) {
-        return confirm(Confirmations.Kind.UNFENCE, each -> false, "unfence " + host, client -> client.repairs().unfence(host));
+        return confirm(Confirmations.Kind.UNFENCE, each -> false, "unfence " + host, client -> client.repairs()
+                .unfence(host));
     }
 
     CompletableFuture<Boolean> resume(String group, String host) {
@@ -139,15 +151,20 @@ record Commands(Site site, Oracle oracle, List<String> via) {
     }
 
     private static CompletableFuture<Boolean> follow(FleetClient client, long token, Optional<Fleet.Operation> seen) {
-        return client.follow(new Request.Follow(token, seen, 0)).thenCompose(update -> switch (update.operation().state()) {
+        return client.follow(new Request.Follow(token, seen, 0)).thenCompose(update -> switch (update.operation()
+                .state()) {
             case RUNNING -> follow(client, token, Optional.of(update.operation()));
             case DONE -> completedFuture(true);
-            case FAILED, CANCELLED -> failedFuture(new OutcomeUnknownException(update.operation().toString()));
+            case FAILED, CANCELLED ->
+                failedFuture(new OutcomeUnknownException(update.operation().toString()));
         });
     }
 
     /** Runs a destructive command. One that fails with a definite outcome excuses nothing. */
-    private <T> CompletableFuture<Boolean> confirm(Confirmations.Kind kind, Predicate<ClusterFacts> covers, String line,
+    private <T> CompletableFuture<Boolean> confirm(
+            Confirmations.Kind kind,
+            Predicate<ClusterFacts> covers,
+            String line,
             Function<FleetClient, CompletableFuture<T>> command) {
         Confirmations.Confirmation confirmation = oracle.confirmations.begin(kind, covers);
         return launch(line, command).handle((result, failure) -> {

@@ -36,7 +36,8 @@ final class DirectoryFacts {
 
     /** Returns whether a replica here belongs to a cluster of which the operator has started an earlier copy. */
     boolean mayHaveForkedLog() {
-        return (fleet != null && fleet.safeIndex != Long.MAX_VALUE) || seen.stream().anyMatch(ClusterFacts::isRewound);
+        return (fleet != null && fleet.safeIndex != Long.MAX_VALUE)
+                || seen.stream().anyMatch(ClusterFacts::isRewound);
     }
 
     DirectoryFacts copy() {

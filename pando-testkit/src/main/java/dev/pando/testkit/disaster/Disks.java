@@ -27,7 +27,11 @@ final class Disks {
      *
      * @param acknowledged the writes that the clusters on the disk had acknowledged by then
      */
-    record Image(OperatedHost source, Map<Path, byte[]> files, DirectoryFacts facts, Map<ClusterFacts, BitSet> acknowledged) {}
+    record Image(
+            OperatedHost source,
+            Map<Path, byte[]> files,
+            DirectoryFacts facts,
+            Map<ClusterFacts, BitSet> acknowledged) {}
 
     private interface OfflineCommand {
         void run() throws IOException;
@@ -90,14 +94,18 @@ final class Disks {
                 return;
             }
             HostRecovery unused = HostRecovery.plan(disk, clusterIds, OperatedHost.DATA, request);
-            HostRecovery.run(disk, clusterIds, OperatedHost.DATA, request).outcomes().forEach((group, outcome) -> {
-                Recovery.Recovered recovered = outcome.recovered();
-                if (recovered != null) {
-                    oracle.recovered(host, group, outcome.cluster(), recovered.cluster());
-                    site.hosts(each -> request.lost().contains(each.address()) && !each.isUp() && each.directory.fleet != null)
-                            .forEach(lost -> lost.isDeclaredLost = true);
-                }
-            });
+            HostRecovery.run(disk, clusterIds, OperatedHost.DATA, request)
+                    .outcomes()
+                    .forEach((group, outcome) -> {
+                        Recovery.Recovered recovered = outcome.recovered();
+                        if (recovered != null) {
+                            oracle.recovered(host, group, outcome.cluster(), recovered.cluster());
+                            site.hosts(each -> request.lost().contains(each.address())
+                                            && !each.isUp()
+                                            && each.directory.fleet != null)
+                                    .forEach(lost -> lost.isDeclaredLost = true);
+                        }
+                    });
         });
     }
 
@@ -107,7 +115,8 @@ final class Disks {
             MemoryDisk disk = host.machine.disk();
             StoredReplica.current(disk, group).ifPresent(replica -> {
                 try (Recovery recovery = LocalRecovery.open(disk, clusterIds, replica.path(), ProtocolLevel.HIGHEST)) {
-                    oracle.recovered(host, group, replica.cluster(), recovery.run().cluster());
+                    oracle.recovered(
+                            host, group, replica.cluster(), recovery.run().cluster());
                 }
             });
         });

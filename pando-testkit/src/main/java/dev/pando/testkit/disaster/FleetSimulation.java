@@ -40,7 +40,12 @@ public final class FleetSimulation implements OperatorFaults.Operator {
         oracle = new Oracle(site);
         lastCopies = new LastCopyCheck(site, oracle);
         traffic = new Traffic(site, new ResponseChecks(site, oracle));
-        tools = new Tools(site, new Commands(site, oracle, List.of()), new Disks(site, oracle, lastCopies), new Backups(), new ArrayList<>());
+        tools = new Tools(
+                site,
+                new Commands(site, oracle, List.of()),
+                new Disks(site, oracle, lastCopies),
+                new Backups(),
+                new ArrayList<>());
     }
 
     public FaultTargets targets() {
@@ -54,7 +59,8 @@ public final class FleetSimulation implements OperatorFaults.Operator {
     /** Forms the fleet, from a list of peers or by joining the first host, and creates groups with one write each. */
     public void start(int hostCount) {
         SeededRandom random = site.world.newRandom("fleet");
-        List<OperatedHost> hosts = Stream.generate(site::addHost).limit(hostCount).toList();
+        List<OperatedHost> hosts =
+                Stream.generate(site::addHost).limit(hostCount).toList();
         boolean hasPeers = hostCount == 1 || random.happens(400);
         if (hasPeers) {
             hosts.forEach(host -> host.setPeers(hosts));
@@ -83,7 +89,10 @@ public final class FleetSimulation implements OperatorFaults.Operator {
     }
 
     private static long countHealthyHosts(OperatedHost host) {
-        return host.fleet().stream().flatMap(fleet -> fleet.hosts().stream()).filter(each -> each.condition().equals("ok")).count();
+        return host.fleet().stream()
+                .flatMap(fleet -> fleet.hosts().stream())
+                .filter(each -> each.condition().equals("ok"))
+                .count();
     }
 
     private void create(String group, int replicas) {
@@ -98,7 +107,7 @@ public final class FleetSimulation implements OperatorFaults.Operator {
 
     public void runWorkload(int maxCalls, long nanos) {
         traffic.begin(maxCalls);
- oracle.onMember(traffic::useNewMember);
+        oracle.onMember(traffic::useNewMember);
         site.pass(nanos);
     }
 
@@ -106,7 +115,8 @@ public final class FleetSimulation implements OperatorFaults.Operator {
     public void settle() {
         procedures.forEach(Procedure::abandon);
         SeededRandom random = site.world.newRandom("returns");
-        site.hosts(host -> host.isSupervised() || random.happens(RETURNS_AT_THE_END_PER_MILLE)).forEach(OperatedHost::start);
+        site.hosts(host -> host.isSupervised() || random.happens(RETURNS_AT_THE_END_PER_MILLE))
+                .forEach(OperatedHost::start);
         long endNanos = site.now() + Oracle.GRACE_NANOS + SECOND;
         do {
             site.pass(3 * SECOND / 2);
@@ -119,8 +129,13 @@ public final class FleetSimulation implements OperatorFaults.Operator {
     }
 
     private boolean runsTwoClustersOfOneName() {
-        return site.groups.stream().anyMatch(group -> site.hosts().stream()
-                .flatMap(host -> host.member(group).stream()).map(LocalMember::cluster).distinct().count() > 1);
+        return site.groups.stream()
+                .anyMatch(group -> site.hosts().stream()
+                                .flatMap(host -> host.member(group).stream())
+                                .map(LocalMember::cluster)
+                                .distinct()
+                                .count()
+                        > 1);
     }
 
     public void verify() {
@@ -134,7 +149,8 @@ public final class FleetSimulation implements OperatorFaults.Operator {
 
     @Override
     public boolean disaster(SeededRandom random, long lastsNanos) {
-        return begin(random, steps -> new Disaster(tools, steps, random).plan(random.oneOf(site.hosts(OperatedHost::isUp)), lastsNanos));
+        return begin(random, steps -> new Disaster(tools, steps, random)
+                .plan(random.oneOf(site.hosts(OperatedHost::isUp)), lastsNanos));
     }
 
     @Override
@@ -155,6 +171,8 @@ public final class FleetSimulation implements OperatorFaults.Operator {
 
     @Override
     public List<SimulatedMachine> restartable() {
-        return site.hosts(host -> host.isSupervised() && !host.isUp()).stream().map(host -> host.machine).toList();
+        return site.hosts(host -> host.isSupervised() && !host.isUp()).stream()
+                .map(host -> host.machine)
+                .toList();
     }
 }

@@ -19,15 +19,17 @@ final class HostWatch {
     private final Map<ClusterFacts, Long> runsSince = new LinkedHashMap<>();
     private final Map<String, Long> listsSince = new HashMap<>();
     private final Map<ClusterId, Long> hasQuorumSince = new HashMap<>();
- private long metadataIndex = -1;
- private long changedNanos;
+    private long metadataIndex = -1;
+    private long changedNanos;
 
     HostWatch(long startNanos) {
         this.startNanos = startNanos;
     }
 
     void update(OperatedHost host, List<ClusterFacts> running, long nowNanos) {
-        Optional<ClusterId> working = host.metadataMember().filter(member -> member.readiness().isReady()).map(LocalMember::cluster);
+        Optional<ClusterId> working = host.metadataMember()
+                .filter(member -> member.readiness().isReady())
+                .map(LocalMember::cluster);
         update(runsSince, running, nowNanos);
         update(hasQuorumSince, working.stream().toList(), nowNanos);
         if (host.directory.metadataIndex != metadataIndex) {

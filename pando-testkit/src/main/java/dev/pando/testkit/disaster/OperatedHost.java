@@ -30,8 +30,10 @@ import org.jspecify.annotations.Nullable;
 final class OperatedHost {
     static final Path DATA = Path.of("/data");
 
-    private static final RaftOptions OPTIONS = Raft.options().electionTimeout(Site.ELECTION_TIMEOUT).dataDir(DATA);
-    private static final HostOptions HOST_OPTIONS = HostOptions.defaults().threads(2).diskThreads(2);
+    private static final RaftOptions OPTIONS =
+            Raft.options().electionTimeout(Site.ELECTION_TIMEOUT).dataDir(DATA);
+    private static final HostOptions HOST_OPTIONS =
+            HostOptions.defaults().threads(2).diskThreads(2);
 
     final SimulatedMachine machine;
 
@@ -47,7 +49,7 @@ final class OperatedHost {
     private final Map<String, LogStore> logs = new HashMap<>();
 
     private RaftOptions options = OPTIONS;
- private HostOptions hostOptions = HOST_OPTIONS;
+    private HostOptions hostOptions = HOST_OPTIONS;
     private @Nullable HostRuntime runtime;
     private boolean isSupervised;
     private long startNanos;
@@ -101,7 +103,9 @@ final class OperatedHost {
     }
 
     private ClusterId clusterOf(String group) {
-        return StoredReplica.current(machine.disk(), group).map(StoredReplica::cluster).orElse(ClusterId.UNKNOWN);
+        return StoredReplica.current(machine.disk(), group)
+                .map(StoredReplica::cluster)
+                .orElse(ClusterId.UNKNOWN);
     }
 
     /** Ends the process once its host has stopped, as an application would. */

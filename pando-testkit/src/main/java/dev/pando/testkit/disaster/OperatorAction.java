@@ -86,7 +86,10 @@ final class OperatorAction {
     }
 
     private CompletableFuture<?> restore() {
-        return tools.backups().of(group).map(backup -> commands.restore(group, random.nextInt(1, 4), backup)).orElse(completedFuture(false));
+        return tools.backups()
+                .of(group)
+                .map(backup -> commands.restore(group, random.nextInt(1, 4), backup))
+                .orElse(completedFuture(false));
     }
 
     private CompletableFuture<?> drainAndCancel() {
@@ -108,23 +111,28 @@ final class OperatorAction {
         if (listing.groups().isEmpty()) {
             return;
         }
-        GroupListing.Group chosen = listing.groups().stream().filter(GroupListing.Group::isOrphan).findFirst()
+        GroupListing.Group chosen = listing.groups().stream()
+                .filter(GroupListing.Group::isOrphan)
+                .findFirst()
                 .orElse(random.oneOf(listing.groups()));
         boolean adopts = random.nextBoolean();
-        chosen.cluster().ifPresent(id -> steps.command(
-                () -> adopts ? commands.adopt(chosen.name(), id) : commands.delete(chosen.name(), Optional.of(id))));
+        chosen.cluster()
+                .ifPresent(id -> steps.command(() ->
+                        adopts ? commands.adopt(chosen.name(), id) : commands.delete(chosen.name(), Optional.of(id))));
     }
 
     private void recreate() {
         steps.command(() -> commands.delete(group, Optional.empty()));
-        steps.usually(random.nextBoolean() ? this::restore : () -> commands.ensure(List.of(group), random.nextInt(1, 4)));
+        steps.usually(
+                random.nextBoolean() ? this::restore : () -> commands.ensure(List.of(group), random.nextInt(1, 4)));
     }
 
     private void haltStateMachine() {
         boolean retires = random.nextBoolean();
         steps.then(() -> other.member(group).ifPresent(member -> {
             site.log(other, "submits a poison command to " + group);
-            CompletableFuture<?> unused = Async.start(() -> member.machine(FailingMachine.TYPE).submitAsync(0L));
+            CompletableFuture<?> unused =
+                    Async.start(() -> member.machine(FailingMachine.TYPE).submitAsync(0L));
         }));
         steps.then(() -> other.member(group).ifPresent(member -> {
             site.log(other, (retires ? "runs retire" : "runs skip") + " on " + group);
@@ -140,12 +148,16 @@ final class OperatorAction {
     private void recoverNeedlessly() {
         steps.then(host::stop);
         steps.waitFor(lastsNanos / 2);
-        steps.then(random.nextBoolean() ? () -> disks.recover(host, group) : () -> disks.recover(host, losingAllBut(host, host)));
+        steps.then(
+                random.nextBoolean()
+                        ? () -> disks.recover(host, group)
+                        : () -> disks.recover(host, losingAllBut(host, host)));
         steps.then(host::start);
     }
 
     private HostRecovery.Request losingAllBut(OperatedHost source, OperatedHost copy) {
-        return new HostRecovery.Request(Site.addresses(site.hosts(each -> each != source && each != copy)), Set.of(), true);
+        return new HostRecovery.Request(
+                Site.addresses(site.hosts(each -> each != source && each != copy)), Set.of(), true);
     }
 
     private void takeCopies() {
@@ -177,7 +189,9 @@ final class OperatorAction {
     /** Makes the metadata older than the groups of one host, which then rejoins. */
     private void rollBackAllOthers() {
         List<Disks.Image> oldest = site.hosts(each -> each != host).stream()
-                .flatMap(each -> tools.images().stream().filter(image -> image.source() == each).limit(1))
+                .flatMap(each -> tools.images().stream()
+                        .filter(image -> image.source() == each)
+                        .limit(1))
                 .toList();
         steps.then(() -> {
             host.stop();

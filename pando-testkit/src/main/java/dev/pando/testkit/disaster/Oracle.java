@@ -32,7 +32,7 @@ final class Oracle {
     private final Map<ClusterId, ClusterFacts> clusters = new LinkedHashMap<>();
     private final Map<ClusterId, FleetFacts> fleets = new HashMap<>();
     private final Map<OperatedHost, HostWatch> watches = new HashMap<>();
- private BiConsumer<OperatedHost, String> onMember = (host, group) -> {};
+    private BiConsumer<OperatedHost, String> onMember = (host, group) -> {};
 
     Oracle(Site site) {
         this.site = site;
@@ -45,12 +45,17 @@ final class Oracle {
     }
 
     List<ClusterFacts> clustersOf(String group) {
-        return clusters.values().stream().filter(cluster -> cluster.group.equals(group)).toList();
+        return clusters.values().stream()
+                .filter(cluster -> cluster.group.equals(group))
+                .toList();
     }
 
     HostWatch watch(OperatedHost host) {
-        return watches.compute(host, (unused, known) ->
-                known != null && known.startNanos == host.startNanos() ? known : new HostWatch(host.startNanos()));
+        return watches.compute(
+                host,
+                (unused, known) -> known != null && known.startNanos == host.startNanos()
+                        ? known
+                        : new HostWatch(host.startNanos()));
     }
 
     /** Records a confirmed recovery. Its plan gives up the writes that the survivor does not have. */
@@ -59,7 +64,8 @@ final class Oracle {
         ClusterFacts successor = cluster(group, to);
         successor.predecessor = predecessor;
         successor.recoveredNanos = site.now();
-        successor.acknowledged.or(predecessor.guaranteed(survivor.directory.stored.getOrDefault(predecessor, new BitSet())));
+        successor.acknowledged.or(
+                predecessor.guaranteed(survivor.directory.stored.getOrDefault(predecessor, new BitSet())));
         site.log(survivor, "has recovered " + predecessor + " as " + to);
         site.reached.reached(Situation.RECOVERY_RAN);
     }
@@ -98,10 +104,13 @@ final class Oracle {
             directory.fleet = fleet;
             directory.metadataIndex = 0;
         }
-        directory.metadataIndex = Math.max(directory.metadataIndex, member.briefStatus().appliedIndex());
+        directory.metadataIndex =
+                Math.max(directory.metadataIndex, member.briefStatus().appliedIndex());
         fleet.index = Math.max(fleet.index, directory.metadataIndex);
         for (FleetFacts rebuilt : fleets.values()) {
-            if (rebuilt.original == host && rebuilt.predecessor == fleet && member.readiness().isReady()) {
+            if (rebuilt.original == host
+                    && rebuilt.predecessor == fleet
+                    && member.readiness().isReady()) {
                 rebuilt.originalWorkedNanos = site.now();
             }
         }
@@ -116,11 +125,12 @@ final class Oracle {
         FleetFacts former = host.directory.fleet;
         if (former != null) {
             formed.predecessor = former;
- formed.original = host.directory.original;
+            formed.original = host.directory.original;
             formed.inherit(former, host.directory.metadataIndex, site.now());
             site.reached.reached(Situation.RECOVERY_RAN);
             site.reached.reached(Situation.FLEET_REBUILT);
-            site.hosts(other -> other.directory.fleet == former && !other.isUp()).forEach(lost -> lost.isDeclaredLost = true);
+            site.hosts(other -> other.directory.fleet == former && !other.isUp())
+                    .forEach(lost -> lost.isDeclaredLost = true);
             return formed;
         }
         for (OperatedHost other : site.hosts(OperatedHost::isController)) {
@@ -134,7 +144,8 @@ final class Oracle {
 
     private long couldClaimSince(OperatedHost controller, FleetFacts fleet, OperatedHost host) {
         HostWatch watch = watch(controller);
-        return Math.max(contacts.since(controller, host), Math.max(watch.hasQuorumSince(fleet), watch.listsSince(host)));
+        return Math.max(
+                contacts.since(controller, host), Math.max(watch.hasQuorumSince(fleet), watch.listsSince(host)));
     }
 
     /** After a merge, the operator of either fleet can move and delete the groups of the other. */
@@ -145,17 +156,22 @@ final class Oracle {
         }
         boolean followsCopy = entered.predecessor == left && site.now() - entered.originalWorkedNanos < GRACE_NANOS / 2;
         if (followsCopy) {
-            site.violated(new Violation("FleetsStayApart", host + " has left the working " + left + " for " + entered
-                    + ", which was rebuilt from a copy of " + entered.original));
+            site.violated(new Violation(
+                    "FleetsStayApart",
+                    host + " has left the working " + left + " for " + entered + ", which was rebuilt from a copy of "
+                            + entered.original));
         }
         if (left.root() != entered.root() && isEstablished(left) && isEstablished(entered)) {
-            site.violated(new Violation("FleetsStayApart", host + " has moved from " + left + " to the unrelated " + entered
-                    + "; both had groups, and the operator requested no merge"));
+            site.violated(new Violation(
+                    "FleetsStayApart",
+                    host + " has moved from " + left + " to the unrelated " + entered
+                            + "; both had groups, and the operator requested no merge"));
         }
     }
 
     private boolean isEstablished(FleetFacts fleet) {
-        return allGroups().flatMap(group -> fleet.grantOf(group).stream())
+        return allGroups()
+                .flatMap(group -> fleet.grantOf(group).stream())
                 .anyMatch(grant -> !confirmations.has(Confirmations.Kind.DELETE, grant.owner()));
     }
 
@@ -185,7 +201,7 @@ final class Oracle {
             fleet.grant(cluster, site.now());
         }
         cluster.hasRun = true;
- onMember.accept(host, cluster.group);
+        onMember.accept(host, cluster.group);
     }
 
     /** A transfer that nothing allows becomes a violation once a client misses a write because of it. */
@@ -197,22 +213,26 @@ final class Oracle {
             taker.displaced.put(owner, "it was created in " + fleet + " although no command had given up the name");
         } else if (!taker.succeeds(owner)) {
             taker.displaced.put(owner, "it was recovered from a cluster that did not have the name in " + fleet);
-        } else if (owner.workedThroughout(taker.recoveredNanos, site.now()) && isWithinReach(owner, fleet, taker.recoveredNanos)) {
+        } else if (owner.workedThroughout(taker.recoveredNanos, site.now())
+                && isWithinReach(owner, fleet, taker.recoveredNanos)) {
             taker.displaced.put(owner, "its recovery has displaced a group that had a quorum throughout");
         }
     }
 
     /** Returns whether the operator has given the name to another cluster. */
     boolean hasAdoptedRival(ClusterFacts owner) {
-        return clustersOf(owner.group).stream().anyMatch(other -> other != owner && confirmations.has(Confirmations.Kind.ADOPT, other));
+        return clustersOf(owner.group).stream()
+                .anyMatch(other -> other != owner && confirmations.has(Confirmations.Kind.ADOPT, other));
     }
 
     /** Returns whether each running host of the fleet could reach the cluster's running hosts ever since a time or its start. */
     private boolean isWithinReach(ClusterFacts cluster, FleetFacts fleet, long sinceNanos) {
         List<OperatedHost> holders = site.hosts(host -> host.isUp() && host.directory.seen.contains(cluster));
-        return site.hosts(host -> host.isUp() && host.directory.fleet == fleet).stream().allMatch(host -> holders.stream()
-                .allMatch(holder -> holder.directory.fleet == fleet && contacts.since(host, holder)
-                        <= Math.max(sinceNanos, Math.max(host.startNanos(), holder.startNanos()))));
+        return site.hosts(host -> host.isUp() && host.directory.fleet == fleet).stream()
+                .allMatch(host -> holders.stream()
+                        .allMatch(holder -> holder.directory.fleet == fleet
+                                && contacts.since(host, holder)
+                                        <= Math.max(sinceNanos, Math.max(host.startNanos(), holder.startNanos()))));
     }
 
     private boolean leadsQuorum(OperatedHost host, ClusterFacts cluster) {
@@ -223,7 +243,8 @@ final class Oracle {
         List<Peer> voters = leader.roster().voters();
         long connected = voters.stream()
                 .flatMap(voter -> site.hostAt(voter.address()).stream())
-                .filter(voter -> Math.max(contacts.since(host, voter), watch(voter).runsSince(cluster)) != ClusterFacts.NEVER)
+                .filter(voter ->
+                        Math.max(contacts.since(host, voter), watch(voter).runsSince(cluster)) != ClusterFacts.NEVER)
                 .count();
         return 2 * connected > voters.size();
     }

@@ -26,7 +26,12 @@ final class ResponseChecks {
      * @param seenBefore those that had done so when the call began
      * @param acknowledged the writes that each cluster of the name had acknowledged when the call began
      */
-    record Call(String caller, String group, long startNanos, Set<ClusterFacts> seen, List<ClusterFacts> seenBefore,
+    record Call(
+            String caller,
+            String group,
+            long startNanos,
+            Set<ClusterFacts> seen,
+            List<ClusterFacts> seenBefore,
             Map<ClusterFacts, BitSet> acknowledged) {}
 
     ResponseChecks(Site site, Oracle oracle) {
@@ -42,7 +47,8 @@ final class ResponseChecks {
 
     void end(Call call, WriteSet.Response response) {
         oracle.sample();
-        OperatedHost host = site.hosts(each -> each.machine.number() == response.machine()).get(0);
+        OperatedHost host =
+                site.hosts(each -> each.machine.number() == response.machine()).get(0);
         ClusterFacts server = oracle.cluster(call.group(), response.cluster());
         String served = call.caller() + " is served by " + server + " on " + host;
         site.log(host, served + ", with " + response.writes().cardinality() + " writes");
@@ -50,11 +56,14 @@ final class ResponseChecks {
             BitSet missed = (BitSet) writes.clone();
             missed.andNot(response.writes());
             if (other.succeeds(server)) {
-                whyKnowsSuccessor(call, host, server, other).ifPresent(why -> site.violated(
-                        OperatorCheck.NO_WAY_BACK.violation(served + ", which " + other + " has succeeded; " + why)));
+                whyKnowsSuccessor(call, host, server, other)
+                        .ifPresent(why -> site.violated(OperatorCheck.NO_WAY_BACK.violation(
+                                served + ", which " + other + " has succeeded; " + why)));
             }
             if (!missed.isEmpty()) {
-                Optional<String> fault = other == server ? whyMustKeep(call, host, server, missed) : whyMustYield(call, host, server, other);
+                Optional<String> fault = other == server
+                        ? whyMustKeep(call, host, server, missed)
+                        : whyMustYield(call, host, server, other);
                 fault.ifPresent(why -> site.violated(OperatorCheck.NO_SILENT_LOSS.violation(
                         served + " without the writes " + missed + " of " + other + "; " + why)));
             }
@@ -74,7 +83,8 @@ final class ResponseChecks {
     }
 
     /** Returns why a predecessor must not serve; empty if neither the caller nor the host can know the successor. */
-    private Optional<String> whyKnowsSuccessor(Call call, OperatedHost host, ClusterFacts server, ClusterFacts successor) {
+    private Optional<String> whyKnowsSuccessor(
+            Call call, OperatedHost host, ClusterFacts server, ClusterFacts successor) {
         if (oracle.confirmations.has(Confirmations.Kind.ADOPT, server)) {
             return Optional.empty();
         }
@@ -82,7 +92,8 @@ final class ResponseChecks {
             return Optional.of("the caller has used the successor");
         }
         for (OperatedHost other : site.hosts(OperatedHost::isUp)) {
-            long since = Math.max(oracle.contacts.since(host, other), oracle.watch(other).runsSince(successor));
+            long since = Math.max(
+                    oracle.contacts.since(host, other), oracle.watch(other).runsSince(successor));
             boolean knowsAddress = oracle.watch(host).listsSince(other) <= Math.max(since, host.startNanos() + SECOND);
             if (knowsAddress && hadTime(call, host, since)) {
                 return Optional.of("the host could reach " + other + ", which runs the successor");
@@ -97,11 +108,16 @@ final class ResponseChecks {
             return Optional.of("no earlier copy of a disk accounts for that");
         }
         OperatedHost original = host.directory.original;
-        if (original == null || original.directory.hostId != host.directory.hostId || oracle.confirmations.has(Confirmations.Kind.UNFENCE)) {
+        if (original == null
+                || original.directory.hostId != host.directory.hostId
+                || oracle.confirmations.has(Confirmations.Kind.UNFENCE)) {
             return Optional.empty();
         }
-        long since = Math.max(oracle.contacts.since(host, original), oracle.watch(original).runsSince(server));
-        return hadTime(call, host, since) ? Optional.of("the host is a copy of " + original + ", which it could reach") : Optional.empty();
+        long since = Math.max(
+                oracle.contacts.since(host, original), oracle.watch(original).runsSince(server));
+        return hadTime(call, host, since)
+                ? Optional.of("the host is a copy of " + original + ", which it could reach")
+                : Optional.empty();
     }
 
     /** Returns why the name belongs to the other cluster; empty if a confirmed plan or a lack of contact excuses the host. */

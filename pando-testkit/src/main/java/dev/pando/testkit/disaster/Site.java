@@ -38,7 +38,8 @@ final class Site implements FaultTargets {
 
     Site(World world, int groupCount, SituationCounter reached, FleetSimulation.Listener listener) {
         this.world = world;
-        this.groups = IntStream.range(0, groupCount).mapToObj(number -> "g" + number).toList();
+        this.groups =
+                IntStream.range(0, groupCount).mapToObj(number -> "g" + number).toList();
         this.reached = reached;
         this.listener = listener;
         world.setJournalFileBytes(32 << 10);
@@ -70,7 +71,10 @@ final class Site implements FaultTargets {
 
     /** Returns a machine for clients on which no process runs. */
     SimulatedMachine idleClientMachine() {
-        return clientMachines.stream().filter(machine -> !machine.isUp()).findFirst().orElseGet(this::addClientMachine);
+        return clientMachines.stream()
+                .filter(machine -> !machine.isUp())
+                .findFirst()
+                .orElseGet(this::addClientMachine);
     }
 
     private SimulatedMachine addClientMachine() {
@@ -158,7 +162,10 @@ final class Site implements FaultTargets {
 
     @Override
     public List<SimulatedMachine> running() {
-        return hosts.stream().filter(OperatedHost::isUp).map(host -> host.machine).toList();
+        return hosts.stream()
+                .filter(OperatedHost::isUp)
+                .map(host -> host.machine)
+                .toList();
     }
 
     @Override
@@ -168,7 +175,11 @@ final class Site implements FaultTargets {
 
     @Override
     public @Nullable SimulatedMachine leader() {
-        return hosts.stream().filter(OperatedHost::isController).map(host -> host.machine).findFirst().orElse(null);
+        return hosts.stream()
+                .filter(OperatedHost::isController)
+                .map(host -> host.machine)
+                .findFirst()
+                .orElse(null);
     }
 
     @Override

@@ -46,7 +46,8 @@ record StoredReplica(long number, String group, Path path, Identity identity) {
                 if (hyphen > 0 && !name.contains(".") && isWanted.test(group)) {
                     long number = Long.parseLong(name.substring(0, hyphen));
                     Path path = parent.resolve(name);
-                    identityIn(disk, path).ifPresent(identity -> found.add(new StoredReplica(number, group, path, identity)));
+                    identityIn(disk, path)
+                            .ifPresent(identity -> found.add(new StoredReplica(number, group, path, identity)));
                 }
             }
         } catch (IOException e) {

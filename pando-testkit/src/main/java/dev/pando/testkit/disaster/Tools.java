@@ -20,7 +20,8 @@ record Tools(Site site, Commands commands, Disks disks, Backups backups, List<Di
 
     /** Skips the commands at which a replica has halted. */
     static void skipHalted(LocalMember member) {
-        for (MachinesStatus.MachineStatus machine : member.status().machines().map(MachinesStatus::details).orElse(List.of())) {
+        for (MachinesStatus.MachineStatus machine :
+                member.status().machines().map(MachinesStatus::details).orElse(List.of())) {
             if (machine.haltedIndex() != 0) {
                 CompletableFuture<?> unused = member.skipAsync(machine.haltedIndex());
             }

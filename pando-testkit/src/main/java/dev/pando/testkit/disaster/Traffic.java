@@ -64,11 +64,12 @@ final class Traffic {
         callsLeft--;
         String group = random.oneOf(site.groups);
         boolean isWrite = random.nextBoolean();
-        CompletableFuture<Boolean> unused = switch (random.nextInt(5)) {
-            case 0 -> callAsNewClient(someAddresses(), group, isWrite);
-            case 1, 2 -> call(random.oneOf(longLived), group, isWrite);
-            default -> callMember(random.oneOf(site.hosts()), group, isWrite);
-        };
+        CompletableFuture<Boolean> unused =
+                switch (random.nextInt(5)) {
+                    case 0 -> callAsNewClient(someAddresses(), group, isWrite);
+                    case 1, 2 -> call(random.oneOf(longLived), group, isWrite);
+                    default -> callMember(random.oneOf(site.hosts()), group, isWrite);
+                };
         site.schedule(random.nextLong(MAX_INTERVAL_NANOS), this::callAtRandom);
     }
 
@@ -89,9 +90,11 @@ final class Traffic {
     private CompletableFuture<Boolean> call(ClientProcess process, String group, boolean isWrite) {
         ThreadlessClient client = process.group(group);
         ResponseChecks.Call call = checks.begin(process.toString(), process.seen, group);
-        CompletableFuture<Boolean> outcome = observe(call, isWrite
-                ? client.submit(WriteSet.TYPE, nextWrite())
-                : client.read(WriteSet.TYPE, 0L, Consistency.LINEARIZABLE));
+        CompletableFuture<Boolean> outcome = observe(
+                call,
+                isWrite
+                        ? client.submit(WriteSet.TYPE, nextWrite())
+                        : client.read(WriteSet.TYPE, 0L, Consistency.LINEARIZABLE));
         site.after(outcome, () -> {
             if (!outcome.join()) {
                 process.closeGroup(group, client);
@@ -106,9 +109,11 @@ final class Traffic {
             return completedFuture(false);
         }
         ResponseChecks.Call call = checks.begin("Host.member on " + host, host.directory.seen, group);
-        return observe(call, Async.start(() -> isWrite
-                ? member.machine(WriteSet.TYPE).submitAsync(nextWrite())
-                : member.machine(WriteSet.TYPE).readAsync(0L, Consistency.LINEARIZABLE)));
+        return observe(
+                call,
+                Async.start(() -> isWrite
+                        ? member.machine(WriteSet.TYPE).submitAsync(nextWrite())
+                        : member.machine(WriteSet.TYPE).readAsync(0L, Consistency.LINEARIZABLE)));
     }
 
     private long nextWrite() {
@@ -116,7 +121,8 @@ final class Traffic {
         return lastWrite;
     }
 
-    private CompletableFuture<Boolean> observe(ResponseChecks.Call call, CompletableFuture<WriteSet.Response> response) {
+    private CompletableFuture<Boolean> observe(
+            ResponseChecks.Call call, CompletableFuture<WriteSet.Response> response) {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
         site.schedule(TIMEOUT_NANOS, () -> outcome.complete(false));
         site.after(response, () -> {

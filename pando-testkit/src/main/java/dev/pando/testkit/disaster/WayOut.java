@@ -37,9 +37,9 @@ final class WayOut {
     private OperatedHost entry;
     private List<Trouble.Remedy> lastAdvice = List.of();
     private String obstacle = "";
- private int probes;
- private long advisedNanos;
- private boolean isStuck;
+    private int probes;
+    private long advisedNanos;
+    private boolean isStuck;
 
     /** @param entry the host through which the operator lists the groups */
     WayOut(Tools tools, Traffic traffic, OperatedHost entry) {
@@ -47,7 +47,7 @@ final class WayOut {
         this.site = tools.site();
         this.traffic = traffic;
         this.entry = entry;
- this.advisedNanos = site.now();
+        this.advisedNanos = site.now();
     }
 
     void follow() {
@@ -64,7 +64,8 @@ final class WayOut {
     /** Returns whether the fleet is healthy. */
     private boolean takeStep() {
         site.hosts(OperatedHost::isSupervised).forEach(OperatedHost::start);
-        site.hosts().forEach(host -> site.groups.forEach(group -> host.member(group).ifPresent(Tools::skipHalted)));
+        site.hosts()
+                .forEach(host -> site.groups.forEach(group -> host.member(group).ifPresent(Tools::skipHalted)));
         if (!entry.isUp()) {
             entry = site.hosts(OperatedHost::isUp).stream().findFirst().orElse(entry);
         }
@@ -74,13 +75,16 @@ final class WayOut {
             return false;
         }
         listing.troubles().forEach(trouble -> site.log(null, "trouble: " + describe(trouble)));
-        List<Trouble> troubles = listing.troubles().stream().filter(trouble -> !trouble.kind().isNotice()).toList();
+        List<Trouble> troubles = listing.troubles().stream()
+                .filter(trouble -> !trouble.kind().isNotice())
+                .toList();
         if (troubles.isEmpty()) {
             return probe(listing);
         }
         obstacle = "this remains: " + describe(troubles.get(0));
         List<Trouble.Remedy> advice = troubles.stream()
-                .map(trouble -> trouble.remedies().stream().filter(this::isPossible).toList())
+                .map(trouble ->
+                        trouble.remedies().stream().filter(this::isPossible).toList())
                 .filter(remedies -> !remedies.isEmpty())
                 .findFirst()
                 .orElse(List.of());
@@ -95,7 +99,8 @@ final class WayOut {
             advisedNanos = site.now();
             return;
         }
-        Trouble.Remedy next = advice.stream().min(Comparator.comparing(this::attemptsOf)).orElse(null);
+        Trouble.Remedy next =
+                advice.stream().min(Comparator.comparing(this::attemptsOf)).orElse(null);
         long waitedNanos = site.now() - advisedNanos;
         if (next == null || attemptsOf(next) == MAX_ATTEMPTS) {
             isStuck = waitedNanos > 2 * RETRY_NANOS;
@@ -117,10 +122,16 @@ final class WayOut {
     }
 
     private boolean probe(GroupListing listing) {
- probes++;
- advisedNanos = site.now();
-        List<String> groups = listing.groups().stream().filter(group -> !group.isOrphan()).map(GroupListing.Group::name).toList();
-        List<String> hosts = listing.hosts().stream().filter(GroupListing.HostLoad::isReachable).map(GroupListing.HostLoad::address).toList();
+        probes++;
+        advisedNanos = site.now();
+        List<String> groups = listing.groups().stream()
+                .filter(group -> !group.isOrphan())
+                .map(GroupListing.Group::name)
+                .toList();
+        List<String> hosts = listing.hosts().stream()
+                .filter(GroupListing.HostLoad::isReachable)
+                .map(GroupListing.HostLoad::address)
+                .toList();
         obstacle = "no trouble is listed, but a call to one of " + groups + " through one of " + hosts + " fails";
         List<CompletableFuture<Boolean>> calls = new ArrayList<>();
         for (String group : groups) {
@@ -135,8 +146,8 @@ final class WayOut {
             case START_HOST -> false; // each host that still exists is running
             case FREE_SPACE -> false;
             case RESTORE -> tools.backups().of(remedy.group()).isPresent();
-            case STOP_HOST, RESTART_HOST,  RECOVER_HOST, RECOVER_GROUP, BACKUP ->
-                    site.hostAt(remedy.host()).filter(OperatedHost::isSupervised).isPresent();
+            case STOP_HOST, RESTART_HOST, RECOVER_HOST, RECOVER_GROUP, BACKUP ->
+                site.hostAt(remedy.host()).filter(OperatedHost::isSupervised).isPresent();
             default -> true;
         };
     }
@@ -153,8 +164,9 @@ final class WayOut {
             case START_HOST, FREE_SPACE -> throw new IllegalArgumentException(remedy + " is not possible.");
             case STOP_HOST -> host.stop();
             case RESTART_HOST, BACKUP -> restart(host, host::stop);
-            
-            case RECOVER_HOST -> restart(host, () -> disks.recover(host, new HostRecovery.Request(remedy.lostHosts(), Set.of(), false)));
+
+            case RECOVER_HOST ->
+                restart(host, () -> disks.recover(host, new HostRecovery.Request(remedy.lostHosts(), Set.of(), false)));
             case RECOVER_GROUP -> restart(host, () -> disks.recover(host, group));
             case ADD_HOST -> tools.addHost(entry);
             case RESUME -> site.await(commands.resume(group, remedy.host()));
@@ -164,7 +176,8 @@ final class WayOut {
             case REMOVE_HOST -> site.await(commands.removeHost(remedy.host()));
             case REBUILD_FLEET -> site.await(commands.rebuildFleet());
             case ENSURE -> site.await(commands.ensure(List.of(group), 3));
-            case RESTORE -> site.await(commands.restore(group, 3, tools.backups().of(group).orElseThrow()));
+            case RESTORE ->
+                site.await(commands.restore(group, 3, tools.backups().of(group).orElseThrow()));
             case DELETE -> site.await(commands.delete(group, remedy.cluster()));
             case ADOPT -> site.await(commands.adopt(group, remedy.cluster().orElseThrow()));
             case MERGE -> site.await(commands.merge(remedy.host()));

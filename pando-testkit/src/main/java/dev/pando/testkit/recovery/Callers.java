@@ -89,7 +89,8 @@ public final class Callers {
     private void callMember() {
         List<Node> nodes = site.nodes(Node::canCommit);
         if (!nodes.isEmpty()) {
-            CompletableFuture<?> unused = call(new Local(Objects.requireNonNull(random.oneOf(nodes).serving())));
+            CompletableFuture<?> unused =
+                    call(new Local(Objects.requireNonNull(random.oneOf(nodes).serving())));
         }
     }
 
@@ -182,8 +183,8 @@ public final class Callers {
             this.via = via;
             this.addresses = new KnownAddresses(via);
             machine.kill();
-            machine.startClient(
-                    (loop, transport) -> client = new ThreadlessClient(loop, transport, random.split(), addresses, 900_000));
+            machine.startClient((loop, transport) ->
+                    client = new ThreadlessClient(loop, transport, random.split(), addresses, 900_000));
         }
 
         void callUnlessBusy() {

@@ -203,7 +203,9 @@ public final class ClusterOperator implements OperatorFaults.Operator {
                 lose(node);
                 site.add().join(member.self().id());
             }
-            case REMOVE -> ignoreOutcome(member.removeAsync(random.oneOf(member.briefStatus().members()).id()));
+            case REMOVE ->
+                ignoreOutcome(member.removeAsync(
+                        random.oneOf(member.briefStatus().members()).id()));
             case POISON -> poison(node, random.nextBoolean() ? IdSet.DATA : IdSet.SPARE, lastsNanos);
             case WIPE -> commands.rejoin(any);
             case ROLL_BACK -> rollBack(any);

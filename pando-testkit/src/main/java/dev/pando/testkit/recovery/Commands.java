@@ -73,7 +73,9 @@ final class Commands {
         node.stop();
         try (LocalRecovery plan = (LocalRecovery) node.openRecovery(Node.DATA)) {
             Generation.Confirmed confirmed = new Generation.Confirmed(
-                    site.oracle.generation(plan.cluster()), new Peer(plan.member(), plan.formerAddress()), plan.givenUp());
+                    site.oracle.generation(plan.cluster()),
+                    new Peer(plan.member(), plan.formerAddress()),
+                    plan.givenUp());
             Recovery.Recovered done = plan.run();
             node.generation = site.oracle.recovered(done.cluster(), confirmed, plan.commitIndex());
             site.oracle.checkHolds(node, done.aside(), plan.cluster(), plan.lastIndex());
@@ -109,7 +111,8 @@ final class Commands {
         try {
             BackupWriter writer = new BackupWriter(bytes, member.cluster());
             while (writer.lastIndex() < lastIndex) {
-                writer.write(store.read(writer.lastIndex() + 1, Long.MAX_VALUE, 1).get(0));
+                writer.write(
+                        store.read(writer.lastIndex() + 1, Long.MAX_VALUE, 1).get(0));
             }
             writer.finish();
         } catch (IOException e) {
@@ -142,7 +145,8 @@ final class Commands {
 
     /** Skips the command at which a state machine has halted, or retires the state machine if it is the spare one. */
     void endHalts(LocalMember member) {
-        for (var machine : member.status().machines().map(MachinesStatus::details).orElse(List.of())) {
+        for (var machine :
+                member.status().machines().map(MachinesStatus::details).orElse(List.of())) {
             if (machine.haltedIndex() == 0) {
                 continue;
             }

@@ -153,7 +153,7 @@ final class Node implements SimulatedMachine.Owner {
         status = null;
         failure = null;
         displacedIn = null;
- storedCommitIndex = 0;
+        storedCommitIndex = 0;
         isCopy = false;
     }
 
@@ -206,7 +206,7 @@ final class Node implements SimulatedMachine.Owner {
             @Override
             public void onStart(RaftCore core, LogStore opened) {
                 store = opened;
- storedCommitIndex = Math.min(core.commitIndex(), opened.lastIndex());
+                storedCommitIndex = Math.min(core.commitIndex(), opened.lastIndex());
             }
         };
     }

@@ -48,8 +48,9 @@ final class RecoveryOracle {
 
     /** @param acknowledged the writes that were acknowledged when the read began */
     void checkRead(Generation source, BitSet acknowledged, BitSet found) {
-        List<Integer> missing =
-                source.required(acknowledged).stream().filter(id -> !found.get(id)).toList();
+        List<Integer> missing = source.required(acknowledged).stream()
+                .filter(id -> !found.get(id))
+                .toList();
         if (!missing.isEmpty()) {
             fail(OperatorCheck.NO_SILENT_LOSS, "a read from " + source + " misses the acknowledged writes " + missing);
         }
@@ -73,7 +74,9 @@ final class RecoveryOracle {
             return;
         }
         Generation generation = generation(member.cluster());
-        if (node.generation == null && node.hasStartedEmpty && site.isConnectedSince(node.startedNanos - site.electionTimeoutNanos)) {
+        if (node.generation == null
+                && node.hasStartedEmpty
+                && site.isConnectedSince(node.startedNanos - site.electionTimeoutNanos)) {
             checkChoice("the empty member at " + node, node.via, node.startedNanos, generation);
         }
         node.generation = generation;
@@ -92,7 +95,9 @@ final class RecoveryOracle {
         site.note(node, "serves in " + generation);
         generation.isCompromised |= node.isCopy;
         if (node.displacedIn == generation) {
-            fail(OperatorCheck.NO_WAY_BACK, node + " had stopped after a recovery, but serves " + generation + " again");
+            fail(
+                    OperatorCheck.NO_WAY_BACK,
+                    node + " had stopped after a recovery, but serves " + generation + " again");
         }
         Generation.Confirmed plan = generation.recovery;
         if (plan == null || generation.hasStarted) {
@@ -105,7 +110,9 @@ final class RecoveryOracle {
                 .filter(old -> plan.names(old.address()) && old.hasServedSince(sinceNanos))
                 .anyMatch(old -> site.hasMajority(old, sinceNanos));
         if (predecessorWorks && site.isConnectedSince(sinceNanos)) {
-            fail(OperatorCheck.NO_SILENT_LOSS, "the recovery at " + node + " displaces the working " + plan.predecessor());
+            fail(
+                    OperatorCheck.NO_SILENT_LOSS,
+                    "the recovery at " + node + " displaces the working " + plan.predecessor());
         }
     }
 
@@ -139,15 +146,21 @@ final class RecoveryOracle {
         }
         MemberId original = plan.recovered().id();
         if (recovered.isInPlace || !predecessor.hasRunSince(original, sinceNanos)) {
-            fail(OperatorCheck.NO_WAY_BACK, old + " still serves " + predecessor + " beside its successor at " + successor);
+            fail(
+                    OperatorCheck.NO_WAY_BACK,
+                    old + " still serves " + predecessor + " beside its successor at " + successor);
         } else if (old.is(original) && site.hasMajority(old, sinceNanos)) {
-            fail(OperatorCheck.NO_SILENT_LOSS, successor + " serves a recovered copy, while the original works at " + old);
+            fail(
+                    OperatorCheck.NO_SILENT_LOSS,
+                    successor + " serves a recovered copy, while the original works at " + old);
         }
     }
 
     void stopped(Node node, Throwable cause) {
         Generation generation = node.generation;
-        if (generation == null || node.displacedIn == generation || !FailureCause.is(cause, FailureCause.Kind.DISPLACED)) {
+        if (generation == null
+                || node.displacedIn == generation
+                || !FailureCause.is(cause, FailureCause.Kind.DISPLACED)) {
             return;
         }
         node.displacedIn = generation;

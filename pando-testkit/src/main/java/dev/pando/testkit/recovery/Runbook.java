@@ -59,23 +59,28 @@ public final class Runbook {
         int size = site.addresses().size();
         List<Node> healthy = site.nodes(node -> {
             LocalMember member = node.serving();
-            return member != null && member.readiness().isReady() && member.roster().voters().size() == size;
+            return member != null
+                    && member.readiness().isReady()
+                    && member.roster().voters().size() == size;
         });
-        return healthy.size() == size && site.membersOf(healthy.get(0).generation).size() == size;
+        return healthy.size() == size
+                && site.membersOf(healthy.get(0).generation).size() == size;
     }
 
     private void step(@Nullable Throwable clientFailure) {
         Generation kept = clusterToKeep();
         List<Node> members = kept == null ? List.of() : site.membersOf(kept);
-        List<Node> working =
-                members.stream().filter(node -> node.canCommit() || site.hasMajority(node, site.world.nowNanos())).toList();
+        List<Node> working = members.stream()
+                .filter(node -> node.canCommit() || site.hasMajority(node, site.world.nowNanos()))
+                .toList();
         if (kept == null || kept.isCompromised || working.isEmpty()) {
             recover(members);
             return;
         }
         if (clientFailure != null && MemberRemedy.of(clientFailure) == MemberRemedy.CHOOSE_CLUSTER) {
             site.reached.reached(Situation.CLUSTER_CHOSEN);
-            site.nodes(node -> node.generation != null && node.generation != kept).forEach(commands::rejoin);
+            site.nodes(node -> node.generation != null && node.generation != kept)
+                    .forEach(commands::rejoin);
         }
         tidy(Collections.max(working, Comparator.comparing(Node::canCommit)));
         site.nodes(node -> node.serving() == null).forEach(this::remedy);

@@ -34,7 +34,7 @@ public final class Site implements FaultTargets, FaultListener {
     final SeededRandom ids;
 
     private final FaultListener trace;
- private final Consumer<SimulatedMachine> onMachine;
+    private final Consumer<SimulatedMachine> onMachine;
     private final Consumer<Violation> onViolation;
     private final List<Node> nodes = new ArrayList<>();
 
@@ -48,13 +48,13 @@ public final class Site implements FaultTargets, FaultListener {
             World world,
             int electionTimeoutMs,
             FaultListener trace,
- Consumer<SimulatedMachine> onMachine,
+            Consumer<SimulatedMachine> onMachine,
             SituationCounter reached,
             Consumer<Violation> onViolation) {
         this.world = world;
         this.electionTimeoutNanos = electionTimeoutMs * 1_000_000L;
         this.trace = trace;
- this.onMachine = onMachine;
+        this.onMachine = onMachine;
         this.reached = reached;
         this.onViolation = onViolation;
         this.usesPeers = world.newRandom("start command").nextBoolean();
@@ -113,7 +113,8 @@ public final class Site implements FaultTargets, FaultListener {
         List<Peer> voters = member.roster().voters();
         long present = membersOf(node.generation).stream()
                 .filter(each -> each.hasServedSince(sinceNanos))
-                .filter(each -> voters.contains(Objects.requireNonNull(each.serving()).self()))
+                .filter(each ->
+                        voters.contains(Objects.requireNonNull(each.serving()).self()))
                 .count();
         return present > voters.size() / 2;
     }
@@ -178,7 +179,8 @@ public final class Site implements FaultTargets, FaultListener {
     @Override
     public @Nullable SimulatedMachine leader() {
         return serving().stream()
-                .filter(node -> node.status != null && node.status.leader().filter(node::is).isPresent())
+                .filter(node -> node.status != null
+                        && node.status.leader().filter(node::is).isPresent())
                 .map(node -> node.machine)
                 .findFirst()
                 .orElse(null);

@@ -279,7 +279,13 @@ public enum Situation {
     private static final Set<Situation> OF_ALL_OPERATORS = EnumSet.of(RECOVERY_RAN, LOST_HOST_RETURNED);
 
     private static final Set<Situation> OF_CLUSTER_OPERATORS = EnumSet.of(
-            COPY_RECOVERED, MEMBER_DISPLACED, BACKUP_RESTORED, DISK_ROLLED_BACK, CLUSTER_CHOSEN, COMMAND_SKIPPED, MACHINE_RETIRED);
+            COPY_RECOVERED,
+            MEMBER_DISPLACED,
+            BACKUP_RESTORED,
+            DISK_ROLLED_BACK,
+            CLUSTER_CHOSEN,
+            COMMAND_SKIPPED,
+            MACHINE_RETIRED);
 
     private static final Set<Situation> OF_FLEET_OPERATORS = EnumSet.range(FLEET_REBUILT, FLEET_REMEDY_APPLIED);
 
@@ -337,7 +343,8 @@ public enum Situation {
 
     /** Returns whether a long series of runs with a simulated operator must reach this situation. */
     public boolean isGoalWithOperator(boolean withGroups) {
-        return OF_ALL_OPERATORS.contains(this) || (withGroups ? OF_FLEET_OPERATORS : OF_CLUSTER_OPERATORS).contains(this);
+        return OF_ALL_OPERATORS.contains(this)
+                || (withGroups ? OF_FLEET_OPERATORS : OF_CLUSTER_OPERATORS).contains(this);
     }
 
     /** Returns whether this situation can occur in a single cluster with the given use of the log. */

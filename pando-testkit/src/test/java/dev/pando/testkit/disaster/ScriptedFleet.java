@@ -45,7 +45,7 @@ final class ScriptedFleet {
         });
         oracle = new Oracle(site);
         lastCopies = new LastCopyCheck(site, oracle);
- disks = new Disks(site, oracle, lastCopies);
+        disks = new Disks(site, oracle, lastCopies);
         site.addHost().start();
         addHosts(hosts - 1);
         run(via(host(0)).ensure(List.of(GROUP), replicas));

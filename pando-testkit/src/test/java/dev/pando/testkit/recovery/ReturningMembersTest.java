@@ -26,9 +26,10 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class ReturningMembersTest {
     private final World world = new World(1);
-    private final Site site = new Site(world, 1_000, new NoTrace(), machine -> {}, new SituationCounter(first -> {}), found -> {
-        throw found;
-    });
+    private final Site site =
+            new Site(world, 1_000, new NoTrace(), machine -> {}, new SituationCounter(first -> {}), found -> {
+                throw found;
+            });
     private final ClusterOperator operator = new ClusterOperator(site);
     private final Node a = addMember();
     private final Node b = addMember();
@@ -89,7 +90,8 @@ final class ReturningMembersTest {
     private ThreadlessClient client(KnownAddresses addresses) {
         List<ThreadlessClient> started = new ArrayList<>();
         world.machine(new SimulatedMachine.Owner() {})
-                .startClient((loop, transport) -> started.add(new ThreadlessClient(loop, transport, site.ids, addresses, 60_000)));
+                .startClient((loop, transport) ->
+                        started.add(new ThreadlessClient(loop, transport, site.ids, addresses, 60_000)));
         return started.get(0);
     }
 
@@ -103,7 +105,9 @@ final class ReturningMembersTest {
 
     private static void assertDisplaced(String why, Node... nodes) {
         for (Node node : nodes) {
-            assertThat(node.failure).isInstanceOf(InvalidDataException.class).hasMessageContainingAll(why, "is kept", "pando join");
+            assertThat(node.failure)
+                    .isInstanceOf(InvalidDataException.class)
+                    .hasMessageContainingAll(why, "is kept", "pando join");
         }
     }
 
@@ -228,6 +232,7 @@ final class ReturningMembersTest {
         separate(copy, a, b, c);
         start(a, b, c);
 
-        assertThat(read(client(via(copy, b)))).hasMessageContainingAll(old.toString(), copy.generation.cluster.toString());
+        assertThat(read(client(via(copy, b))))
+                .hasMessageContainingAll(old.toString(), copy.generation.cluster.toString());
     }
 }

@@ -25,7 +25,6 @@ public final class Handshake {
     /** Follows the reason of a rejection that has the code of {@code OTHER_CLUSTER}, which older versions know. */
     private static final int SUPERSEDED = 1;
 
-
     private static final byte[] MAGIC = "PANDO\r\n\0".getBytes(StandardCharsets.US_ASCII);
 
     private Handshake() {}
@@ -118,7 +117,7 @@ public final class Handshake {
                 in.u31(),
                 in.i64(),
                 in.remaining() < Short.BYTES ? "" : in.text(),
- DescentField.read(in));
+                DescentField.read(in));
         if (hello.minLevel() > hello.maxLevel()) {
             throw new WireFormatException("The hello's lowest protocol level is above its highest.");
         }
@@ -156,7 +155,7 @@ public final class Handshake {
                 in.i64(),
                 in.u8(),
                 in.remaining() < Integer.BYTES ? 0 : in.u31(),
- DescentField.read(in));
+                DescentField.read(in));
         if (welcome.level() < hello.minLevel() || welcome.level() > hello.maxLevel()) {
             throw new WireFormatException("The peer chose protocol level " + welcome.level() + "; "
                     + levels(hello.minLevel(), hello.maxLevel()) + " had been offered.");

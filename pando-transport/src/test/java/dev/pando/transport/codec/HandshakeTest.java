@@ -65,7 +65,8 @@ final class HandshakeTest {
     @Test
     void largestDescentFitsIntoAHandshake() throws WireFormatException {
         MemberId member = new MemberId(1, 2);
-        List<ClusterId> clusters = IntStream.range(1, 40).mapToObj(i -> new ClusterId(i, i)).toList();
+        List<ClusterId> clusters =
+                IntStream.range(1, 40).mapToObj(i -> new ClusterId(i, i)).toList();
         Descent descent = new Descent(
                 clusters,
                 clusters.stream().collect(Collectors.toMap(cluster -> cluster, cluster -> member)),
@@ -75,7 +76,8 @@ final class HandshakeTest {
 
         assertThat(Handshake.encode(hello)).hasSizeLessThan(FrameBound.HANDSHAKE_BYTES);
         assertThat(Handshake.decodeHello(content(Handshake.encode(hello)))).isEqualTo(hello);
-        assertThat(Handshake.decodeVerdict(hello, content(Handshake.encode(welcome)))).isEqualTo(welcome);
+        assertThat(Handshake.decodeVerdict(hello, content(Handshake.encode(welcome))))
+                .isEqualTo(welcome);
     }
 
     @Test
@@ -102,8 +104,11 @@ final class HandshakeTest {
                                     w.maxEntryBytes(),
                                     w.incarnation(),
                                     w.priority()));
-                } else if (verdict instanceof Verdict.Refusal r && r.code() == Verdict.Code.SUPERSEDED && i == content.length - 1) {
-                    assertThat(Handshake.decodeVerdict(OFFER, truncated)).isEqualTo(new Verdict.Refusal(Verdict.Code.OTHER_CLUSTER, r.reason()));
+                } else if (verdict instanceof Verdict.Refusal r
+                        && r.code() == Verdict.Code.SUPERSEDED
+                        && i == content.length - 1) {
+                    assertThat(Handshake.decodeVerdict(OFFER, truncated))
+                            .isEqualTo(new Verdict.Refusal(Verdict.Code.OTHER_CLUSTER, r.reason()));
                 } else {
                     assertThatThrownBy(() -> Handshake.decodeVerdict(OFFER, truncated))
                             .isInstanceOf(WireFormatException.class);
