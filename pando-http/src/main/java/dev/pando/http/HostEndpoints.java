@@ -53,6 +53,9 @@ final class HostEndpoints {
      */
     private void ready(Exchange exchange) {
         checkRunning();
+        if (isFenced()) {
+            throw new ProblemException(Problem.NOT_READY, "The host is fenced. Its log and /fleet give the cause.");
+        }
         List<HostedGroup> all = host.groups();
         long failed = all.stream()
                 .filter(group -> group.state() == HostedGroup.State.FAILED)
@@ -64,6 +67,12 @@ final class HostEndpoints {
                             + " /groups?trouble=true give the causes.");
         }
         exchange.respond(Json.object().put("status", "ready"));
+    }
+
+    /** The status reads every running member, and a fenced host has none. */
+    private boolean isFenced() {
+        return host.groups().stream().noneMatch(group -> group.state() == HostedGroup.State.RUNNING)
+                && host.status().recovery().isFenced();
     }
 
     private void checkRunning() {

@@ -12,7 +12,9 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.Status;
 import dev.pando.Vitals;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -400,5 +402,17 @@ class HostRoutesTest {
 
     private static String detail(Client.Response response) {
         return response.json().path("detail").asText();
+    }
+
+    @Test
+    void aFencedHostIsUnready() throws IOException {
+        try (ServedHosts hosts = new ServedHosts(dir, 1, 1)) {
+            hosts.create("raw", 0);
+        }
+        Files.createFile(dir.resolve("host0/catalog/host.fence"));
+
+        try (ServedHosts hosts = new ServedHosts(dir, 1, 1)) {
+            assertThat(detail(hosts.client(0).get("/health/ready"))).startsWith("The host is fenced.");
+        }
     }
 }
