@@ -33,7 +33,7 @@ final class CopyDetector {
     private final Async async;
     private final Supplier<HostInfo> self;
 
-    /** The address at which an original may appear, if this process began with a move; otherwise empty. */
+    /** The address at which an original may appear, if the host has ever moved; otherwise empty. */
     private String movedFrom;
 
     CopyDetector(FleetHost host, FleetHost.Resources resources, Hosts hosts, Async async, Supplier<HostInfo> self) {
@@ -42,8 +42,7 @@ final class CopyDetector {
         this.hosts = hosts;
         this.async = async;
         this.self = self;
-        String saved = resources.directory().fleet().address();
-        this.movedFrom = saved.equals(resources.address()) ? "" : saved;
+        this.movedFrom = resources.directory().fleet().addressBefore(resources.address());
     }
 
     /** Called by any thread. */
@@ -135,16 +134,19 @@ final class CopyDetector {
         if (movedFrom.isEmpty() || fence().isPresent()) {
             return completedFuture(true);
         }
-        return hosts.call(movedFrom, new Request.Describe()).thenCompose(other -> {
-            HostInfo own = self.get();
-            if (!Objects.equals(own.id(), other.id()) || other.address().equals(own.address())) {
-                movedFrom = "";
-            }
-            boolean isOriginal = !movedFrom.isEmpty() && other.fleet().equals(own.fleet()) && isInService(other);
-            return isOriginal
-                    ? set(new HostFence(HostFence.Kind.COPY, other.address(), List.of()))
-                    : completedFuture(true);
-        });
+        return hosts.within(async, resources.electionNanos())
+                .call(movedFrom, new Request.Describe())
+                .thenCompose(other -> {
+                    HostInfo own = self.get();
+                    if (!Objects.equals(own.id(), other.id()) || other.address().equals(own.address())) {
+                        movedFrom = "";
+                    }
+                    boolean isOriginal =
+                            !movedFrom.isEmpty() && other.fleet().equals(own.fleet()) && isInService(other);
+                    return isOriginal
+                            ? set(new HostFence(HostFence.Kind.COPY, other.address(), List.of()))
+                            : completedFuture(true);
+                });
     }
 
     /** Ends a dispute if an original has appeared. */

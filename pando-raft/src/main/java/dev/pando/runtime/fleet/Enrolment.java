@@ -409,7 +409,10 @@ final class Enrolment {
     /** Durably records the fleet, and the hosts through which to find it. */
     void save(ClusterId fleet, Collection<String> contacts) {
         try {
-            resources.directory().saveFleet(new FleetMembership(fleet, resources.address(), List.copyOf(contacts)));
+            String movedFrom = resources.directory().fleet().addressBefore(resources.address());
+            resources
+                    .directory()
+                    .saveFleet(new FleetMembership(fleet, resources.address(), List.copyOf(contacts), movedFrom));
         } catch (IOException e) {
             throw new StorageFailedException(
                     "Host " + resources.address() + " cannot record its fleet: " + Failures.messageOf(e), e);

@@ -131,7 +131,8 @@ public final class FleetAgent implements Hosts {
     public CompletableFuture<?> screenAtStart() {
         return !enrolment.hasFleet()
                 ? completedFuture(true)
-                : requests.run(() -> Async.succeeds(screening.meetAll(enrolment.otherHosts())));
+                : requests.run(() -> Async.succeeds(
+                        CompletableFuture.allOf(screening.meetAll(enrolment.otherHosts()), lookForOriginal.run())));
     }
 
     /** Returns why a cluster must not serve, if this host knows a reason. */

@@ -9,7 +9,13 @@ import java.util.List;
  * @param id {@link ClusterId#UNKNOWN} if the host is standalone
  * @param address the host's address when it was last in contact with the fleet
  * @param contacts the hosts through which to find the fleet
+ * @param movedFrom the address that the host had before that, or empty. If the directory is a copy, its original is there
  */
-public record FleetMembership(ClusterId id, String address, List<String> contacts) {
-    static final FleetMembership NONE = new FleetMembership(ClusterId.UNKNOWN, "", List.of());
+public record FleetMembership(ClusterId id, String address, List<String> contacts, String movedFrom) {
+    static final FleetMembership NONE = new FleetMembership(ClusterId.UNKNOWN, "", List.of(), "");
+
+    /** Returns the host's previous address, given the one at which it now runs; empty if it has never moved. */
+    public String addressBefore(String present) {
+        return address.equals(present) ? movedFrom : address;
+    }
 }

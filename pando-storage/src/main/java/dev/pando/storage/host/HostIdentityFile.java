@@ -15,6 +15,7 @@ import dev.pando.storage.internal.LockFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +78,9 @@ final class HostIdentityFile {
     static void writeFleet(Disk disk, Path directory, MemberId id, FleetMembership fleet) throws IOException {
         StringBuilder text = new StringBuilder(
                 TITLE + FLEET_FORMAT + "\nid " + id + "\nfleet " + fleet.id() + "\naddress " + fleet.address() + "\n");
+        if (!fleet.movedFrom().isEmpty()) {
+            text.append("moved-from ").append(fleet.movedFrom()).append('\n');
+        }
         fleet.contacts()
                 .forEach(contact -> text.append("contact ").append(contact).append('\n'));
         DurableFiles.replace(disk, directory, HostLayout.IDENTITY, ChecksummedText.encode(text.toString()));
@@ -97,7 +101,10 @@ final class HostIdentityFile {
                     fleet == null
                             ? FleetMembership.NONE
                             : new FleetMembership(
-                                    ClusterId.parse(fleet), text.required("address"), text.values("contact")));
+                                    ClusterId.parse(fleet),
+                                    text.required("address"),
+                                    text.values("contact"),
+                                    Objects.requireNonNullElse(text.optional("moved-from"), "")));
         } catch (IllegalArgumentException e) {
             throw new StorageException(path + " is corrupt: " + Failures.messageOf(e) + REMEDY, e);
         }

@@ -324,7 +324,7 @@ class HostDirectoryTest {
 
     @Test
     void fleetIsRecordedInFormat2WithoutDisturbingTheDirectoryCheck(@TempDir Path real) throws IOException {
-        FleetMembership fleet = new FleetMembership(new ClusterId(1, 2), "a:1", List.of("a:1", "[::1]:2"));
+        FleetMembership fleet = new FleetMembership(new ClusterId(1, 2), "a:1", List.of("a:1", "[::1]:2"), "b:1");
         try (HostDirectory host = HostDirectory.open(new FileDisk(), real, () -> new MemberId(3, 4))) {
             assertThat(Files.readString(real.resolve("host-identity"))).startsWith("pando-host 1\n");
             host.saveFleet(fleet);

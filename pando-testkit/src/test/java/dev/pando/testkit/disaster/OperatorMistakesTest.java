@@ -42,4 +42,19 @@ final class OperatorMistakesTest {
 
         fleet.run(fleet.via(fleet.host(1)).ensure(List.of(GROUP), 2));
     }
+
+    @Test
+    void copyThatHasEnrolledItselfStillLooksForItsOriginalAfterARestart() {
+        ScriptedFleet fleet = new ScriptedFleet(1, 1);
+        OperatedHost copy = fleet.copyOf(fleet.host(0));
+        fleet.host(0).stop();
+        copy.start();
+        fleet.write(copy, 2);
+        fleet.pass(3);
+        copy.stop();
+        fleet.host(0).start();
+        fleet.pass(3);
+
+        fleet.startWithoutServing(copy);
+    }
 }
