@@ -217,6 +217,7 @@ public final class MemberBootstrap {
             Identity identity = EntryLimitCheck.withLimit(resolved, config.maxEntryBytes());
             log.setMember(identity.member());
             LogStore store = directory.openGroup(NodeConfig.GROUP, found -> {
+                RollbackCheck.checkOnlyVoter(found.recoveredLog(), identity.member(), environment.recordedRosterIndex());
                 checkMachines(found, path, backup != null);
                 EntryLimitCheck.checkLog(found, resolved, config.maxEntryBytes(), path);
             });
@@ -372,8 +373,9 @@ public final class MemberBootstrap {
     /** Returns a task that runs {@code begin} once a member that has moved, or was recovered, has proved to be no copy. */
     private Runnable afterChecks(RaftNode node, NodeResources resources, Identity identity, Runnable begin) {
         String former = IdentityResolver.formerAddress(identity, resources.store());
-        // The peers of a recovered cluster may still belong to its predecessor.
-        List<String> hints = resources.descent().isEmpty() ? resources.hints() : List.of();
+        // The peers of a recovered cluster may still belong to its predecessor. A fleet decides between rivals.
+        boolean checksHints = resources.descent().isEmpty() && environment.groupName() == null;
+        List<String> hints = checksHints ? resources.hints() : List.of();
         Runnable unlessDuplicate = former == null
                 ? begin
                 : () -> new DuplicateMemberCheck(

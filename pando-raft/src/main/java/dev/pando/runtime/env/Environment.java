@@ -40,6 +40,11 @@ public interface Environment extends AutoCloseable {
         return ClusterId.UNKNOWN;
     }
 
+    /** Returns the index of a committed configuration that the member's fleet has recorded; 0 if there is none. */
+    default long recordedRosterIndex() {
+        return 0;
+    }
+
     /** Returns the id for a cluster that this member starts. */
     default ClusterId newCluster() {
         return cluster().equals(ClusterId.UNKNOWN) ? new ClusterId(random(), random()) : cluster();

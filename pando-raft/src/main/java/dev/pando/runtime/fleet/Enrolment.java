@@ -139,6 +139,10 @@ final class Enrolment {
         hostWithQuorum = null;
     }
 
+    List<String> seeds() {
+        return seeds;
+    }
+
     List<String> contacts() {
         return resources.directory().fleet().contacts();
     }

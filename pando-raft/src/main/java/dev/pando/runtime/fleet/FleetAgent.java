@@ -140,6 +140,16 @@ public final class FleetAgent implements Hosts {
         return screening.objectionTo(group, cluster);
     }
 
+    /** Returns the index of a cluster's latest configuration in any metadata that this host has seen, or 0. */
+    public long recordedRosterIndex(String group, ClusterId cluster) {
+        return screening.recordedRosterIndex(group, cluster);
+    }
+
+    /** Returns the other hosts that the options name. */
+    public List<String> seeds() {
+        return enrolment.seeds();
+    }
+
     /** Called once the host has tried to resume each replica. */
     public void onResumed() {
         hasResumed = true;

@@ -7,6 +7,7 @@ import dev.pando.NotDoneException;
 import dev.pando.Peer;
 import dev.pando.Readiness;
 import dev.pando.Roster;
+import dev.pando.Term;
 import dev.pando.core.membership.MemberId;
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.GroupRecord;
@@ -16,6 +17,7 @@ import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.loop.Async;
+import dev.pando.runtime.bootstrap.RollbackCheck;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.Standing;
@@ -81,6 +83,7 @@ final class Reconciler {
                 : changed.stream().map(host::view).filter(Objects::nonNull).toList();
         checkedRemovals = -1;
         changed.stream().map(host::view).filter(Objects::nonNull).forEach(this::wakeGroupIfLeftBehind);
+        replicas.forEach(this::stopIfRolledBack);
         boolean wasEnrolled = isEnrolled();
         CompletableFuture<?> reported = wasEnrolled
                 ? claims.submit(replicas, false).thenCompose(done -> report(replicas))
@@ -132,6 +135,27 @@ final class Reconciler {
                 && member.term().leader().isEmpty()) {
             known.hosts().forEach(address -> hosts.call(address, new Request.Wake(replica.group())));
         }
+    }
+
+    /** A leader that a quorum confirms has every committed configuration, unless that quorum's disks went back. */
+    private void stopIfRolledBack(ReplicaView replica) {
+        LocalMember member = replica.member();
+        if (member == null) {
+            return;
+        }
+        long recordedIndex = group.state()
+                .find(replica.group(), replica.cluster())
+                .map(GroupRecord::rosterIndex)
+                .orElse(0L);
+        Term term = member.term();
+        if (!member.isLeader() || member.roster().index() >= recordedIndex) {
+            return;
+        }
+        async.onLoop(member.sync().barrierAsync()).thenRun(() -> {
+            if (member.term().equals(term) && member.roster().index() < recordedIndex) {
+                member.stopAsync(RollbackCheck.failure(recordedIndex));
+            }
+        });
     }
 
     private CompletableFuture<Boolean> report(List<ReplicaView> replicas) {

@@ -2,8 +2,10 @@ package dev.pando.runtime.fleet;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.pando.HostedGroup;
 import dev.pando.NoLeaderException;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.metadata.GroupRecord;
 import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Hosts;
@@ -20,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Fences the replicas whose clusters have lost their names, as soon as any metadata shows that. A host that was given
@@ -97,10 +100,16 @@ final class Screening {
             if (!isTrusted || !hasNews(other)) {
                 return completedFuture(isTrusted);
             }
-            return hosts.call(other.address(), new Request.Export(!other.fleet().equals(ownFleet())))
+            boolean needsAllNames = !other.fleet().equals(ownFleet()) || hasStartingReplica();
+            return hosts.call(other.address(), new Request.Export(needsAllNames))
                     .thenCompose(state ->
                             state.lineage().id().equals(other.fleet()) ? learn(state) : completedFuture(false));
         });
+    }
+
+    /** A starting replica is compared with its group's recorded members, even if its name is not contested. */
+    private boolean hasStartingReplica() {
+        return host.views().stream().anyMatch(replica -> replica.state() == HostedGroup.State.STARTING);
     }
 
     private boolean hasNews(HostInfo other) {
@@ -167,6 +176,15 @@ final class Screening {
             }
         }
         return Objections.recorded(own, name, cluster);
+    }
+
+    /** Called by any thread. */
+    long recordedRosterIndex(String name, ClusterId cluster) {
+        return Stream.concat(learned.values().stream(), Stream.of(ownState.get()))
+                .flatMap(state -> state.find(name, cluster).stream())
+                .mapToLong(GroupRecord::rosterIndex)
+                .max()
+                .orElse(0);
     }
 
     private ClusterId ownFleet() {

@@ -484,7 +484,10 @@ final class Replica {
             runner.launch(
                     table.optionsOf(group), Intent.JOIN, identity.admission().via(), result, waitsForOthers);
         } else {
-            runner.launch(table.optionsOf(group), Intent.RESUME, List.of(), result, waitsForOthers);
+            // If all members have moved, only the host's options tell where the others are.
+            boolean hasMoved = host.fleet.hasMoved() || !identity.advertised().equals(host.address);
+            List<String> hints = hasMoved ? host.fleet.seeds() : List.of();
+            runner.launch(table.optionsOf(group), Intent.RESUME, hints, result, waitsForOthers);
         }
     }
 }

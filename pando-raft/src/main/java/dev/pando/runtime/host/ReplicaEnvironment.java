@@ -64,6 +64,11 @@ final class ReplicaEnvironment implements Environment {
     }
 
     @Override
+    public long recordedRosterIndex() {
+        return host.fleet.recordedRosterIndex(replica.group(), cluster);
+    }
+
+    @Override
     public Disk disk() {
         return journaled != null ? journaled : host.directory.replicaDisk();
     }
