@@ -11,8 +11,12 @@ final class FleetRecoveryMutants {
     static final List<Mutant> ALL = List.of(
             mutant(
                     "disaster-lost-hosts-split-a-name",
-                    "Lost hosts that return serve their old clusters without asking the other hosts.",
-                    RAFT.edit("runtime/fleet/Screening", "if (!isTrusted || !hasNews(other)) {", "if (true) {")),
+                    "Lost hosts that return ignore the rebuilt fleet, and serve their old clusters.",
+                    RAFT.edit("runtime/fleet/Screening", "if (!isTrusted || !hasNews(other)) {", "if (true) {"),
+                    RAFT.edit(
+                            "runtime/fleet/Enrolment",
+                            "if (!hasFleet() || other.succeeds(fleet())) {",
+                            "if (!hasFleet()) {")),
             mutant(
                     "disaster-orphan-keeps-serving",
                     "A cluster that has lost its name keeps running.",

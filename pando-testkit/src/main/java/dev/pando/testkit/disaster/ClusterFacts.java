@@ -5,6 +5,7 @@ import static dev.pando.testkit.disaster.Site.SECOND;
 import dev.pando.core.membership.ClusterId;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,9 @@ final class ClusterFacts {
     private long worksUntilNanos;
     private boolean works;
 
+    /** The hosts of the quorum at the end of that period. */
+    private List<OperatedHost> lastQuorum = List.of();
+
     /** Whether {@link dev.pando.Host#member} has returned one of its members. */
     boolean hasRun;
 
@@ -47,17 +51,23 @@ final class ClusterFacts {
         return predecessor != null && (predecessor == other || predecessor.succeeds(other));
     }
 
-    void sampleWorks(boolean worksNow, long nowNanos) {
-        if (worksNow) {
+    /** @param quorum the hosts of a leader's connected voters; empty if those are no majority */
+    void sampleQuorum(List<OperatedHost> quorum, long nowNanos) {
+        if (!quorum.isEmpty()) {
             worksFromNanos = works ? worksFromNanos : nowNanos;
             worksUntilNanos = nowNanos;
+            lastQuorum = quorum;
         }
-        works = worksNow;
+        works = !quorum.isEmpty();
     }
 
-    /** A cluster that loses its name may stop just before its successor starts, so the last moments do not count. */
-    boolean workedThroughout(long fromNanos, long untilNanos) {
-        return worksFromNanos <= fromNanos && worksUntilNanos > Math.max(fromNanos, untilNanos - SECOND / 5);
+    /** A cluster that loses its name is stopped before its successor starts, so a recent stop without a fault is no break. */
+    boolean workedThroughout(long fromNanos, long untilNanos, Contacts contacts) {
+        boolean hasNoFault = !isRewound()
+                && lastQuorum.stream().allMatch(host -> contacts.since(host, lastQuorum.get(0)) <= worksUntilNanos);
+        return worksFromNanos <= fromNanos
+                && worksUntilNanos > Math.max(fromNanos, untilNanos - 3 * SECOND)
+                && hasNoFault;
     }
 
     /** Records that a replica starts from a copy, which was taken when these writes had been acknowledged. */

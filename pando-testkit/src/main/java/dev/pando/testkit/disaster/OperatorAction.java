@@ -18,6 +18,9 @@ final class OperatorAction {
     /** Keeps runs cheap. */
     private static final int MAX_HOSTS = 7;
 
+    private static final int MISTAKE_PER_MILLE = 450;
+    private static final int ONE_MISTAKE_PER_MILLE = 650;
+
     private final Tools tools;
     private final Site site;
     private final Disks disks;
@@ -42,9 +45,12 @@ final class OperatorAction {
         this.commands = tools.commands().via(Site.addresses(random.happens(300) ? site.hosts() : List.of(other)));
     }
 
+    /**
+     * Most runs repeat one mistake, which their seed selects. In a mix of all, earlier mistakes leave little to lose, and
+     * the copies among them excuse most losses.
+     */
     void plan() {
-        List<Runnable> choices = List.of(
-                this::runCommand,
+        List<Runnable> routine = List.of(
                 this::runCommand,
                 this::runCommand,
                 this::runCommand,
@@ -52,19 +58,20 @@ final class OperatorAction {
                 this::decideCluster,
                 this::recreate,
                 this::haltStateMachine,
-                this::recoverNeedlessly,
-                this::recoverNeedlessly,
                 this::takeCopies,
-                this::takeCopies,
+                this::addHost,
+                () -> steps.then(host::start));
+        List<Runnable> mistakes = List.of(
+                this::recoverNeedlessly,
                 this::wipe,
                 this::rollBack,
                 this::rollBackAllOthers,
                 this::startCopy,
                 this::rehearseOnCopy,
-                this::reuseAddress,
-                this::addHost,
-                () -> steps.then(host::start));
-        random.oneOf(choices).run();
+                this::reuseAddress);
+        SeededRandom ofRun = site.world.newRandom("habit");
+        List<Runnable> habits = ofRun.happens(ONE_MISTAKE_PER_MILLE) ? List.of(ofRun.oneOf(mistakes)) : mistakes;
+        random.oneOf(random.happens(MISTAKE_PER_MILLE) ? habits : routine).run();
     }
 
     private void runCommand() {

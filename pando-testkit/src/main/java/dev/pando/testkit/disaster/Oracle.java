@@ -86,8 +86,10 @@ final class Oracle {
         running.forEach(this::sampleFleet);
         running.forEach(this::sampleGroups);
         for (ClusterFacts cluster : clusters.values()) {
-            boolean works = running.stream().anyMatch(host -> leadsQuorum(host, cluster));
-            cluster.sampleWorks(works, site.now());
+            List<OperatedHost> quorum = running.stream()
+                    .flatMap(host -> quorumLedBy(host, cluster).stream())
+                    .toList();
+            cluster.sampleQuorum(quorum, site.now());
         }
     }
 
@@ -213,7 +215,7 @@ final class Oracle {
             taker.displaced.put(owner, "it was created in " + fleet + " although no command had given up the name");
         } else if (!taker.succeeds(owner)) {
             taker.displaced.put(owner, "it was recovered from a cluster that did not have the name in " + fleet);
-        } else if (owner.workedThroughout(taker.recoveredNanos, site.now())
+        } else if (owner.workedThroughout(taker.recoveredNanos, site.now(), contacts)
                 && isWithinReach(owner, fleet, taker.recoveredNanos)) {
             taker.displaced.put(owner, "its recovery has displaced a group that had a quorum throughout");
         }
@@ -235,17 +237,17 @@ final class Oracle {
                                         <= Math.max(sinceNanos, Math.max(host.startNanos(), holder.startNanos()))));
     }
 
-    private boolean leadsQuorum(OperatedHost host, ClusterFacts cluster) {
+    private List<OperatedHost> quorumLedBy(OperatedHost host, ClusterFacts cluster) {
         LocalMember leader = host.member(cluster.group).orElse(null);
         if (leader == null || !leader.cluster().equals(cluster.id) || !OperatedHost.leadsQuorum(leader)) {
-            return false;
+            return List.of();
         }
         List<Peer> voters = leader.roster().voters();
-        long connected = voters.stream()
+        List<OperatedHost> connected = voters.stream()
                 .flatMap(voter -> site.hostAt(voter.address()).stream())
                 .filter(voter ->
                         Math.max(contacts.since(host, voter), watch(voter).runsSince(cluster)) != ClusterFacts.NEVER)
-                .count();
-        return 2 * connected > voters.size();
+                .toList();
+        return 2 * connected.size() > voters.size() ? connected : List.of();
     }
 }
