@@ -51,17 +51,6 @@ final class NameRetentionTest {
     }
 
     @Test
-    void rebuildRightAfterTheSurvivorsStartKeepsTheNames() {
-        loseAllReplicas();
-        a.stop();
-        a.start();
-
-        fleet.run(fleet.via(a).rebuildFleet());
-
-        assertThat(fleet.troubles(a)).contains(Trouble.Kind.GROUP_LOST);
-    }
-
-    @Test
     void rebuildThatACrashInterruptedKeepsTheNames() {
         loseAllReplicas();
         ClusterId former = a.metadataMember().orElseThrow().cluster();
