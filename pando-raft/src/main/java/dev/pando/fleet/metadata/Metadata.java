@@ -127,6 +127,20 @@ public record Metadata(
         return ledger.map(known -> known.successions().get(cluster)).orElse(Succession.NONE);
     }
 
+    /**
+     * Returns whether other metadata gave a name to one of this state's orphans, in a decision that this state lacks. A
+     * decision that was merely reversed would have stayed in the orphan's succession.
+     */
+    public boolean hasMissedAdoption(Command.Claim claim) {
+        GroupRecord group = claim.group();
+        Succession theirs = claim.succession();
+        Succession ours = successionOf(group.cluster());
+        boolean isOrphan = find(group.name(), group.cluster()).filter(GroupRecord::isOrphan).isPresent();
+        boolean wasAdopted = !group.isOrphan() && theirs.hasServed() && !theirs.predecessors().isEmpty();
+        boolean isRecorded = ours.hasServed() && ours.predecessors().containsAll(theirs.predecessors());
+        return isOrphan && wasAdopted && !isRecorded;
+    }
+
     public Origin origin() {
         return ledger.map(Ledger::origin).orElse(Origin.NONE);
     }

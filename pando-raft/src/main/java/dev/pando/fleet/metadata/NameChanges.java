@@ -11,6 +11,10 @@ record NameChanges(Metadata state, Ledger ledger, GroupChanges groups) {
     void decide(Command.Claim claim) {
         GroupRecord group = claim.group();
         List<GroupRecord> deposed = claim.deposed().stream().toList();
+        if (state.hasMissedAdoption(claim)) {
+            contest(claim);
+            return;
+        }
         if (!state.isUnknown(group.name(), group.cluster())) {
             return;
         }
@@ -27,6 +31,16 @@ record NameChanges(Metadata state, Ledger ledger, GroupChanges groups) {
         if (!isOrphan) {
             deposed.forEach(owner -> groups.put(owner.asOrphan(true)));
             new HostChanges(state.hosts()).expectMembers(List.of(), group.members());
+        }
+    }
+
+    /** Records that an orphan has served, and puts it in conflict with the name's owner, if there is one. */
+    private void contest(Command.Claim claim) {
+        GroupRecord orphan = state.find(claim.group().name(), claim.group().cluster()).orElseThrow();
+        Succession known = state.successionOf(orphan.cluster());
+        ledger.successions().put(orphan.cluster(), known.replacing(claim.succession().predecessors()));
+        if (!state.owners(orphan.name()).isEmpty()) {
+            groups.put(orphan.asOrphan(false));
         }
     }
 

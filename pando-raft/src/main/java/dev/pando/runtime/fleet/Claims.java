@@ -94,7 +94,7 @@ final class Claims {
     }
 
     /**
-     * Submits the groups of this host's former metadata that the fleet lacks, because it went back in time or was rebuilt
+     * Submits the groups and adoptions of this host's former metadata that the fleet lacks, because it went back in time or was rebuilt
      * from an older copy. Their names must stay taken even if their replicas are out of reach.
      */
     CompletableFuture<Boolean> submitForgotten(Metadata former) {
@@ -103,8 +103,8 @@ final class Claims {
             return completedFuture(true);
         }
         List<Command.Claim> claims = former.allGroups()
-                .filter(known -> state.isUnknown(known.name(), known.cluster()))
                 .map(known -> new Command.Claim(known, true, former.successionOf(known.cluster()), Optional.empty()))
+                .filter(claim -> state.isUnknown(claim.group().name(), claim.group().cluster()) || state.hasMissedAdoption(claim))
                 .toList();
         return Async.inOrder(Reconciler.batches(claims, CLAIMS_PER_COMMAND), this::commit);
     }

@@ -65,9 +65,8 @@ record LedgerInvariants(Metadata before, Command command, Metadata after) {
                     .as("a host revives a deleted cluster")
                     .isFalse();
             boolean hasLostName = former != null && former.isOrphan();
-            assertThat(hasLostName && !group.isOrphan())
-                    .as("a host revives an orphan")
-                    .isFalse();
+            boolean isServing = after.owners(group.name()).equals(List.of(group.cluster()));
+            assertThat(hasLostName && isServing).as("a host revives an orphan").isFalse();
         }
         if (former == null && (command instanceof Command.Assign || command instanceof Command.Absorb)) {
             assertThat(after.running())

@@ -160,6 +160,17 @@ final class LedgerTest {
     }
 
     @Test
+    void missedAdoptionIsAConflictOnlyUntilAnOperatorHasDecided() {
+        Command adopted = new Command.Import(List.of(new Command.Claim(NEW, true, RECOVERY.replacing(List.of()), Optional.empty())));
+        fleet.accept(recovered(NEW, null), adopted);
+        assertThat(owners()).containsExactly(OLD.cluster(), NEW.cluster());
+
+        fleet.accept(assign(OLD, OLD.cluster(), NEW.cluster()), adopted);
+
+        assertThat(owners()).containsExactly(OLD.cluster());
+    }
+
+    @Test
     void removedHostIsRecordedUntilItReturns() {
         fleet.accept(new Command.RemoveHost("a:1"));
         assertThat(fleet.state().ledger().orElseThrow().lostHosts())

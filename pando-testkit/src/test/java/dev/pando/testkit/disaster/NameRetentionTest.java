@@ -68,6 +68,52 @@ final class NameRetentionTest {
         assertThat(fleet.troubles(a)).contains(Trouble.Kind.GROUP_LOST).doesNotContain(Trouble.Kind.TRASH);
     }
 
+    @Test
+    void adoptionThatRestoredDisksLackBecomesAConflict() {
+        fleet.recover(a, b, c);
+        List<Disks.Image> images = List.of(fleet.disks.snapshot(b), fleet.disks.snapshot(c));
+        fleet.run(fleet.via(a).adopt(GROUP, clusterAt(a)));
+        fleet.write(a, 2);
+        a.stop();
+        images.forEach(image -> fleet.disks.install(image, image.source()));
+        b.start();
+        c.start();
+        fleet.pass(8);
+
+        a.start();
+        fleet.pass(30);
+
+        assertConflictKeepsTheWrites();
+    }
+
+    @Test
+    void adoptionThatTheSurvivorMissedBecomesAConflict() {
+        fleet.recover(a, b, c);
+        fleet.run(fleet.via(a).undrain(a.address())); // a later entry, so that each log has the orphan as committed
+        fleet.pass(1);
+        b.stop();
+        fleet.pass(4);
+        fleet.run(fleet.via(a).adopt(GROUP, clusterAt(a)));
+        fleet.write(a, 2);
+        a.stop();
+        c.stop();
+        b.start();
+        fleet.run(fleet.via(b).rebuildFleet());
+
+        a.start();
+        c.start();
+        fleet.pass(20);
+
+        assertConflictKeepsTheWrites();
+    }
+
+    private void assertConflictKeepsTheWrites() {
+        assertThat(fleet.read(a)).as("%s", fleet.list(a).troubles()).isEqualTo("an error");
+        assertThat(fleet.troubles(a)).contains(Trouble.Kind.GROUP_CONFLICT);
+        fleet.run(fleet.via(a).adopt(GROUP, clusterAt(a)));
+        assertThat(fleet.read(a)).isEqualTo("{1, 2}");
+    }
+
     /** Leaves only the first host, with nothing but the metadata. The others do not even refuse connections. */
     private void loseAllReplicas() {
         fleet.addHosts(1);
