@@ -145,9 +145,7 @@ public final class FleetRepairs {
                 .toList();
         return Async.forAll(candidates, host -> survey.census()
                         .call(host, new Request.ListTrash())
-                        .thenApply(trash -> Optional.of(host).filter(unused -> trash.entries().stream()
-                                .anyMatch(entry -> entry.group().equals(name)
-                                        && entry.cluster().equals(cluster)))))
+                        .thenApply(trash -> Optional.of(host).filter(unused -> trash.has(name, cluster))))
                 .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
     }
 

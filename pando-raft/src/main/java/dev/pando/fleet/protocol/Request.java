@@ -96,7 +96,11 @@ public sealed interface Request<T> {
     }
 
     /** The replicas in a host's trash. */
-    record TrashListing(List<TrashEntry> entries) {}
+    record TrashListing(List<TrashEntry> entries) {
+        public boolean has(String group, ClusterId cluster) {
+            return entries.stream().anyMatch(entry -> entry.group().equals(group) && entry.cluster().equals(cluster));
+        }
+    }
 
     /**
      * A fleet and some of its groups.
