@@ -116,7 +116,13 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
         if (diagnosis.hasRunningOperation()) {
             return Optional.empty(); // the replica is probably the target of a move
         }
-        List<Remedy> remedies = diagnosis.canRebalance() ? List.of(Remedies.of(Action.REBALANCE, "")) : List.of();
+        List<Remedy> remedies = new ArrayList<>();
+        if (diagnosis.canRebalance()) {
+            remedies.add(Remedies.of(Action.REBALANCE, ""));
+        }
+        if (diagnosis.hasStuckDrain()) {
+            remedies.add(Remedies.of(Action.ADD_HOST, "if too few hosts remain for a rebalance"));
+        }
         return trouble(Kind.REPLICA_SURPLUS, replica, remedies);
     }
 

@@ -103,6 +103,11 @@ final class Diagnosis {
         return !hasDeadHosts;
     }
 
+    /** Returns whether a drained host has a voter that cannot move, which fails every rebalance. */
+    boolean hasStuckDrain() {
+        return survey.hosts().stream().anyMatch(host -> host.isDrained() && !canDrain(host.address()));
+    }
+
     boolean hasRunningOperation() {
         return survey.fleet().stream()
                 .flatMap(fleet -> fleet.operations().stream())

@@ -141,12 +141,21 @@ final class CopyDetector {
                     if (!Objects.equals(own.id(), other.id()) || other.address().equals(own.address())) {
                         movedFrom = "";
                     }
-                    boolean isOriginal =
-                            !movedFrom.isEmpty() && other.fleet().equals(own.fleet()) && isInService(other);
-                    return isOriginal
-                            ? set(new HostFence(HostFence.Kind.COPY, other.address(), List.of()))
-                            : completedFuture(true);
+                    boolean isOriginal = !movedFrom.isEmpty() && isInService(other);
+                    return isOriginal ? yieldTo(other, own) : completedFuture(true);
                 });
+    }
+
+    /** An original in the predecessor makes the whole rebuilt fleet a copy, unless an operator has confirmed the rebuild. */
+    private CompletableFuture<Boolean> yieldTo(HostInfo original, HostInfo own) {
+        if (own.succeeds(original.fleet())) {
+            boolean isConfirmed = own.details().origin().relocations().isEmpty();
+            Request.Commit mark = new Request.Commit(new Command.MarkCopy(own.fleet(), true));
+            return isConfirmed ? completedFuture(true) : hosts.call(own.address(), mark);
+        }
+        // A starting host does not know its fleet's predecessors yet.
+        boolean isCopy = original.fleet().equals(own.fleet()) || own.details().metadataIndex() > 0;
+        return isCopy ? set(new HostFence(HostFence.Kind.COPY, original.address(), List.of())) : completedFuture(true);
     }
 
     /** Ends a dispute if an original has appeared. */

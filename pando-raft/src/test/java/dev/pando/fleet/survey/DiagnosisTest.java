@@ -15,6 +15,18 @@ final class DiagnosisTest {
     private final ScriptedFleet fleet = new ScriptedFleet();
 
     @Test
+    void surplusReplicaBesideADrainWithoutATargetMayNeedAnotherHost() {
+        fleet.run(OLD, "ab");
+        fleet.fail(OLD, "c");
+        fleet.drained = "b";
+
+        assertThat(fleet.list().troubles())
+                .flatExtracting(Trouble::remedies)
+                .extracting(Trouble.Remedy::action)
+                .containsExactly(Trouble.Action.REBALANCE, Trouble.Action.ADD_HOST);
+    }
+
+    @Test
     void aLostHostIsReplacedThenDrainedThenRemoved() {
         fleet.run(OLD, "abc");
         assertThat(troubles()).isEmpty();

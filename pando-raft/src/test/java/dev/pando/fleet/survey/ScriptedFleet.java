@@ -39,6 +39,7 @@ final class ScriptedFleet implements Hosts {
 
     String hosts = "abc";
     String down = "";
+    String drained = "";
     String unknown = "";
     String rebuiltSeparately = "";
     String unrelated = "";
@@ -85,7 +86,7 @@ final class ScriptedFleet implements Hosts {
 
     GroupListing list() {
         List<Fleet.HostState> states = each(hosts)
-                .map(host -> new Fleet.HostState(host, "", false, true, "ok"))
+                .map(host -> new Fleet.HostState(host, "", drained.contains(host), true, "ok"))
                 .toList();
         Fleet fleet = new Fleet(Optional.of(FLEET), Optional.of("a"), "", states, List.of());
         Ledger ledger = new Ledger(Set.of(), false, successions, List.of(), Map.of(), Origin.NONE);

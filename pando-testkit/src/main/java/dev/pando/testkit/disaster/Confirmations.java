@@ -64,6 +64,10 @@ final class Confirmations {
 
     /** Returns whether the operator has allowed a name to pass from one cluster to another. */
     boolean allowsTransfer(ClusterFacts from, ClusterFacts to) {
-        return has(Kind.DELETE, from) || has(Kind.RESTORE, from) || has(Kind.ADOPT, to);
+        return has(Kind.ADOPT, to)
+                || clusters.values().stream()
+                        .filter(owner ->
+                                owner == from || owner.succeeds(from)) // a successor may get the name and never run
+                        .anyMatch(owner -> has(Kind.DELETE, owner) || has(Kind.RESTORE, owner));
     }
 }

@@ -2,6 +2,7 @@ package dev.pando.testkit.disaster;
 
 import static dev.pando.testkit.disaster.Site.SECOND;
 
+import dev.pando.Fleet;
 import dev.pando.Peer;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.runtime.local.LocalMember;
@@ -96,16 +97,12 @@ final class Oracle {
     private void sampleFleet(OperatedHost host) {
         LocalMember member = host.metadataMember().orElse(null);
         if (member == null || member.cluster().equals(ClusterId.UNKNOWN)) {
+            host.fleet().flatMap(Fleet::id).map(fleets::get).ifPresent(fleet -> noteFleet(host, fleet));
             return;
         }
         DirectoryFacts directory = host.directory;
         FleetFacts fleet = fleets.computeIfAbsent(member.cluster(), id -> formedOn(host, id));
-        if (fleet != directory.fleet) {
-            site.log(host, "is in " + fleet);
-            checkMayEnter(host, fleet);
-            directory.fleet = fleet;
-            directory.metadataIndex = 0;
-        }
+        noteFleet(host, fleet);
         directory.metadataIndex =
                 Math.max(directory.metadataIndex, member.briefStatus().appliedIndex());
         fleet.index = Math.max(fleet.index, directory.metadataIndex);
@@ -115,6 +112,15 @@ final class Oracle {
                     && member.readiness().isReady()) {
                 rebuilt.originalWorkedNanos = site.now();
             }
+        }
+    }
+
+    private void noteFleet(OperatedHost host, FleetFacts fleet) {
+        if (fleet != host.directory.fleet) {
+            site.log(host, "is in " + fleet);
+            checkMayEnter(host, fleet);
+            host.directory.fleet = fleet;
+            host.directory.metadataIndex = 0;
         }
     }
 

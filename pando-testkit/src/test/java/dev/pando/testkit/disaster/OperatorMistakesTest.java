@@ -27,6 +27,26 @@ final class OperatorMistakesTest {
     }
 
     @Test
+    void rebuiltCopyStopsOnceItReachesAnOriginalThatWasRebuiltToo() {
+        ScriptedFleet fleet = new ScriptedFleet(3, 1);
+        OperatedHost original = fleet.holder();
+        fleet.site.hosts(host -> host != original).forEach(OperatedHost::stop);
+        OperatedHost copy = fleet.copyOf(original);
+        fleet.pass(5);
+        fleet.run(fleet.via(original).rebuildFleet());
+        original.stop();
+        copy.start();
+        fleet.pass(5);
+        fleet.run(fleet.via(copy).rebuildFleet());
+
+        original.start();
+        fleet.pass(6);
+
+        assertThat(original.member(GROUP)).isPresent();
+        assertThat(copy.member(GROUP)).isEmpty();
+    }
+
+    @Test
     void hostRejoinsMetadataThatWentBackToBeforeItsMemberJoined() {
         ScriptedFleet fleet = new ScriptedFleet(1, 1);
         fleet.addHosts(1);
