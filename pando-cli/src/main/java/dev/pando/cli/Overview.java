@@ -57,6 +57,7 @@ final class Overview {
         Work on a stopped member's data:
           verify       Check a data directory or a backup
           dump         Print the entries in the log
+          export       Write the data to a backup file
           repair       Run crash recovery
           recover      Create a new cluster after a quorum is permanently lost
         """;

@@ -268,8 +268,11 @@ final class FleetCommandsTest {
 
         run(2, "recover --yes --data " + dataOf(a));
         run(2, "recover --yes --lost " + a.address() + " --data " + dataOf(a));
-        assertThat(run(0, recover.replace("127.0.0.1", "localhost") + dataOf(a) + " --yes"))
-                .startsWith("recovered 0");
+        assertThat(run(0, recover.replace("127.0.0.1", "localhost") + dataOf(a)))
+                .contains("would recover 1");
+        assertThat(run(0, recover.replace("127.0.0.1", "127.0.0.2") + dataOf(a) + " --yes"))
+                .startsWith("recovered 0")
+                .contains("assumed to be alive", x.address(), y.address());
         assertThat(cli.err()).contains("check the spelling");
         assertThat(run(0, "recover --group pair --data " + dataOf(a))).contains(x.address());
         run(2, recover + dataOf(a) + " --yes --except piar");
@@ -336,16 +339,22 @@ final class FleetCommandsTest {
         assertThat(a.status().recovery().conflicts()).isOne();
 
         run(1, "groups adopt g --dry-run --cluster " + "1".repeat(32));
-        run(0, "groups adopt " + second);
+        run(2, "groups delete g --cluster=");
+        assertThat(run(0, "groups delete other-" + first)).contains("other-g has no cluster", "belongs to group g");
+        run(0, "groups adopt " + second.substring(0, 20));
         assertThat(run(0, "get k --group g")).isEqualTo(b.address());
         run(2, "groups adopt " + first);
-        assertThat(run(0, "groups delete --dry-run " + first)).startsWith("plan: delete permanently: g (orphan");
+        assertThat(run(0, "groups delete --dry-run " + first.substring(0, 20)))
+                .startsWith("plan: delete permanently: g (orphan");
         assertThat(run(0, "groups list --trouble")).startsWith("[orphan] g:").doesNotContain("delete");
         assertThat(a.status().recovery()).isEqualTo(new HostStatus.RecoveryState(false, 1, 0, 1, 0, 0, 0, 0));
 
         a.close();
         assertThat(run(0, "recover --yes --lost " + b.address() + " --data " + dataOf(a)))
                 .contains("g fenced", "recovered 0");
+
+        start(dataOf(a), a.address());
+        assertThat(run(0, "groups delete --timeout 60s " + first)).startsWith("deleted orphan ");
     }
 
     @Test

@@ -113,6 +113,9 @@ final class OfflineHostCommandsTest {
                 .as(real.err())
                 .isZero();
         assertThat(real.out()).contains("start the host, then add voters with `pando groups create a --if-not-exists`");
+        assertThat(real.out()).doesNotContain("already recovered");
+        assertThat(real.run("recover", "--data", host, "--group", "a")).isZero();
+        assertThat(real.out()).contains("already recovered");
 
         assertThat(real.run("dump", host)).isEqualTo(2);
         assertThat(real.err()).contains("give --group NAME");

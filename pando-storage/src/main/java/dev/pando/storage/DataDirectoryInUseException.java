@@ -14,7 +14,7 @@ public final class DataDirectoryInUseException extends IOException {
 
     public DataDirectoryInUseException(Path lockFile) {
         super("The data directory is in use by another member: " + lockFile
-                + " is locked. Stop that member first, or give this member its own directory.");
+                + " is locked. Stop that member first. Only one member or tool can use a directory at a time.");
     }
 
     private DataDirectoryInUseException(String message) {

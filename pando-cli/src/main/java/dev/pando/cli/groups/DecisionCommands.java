@@ -11,7 +11,6 @@ import dev.pando.cli.support.ExitCode;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.survey.LossPlan;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -45,11 +44,14 @@ final class DecisionCommands {
                 names = "--cluster",
                 required = true,
                 paramLabel = "ID",
-                description = "The cluster's id, from `pando groups list`.")
+                description = "The cluster's id, from `pando groups list`." + ListedClusters.PREFIX_HELP)
         private String cluster = "";
 
         @Option(names = "--yes", description = YES_HELP)
         private boolean isConfirmed;
+
+        /** The cluster that the plan has selected. */
+        private ClusterId id = ClusterId.UNKNOWN;
 
         Adopt(CliContext environment) {
             super(environment);
@@ -57,33 +59,22 @@ final class DecisionCommands {
 
         @Override
         LossPlan plan(Groups groups) {
-            ClusterId id = ClusterId.parse(cluster);
             GroupListing listing = groups.list();
-            if (clustersIn(listing).noneMatch(id::equals)) {
-                throw new CommandException(
-                        "group " + group + " has no cluster " + id + "; `pando groups list --trouble` shows the ids");
+            ListedClusters clusters = new ListedClusters(listing, group);
+            id = clusters.resolve(cluster);
+            if (!clusters.contains(id)) {
+                throw new CommandException(clusters.describeAbsent(cluster));
             }
             return LossPlan.ofAdoption(listing, group, id);
-        }
-
-        /** A cluster in the trash appears only among the troubles. */
-        private Stream<ClusterId> clustersIn(GroupListing listing) {
-            return Stream.concat(
-                    listing.groups().stream()
-                            .filter(each -> each.name().equals(group))
-                            .flatMap(each -> each.cluster().stream()),
-                    listing.troubles().stream()
-                            .filter(each -> each.group().equals(group))
-                            .flatMap(each -> each.cluster().stream()));
         }
 
         @Override
         void apply(Groups groups, LossPlan plan) {
             requireConsent(plan, isConfirmed);
-            groups.adopt(group, ClusterId.parse(cluster));
+            groups.adopt(group, id);
             print(
-                    Json.object().put("group", group).put("clusterId", cluster),
-                    "cluster " + cluster + " is now group " + group + "; open its clients again");
+                    Json.object().put("group", group).put("clusterId", id.toString()),
+                    "cluster " + id + " is now group " + group + "; open its clients again");
         }
     }
 

@@ -33,8 +33,12 @@ final class DeleteGroupsCommand extends PlannedCommand {
     @Option(
             names = "--cluster",
             paramLabel = "ID",
-            description = "Delete only this cluster: an orphan, or one of a name that was started more than once.")
+            description = "Delete only this cluster: an orphan, or one of a name that was started more than once."
+                    + ListedClusters.PREFIX_HELP)
     private @Nullable String cluster;
+
+    /** The cluster that the plan has selected. */
+    private ClusterId id = ClusterId.UNKNOWN;
 
     DeleteGroupsCommand(CliContext environment) {
         super(environment);
@@ -51,30 +55,52 @@ final class DeleteGroupsCommand extends PlannedCommand {
     LossPlan plan(Groups groups) {
         List<String> names = selection.groups();
         GroupListing listing = groups.list();
-        return cluster == null
-                ? LossPlan.ofDeletion(listing, Set.copyOf(names))
-                : LossPlan.ofDeletion(listing, names.get(0), ClusterId.parse(cluster));
+        if (cluster == null) {
+            return LossPlan.ofDeletion(listing, Set.copyOf(names));
+        }
+        id = new ListedClusters(listing, names.get(0)).resolve(cluster);
+        return LossPlan.ofDeletion(listing, names.get(0), id);
     }
 
     @Override
     void apply(Groups groups, LossPlan plan) {
-        List<String> names = selection.groups();
-        List<String> deleted;
         if (cluster == null) {
-            deleted = groups.delete(names);
+            deleteGroups(groups);
         } else {
-            deleted = groups.delete(names.get(0), ClusterId.parse(cluster)) ? names : List.of();
+            deleteCluster(groups, plan);
         }
+    }
+
+    private void deleteCluster(Groups groups, LossPlan plan) {
+        String name = selection.groups().get(0);
+        boolean existed = groups.delete(name, id);
+        if (existed) {
+            boolean isOrphan =
+                    plan.groups().stream().anyMatch(loss -> loss.group().isOrphan());
+            printDeleted(List.of(name), "deleted " + (isOrphan ? "orphan " : "cluster ") + id + " of group " + name);
+        } else {
+            ListedClusters clusters = new ListedClusters(groups.list(), name);
+            printDeleted(List.of(), "deleted nothing: " + clusters.describeAbsent(id.toString()));
+        }
+    }
+
+    private void deleteGroups(Groups groups) {
+        List<String> names = selection.groups();
+        List<String> deleted = groups.delete(names);
         int absent = names.size() - deleted.size();
         String text =
                 "deleted " + GroupSelection.describe(deleted) + (absent == 0 ? "" : "; " + absent + " did not exist");
-        if (absent > 0 && cluster == null) {
+        if (absent > 0) {
             Optional<String> correction = selection.correction(Set.copyOf(deleted), groups.list());
             text += "; " + correction.orElse(GroupSelection.HOW_TO_LIST);
             if (correction.isPresent()) {
                 throw new CommandException(text);
             }
         }
+        printDeleted(deleted, text);
+    }
+
+    private void printDeleted(List<String> deleted, String text) {
         ObjectNode result = Json.object();
         deleted.forEach(result.putArray("deleted")::add);
         print(result, text);

@@ -49,6 +49,8 @@ final class PlanReport {
             case DELETED -> "delete permanently";
             case LOST -> "no replica remains, so only a backup restores";
             case NO_MAJORITY -> "no majority remains, so recover";
+            case DOWN -> "no majority runs, so start the other replicas or recover";
+            case RECOVERY_PENDING -> "a recovered replica waits to replace";
             case DEGRADED -> "fewer replicas remain, but a majority";
             case ORPHANED -> "keep as an orphan, whose writes clients no longer see";
             case CONFLICT -> "stop until you adopt one cluster of the name";
@@ -56,9 +58,12 @@ final class PlanReport {
     }
 
     private static String describe(Group group) {
-        String hosts = group.replicas().stream().map(GroupListing.Replica::host).collect(Collectors.joining(", "));
+        String hosts = group.replicas().stream()
+                .filter(replica -> !replica.state().equals("missing"))
+                .map(GroupListing.Replica::host)
+                .collect(Collectors.joining(", "));
         return group.name() + " (" + (group.isOrphan() ? "orphan " : "cluster ")
-                + group.cluster().map(Object::toString).orElse("unknown") + " on " + hosts
+                + group.cluster().map(Object::toString).orElse("unknown") + (hosts.isEmpty() ? "" : " on " + hosts)
                 + (group.canServe() ? "; serving now)" : ")");
     }
 

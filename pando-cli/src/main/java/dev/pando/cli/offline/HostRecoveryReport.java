@@ -50,6 +50,11 @@ final class HostRecoveryReport {
         long recovered = host.count(Action.RECOVER);
         out.println((isConfirmed ? "recovered " : "would recover ") + recovered + " group(s); "
                 + host.count(Action.KEEP) + " have a majority and stay as they are");
+        List<String> alive = host.assumedAlive();
+        if (!alive.isEmpty()) {
+            out.println("assumed to be alive: " + String.join(", ", alive)
+                    + "; add any that is permanently lost to --lost");
+        }
         List<String> next = nextCommands(host);
         if (!isConfirmed) {
             out.println(

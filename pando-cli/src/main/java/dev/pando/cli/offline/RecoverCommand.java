@@ -12,8 +12,10 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Failures;
+import dev.pando.client.groups.HostAliases;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.runtime.bootstrap.HostRecovery;
+import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.offline.OfflineHost;
@@ -142,6 +144,12 @@ public final class RecoverCommand implements Callable<Integer> {
         Disk disk = new FileDisk();
         SecureRandom random = new SecureRandom();
         HostRecovery plan = HostRecovery.plan(disk, random, data, request);
+        List<String> resolved = resolveLost(plan.knownHosts());
+        if (!resolved.equals(lost)) {
+            environment.err().println("--lost resolves to " + String.join(",", resolved));
+            request = new HostRecovery.Request(resolved, request.except(), includesShared);
+            plan = HostRecovery.plan(disk, random, data, request);
+        }
         checkSpelling(plan);
         if (!json) {
             HostRecoveryReport.printPlan(plan, environment.out());
@@ -150,6 +158,10 @@ public final class RecoverCommand implements Callable<Integer> {
             return plan;
         }
         return HostRecovery.run(disk, random, data, request);
+    }
+
+    private List<String> resolveLost(Set<String> known) {
+        return lost.stream().map(host -> HostAliases.resolve(host, known)).toList();
     }
 
     /** A misspelled host recovers too few groups, which is harmless. A misspelled group would recover one too many. */
@@ -161,8 +173,9 @@ public final class RecoverCommand implements Callable<Integer> {
                         "--except names " + group + ", but this host has no such group; nothing was changed");
             }
         }
-        List<String> unknown =
-                lost.stream().filter(each -> !plan.knownHosts().contains(each)).toList();
+        List<String> unknown = plan.request().lost().stream()
+                .filter(each -> !plan.knownHosts().contains(each))
+                .toList();
         if (!unknown.isEmpty()) {
             environment
                     .err()
@@ -204,6 +217,10 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private void printPlan(Recovery recovery) {
+        if (recovery instanceof LocalRecovery local && local.isAlreadyRecovered()) {
+            environment.println("this directory was already recovered, and is its cluster's only member;"
+                    + " another recovery creates yet another cluster");
+        }
         long last = recovery.lastIndex();
         environment.println("member " + recovery.member() + " of cluster " + recovery.cluster() + " has entries up to "
                 + last + " of term " + recovery.lastTerm());

@@ -170,6 +170,7 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
     }
 
     private Optional<Trouble> trouble(Kind kind, ReplicaState replica, List<Remedy> remedies) {
-        return Optional.of(group.troubled(kind, replica.host(), replica.trouble(), remedies));
+        String description = replica.trouble() + diagnosis.describeOccupied(group.name(), replica.host()::equals);
+        return Optional.of(group.troubled(kind, replica.host(), description, remedies));
     }
 }

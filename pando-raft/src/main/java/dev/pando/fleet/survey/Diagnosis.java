@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Derives the {@linkplain Trouble troubles} from a survey, and holds the facts that several of them need. Pure.
@@ -93,6 +94,21 @@ final class Diagnosis {
         Set<String> occupied = new HashSet<>(excluded);
         survey.reports(name).forEach(report -> occupied.add(report.host()));
         return targets.stream().filter(host -> !occupied.contains(host)).count();
+    }
+
+    /** Returns sentences, after a space, that name the hosts which a name's orphans occupy; empty if there are none. */
+    String describeOccupied(String name, Predicate<String> isRelevant) {
+        List<String> hosts = survey.clustersByName().getOrDefault(name, List.of()).stream()
+                .filter(GroupView::isOrphan)
+                .flatMap(orphan -> orphan.holders().stream())
+                .filter(isRelevant)
+                .sorted()
+                .toList();
+        if (hosts.isEmpty()) {
+            return "";
+        }
+        return " An orphan of this name occupies " + String.join(", ", hosts)
+                + ". See \"Orphans\" in docs/operations/fleet-recovery.md.";
     }
 
     boolean canDrain(String host) {

@@ -80,11 +80,12 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
     private Trouble unreachable(String address) {
         List<Remedy> remedies = List.of(Remedies.onHost(Action.START_HOST, "", address), retiring(address));
         if (survey.isGivenUp(address)) {
-            return trouble(
-                    Kind.HOST_LOST,
-                    address,
-                    "Host " + address + " was given up, but is not yet drained and removed.",
-                    remedies);
+            boolean isRemoved =
+                    survey.hosts().stream().noneMatch(host -> host.address().equals(address));
+            String state = isRemoved && survey.deadHosts().contains(address)
+                    ? " was removed, but groups still have replicas on it."
+                    : " was given up, but is not yet drained and removed.";
+            return trouble(Kind.HOST_LOST, address, "Host " + address + state, remedies);
         }
         String why = survey.census().failures().getOrDefault(address, "Host " + address + " was not reached.");
         return trouble(Kind.HOST_UNREACHABLE, address, why, remedies);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +30,10 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
         LOST,
         /** The remaining voters are no majority. */
         NO_MAJORITY,
+        /** The remaining voters are a majority, but too few of them run. */
+        DOWN,
+        /** The cluster cannot serve, and a recovered replica waits to take its name. */
+        RECOVERY_PENDING,
         /** The cluster loses a replica, and keeps its majority. */
         DEGRADED,
         /** The cluster loses its name, and keeps its data. */
@@ -97,15 +102,22 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
         listing.troubles().stream()
                 .filter(trouble -> trouble.kind() == Trouble.Kind.HOST_LOST)
                 .forEach(trouble -> gone.add(trouble.host()));
+        Set<String> pending = listing.troubles().stream()
+                .filter(trouble -> trouble.kind() == Trouble.Kind.RECOVERY_PENDING)
+                .map(Trouble::group)
+                .collect(Collectors.toSet());
         List<Loss> losses = listing.groups().stream()
                 .filter(group -> !group.isOrphan())
                 .filter(group -> group.replicas().stream().anyMatch(replica -> hosts.contains(replica.host())))
-                .map(group -> new Loss(group, effectWithout(gone, group)))
+                .map(group -> new Loss(group, effectWithout(gone, pending, group)))
                 .toList();
         return new LossPlan(hosts, losses);
     }
 
-    private static Effect effectWithout(Set<String> gone, Group group) {
+    private static Effect effectWithout(Set<String> gone, Set<String> pending, Group group) {
+        if (!group.canServe() && pending.contains(group.name())) {
+            return Effect.RECOVERY_PENDING;
+        }
         List<Replica> left = group.replicas().stream()
                 .filter(replica ->
                         !gone.contains(replica.host()) && !replica.state().equals("missing"))
@@ -113,7 +125,14 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
         if (left.isEmpty()) {
             return Effect.LOST;
         }
-        return 2 * voters(left) > voters(group.replicas()) ? Effect.DEGRADED : Effect.NO_MAJORITY;
+        long majority = voters(group.replicas()) / 2 + 1;
+        if (voters(left) < majority) {
+            return Effect.NO_MAJORITY;
+        }
+        List<Replica> running = left.stream()
+                .filter(replica -> replica.state().equals(ReplicaState.State.RUNNING.label()))
+                .toList();
+        return voters(running) < majority ? Effect.DOWN : Effect.DEGRADED;
     }
 
     private static long voters(List<Replica> replicas) {

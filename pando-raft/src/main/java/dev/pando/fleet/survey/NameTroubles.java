@@ -112,10 +112,13 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
     }
 
     private Trouble singleVoter(GroupView owner) {
-        Remedy remedy = diagnosis.spareHosts(name, List.of()) < DEFAULT_REPLICAS - 1
+        boolean lacksHosts = diagnosis.spareHosts(name, List.of()) < DEFAULT_REPLICAS - 1;
+        Remedy remedy = lacksHosts
                 ? Remedies.of(Action.ADD_HOST, "to add voters, first")
                 : Remedies.onGroup(Action.ENSURE, "", name);
-        return owner.troubled(Kind.SINGLE_VOTER, "", "The group was recovered, and has one voter.", List.of(remedy));
+        String occupied = lacksHosts ? diagnosis.describeOccupied(name, host -> true) : "";
+        String description = "The group was recovered, and has one voter." + occupied;
+        return owner.troubled(Kind.SINGLE_VOTER, "", description, List.of(remedy));
     }
 
     private Trouble pending(GroupView claimant) {
@@ -167,7 +170,8 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
     }
 
     private Remedy adopting(GroupView cluster) {
-        String condition = "to serve the data on " + String.join(", ", cluster.holders());
+        String condition =
+                "to serve the data on " + String.join(", ", cluster.holders()) + consentToAdopt(cluster.cluster());
         return Remedies.onCluster(Action.ADOPT, condition, name, cluster.cluster());
     }
 
@@ -180,8 +184,16 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
         if (hasOthers || isOccupied || cluster.equals(ClusterId.UNKNOWN)) {
             return Optional.empty();
         }
-        String condition = "to serve the data in the trash of " + trashed.host();
+        String condition = "to serve the data in the trash of " + trashed.host() + consentToAdopt(cluster);
         return Optional.of(Remedies.onCluster(Action.ADOPT, condition, name, cluster));
+    }
+
+    /** The command itself has no {@code --yes}, so that pasting it cannot stop a working group. */
+    private String consentToAdopt(ClusterId cluster) {
+        boolean stopsOwner = survey.named(name).stream()
+                .anyMatch(owner ->
+                        !owner.cluster().equals(cluster) && owner.listed().canServe());
+        return stopsOwner ? " (needs --yes, because it stops the serving cluster)" : "";
     }
 
     private Stream<GroupView> orphans() {

@@ -155,8 +155,7 @@ public final class HostRecovery {
     private Action actionFor(String group, LocalRecovery recovery) {
         Configuration members = configuration(recovery, 0);
         Configuration previous = configuration(recovery, 1);
-        boolean wasRecovered = recovery.ancestry().isRecovered();
-        if (wasRecovered && members.servers().size() == 1 && !previous.isEmpty() && lost.breakQuorumOf(previous)) {
+        if (recovery.isAlreadyRecovered() && !previous.isEmpty() && lost.breakQuorumOf(previous)) {
             return Action.DONE;
         }
         Action action = decide(lost, request.includesShared(), members, ownAddress);
@@ -183,6 +182,17 @@ public final class HostRecovery {
         return outcomes.values().stream()
                 .filter(each -> each.action() == action)
                 .count();
+    }
+
+    /** Returns the other hosts whose votes count for the groups that keep their majority, sorted. */
+    public List<String> assumedAlive() {
+        return outcomes.values().stream()
+                .filter(outcome -> outcome.action() == Action.KEEP)
+                .flatMap(outcome -> outcome.survivors().stream())
+                .filter(host -> !host.equals(ownAddress))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     public Request request() {

@@ -275,6 +275,11 @@ public final class LocalRecovery implements Recovery {
                 .toList();
     }
 
+    /** Returns whether an earlier recovery has completed, and the cluster has no other member. */
+    public boolean isAlreadyRecovered() {
+        return ancestry().isRecovered() && servers().size() == 1;
+    }
+
     /** Returns the address at which the old cluster knows this member. */
     public String formerAddress() {
         return servers().stream()

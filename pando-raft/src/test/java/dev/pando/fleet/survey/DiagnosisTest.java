@@ -81,6 +81,7 @@ final class DiagnosisTest {
         fleet.hosts = "abc";
         assertThat(troubles())
                 .containsExactly("group-lost: start-host d, restore, delete OLD", "host-lost: start-host d, drain d");
+        assertThat(description(1)).contains("was removed, but groups still have replicas");
     }
 
     @Test
@@ -101,6 +102,7 @@ final class DiagnosisTest {
         fleet.recordOrphan(OLD, "abc");
         fleet.fence(OLD, "bc");
         assertThat(troubles()).containsExactly("single-voter: add-host", "orphan: backup b OLD, adopt OLD");
+        assertThat(description(0)).contains("An orphan of this name occupies b, c.", "Orphans");
     }
 
     @Test
@@ -110,6 +112,8 @@ final class DiagnosisTest {
         fleet.fence(NEW, "c");
         fleet.successions.put(NEW, new Succession(List.of(OLD), List.of("a", "b"), true));
         assertThat(troubles()).containsExactly("replica-missing: add-host", "orphan: backup c NEW, adopt NEW");
+        assertThat(description(0)).contains("An orphan of this name occupies c.");
+        assertThat(fleet.list().troubles().get(1).remedies().get(1).condition()).contains("--yes");
 
         fleet.successions.put(NEW, new Succession(List.of(OLD), List.of("a", "b"), false));
         assertThat(troubles()).containsExactly("replica-missing: delete NEW", "orphan: delete NEW");
@@ -176,6 +180,10 @@ final class DiagnosisTest {
 
         fleet.run(OLD, "ab");
         assertThat(troubles()).containsExactly("trash: backup c OLD");
+    }
+
+    private String description(int position) {
+        return fleet.list().troubles().get(position).description();
     }
 
     private List<String> troubles() {

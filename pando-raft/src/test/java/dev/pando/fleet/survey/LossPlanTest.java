@@ -30,6 +30,28 @@ final class LossPlanTest {
     }
 
     @Test
+    void aRebuildDoesNotCallAGroupLostWhoseRecoveryIsPending() {
+        fleet.run(OLD, "abc");
+        fleet.down = "bc";
+        fleet.hasQuorum = false;
+        fleet.fence(NEW, "a");
+
+        assertThat(LossPlan.ofRebuild(fleet.list()).groups())
+                .map(Loss::effect)
+                .containsExactly(Effect.RECOVERY_PENDING);
+    }
+
+    @Test
+    void aRemovalDoesNotCountOnAnotherHostThatIsDown() {
+        fleet.run(OLD, "abc");
+        fleet.down = "bc";
+
+        assertThat(LossPlan.ofHostRemoval(fleet.list(), "c").groups())
+                .map(Loss::effect)
+                .containsExactly(Effect.DOWN);
+    }
+
+    @Test
     void aRemovalCountsTheHostsThatWereRemovedEarlier() {
         fleet.run(OLD, "cd");
         fleet.down = "cd";
