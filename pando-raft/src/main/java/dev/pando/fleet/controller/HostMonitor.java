@@ -102,12 +102,12 @@ final class HostMonitor {
     /** Asks all hosts about themselves, and waits only briefly for those that seem to be down. */
     CompletableFuture<Census> census() {
         Set<String> suspects = unreachable();
-        Hosts impatient = mandate.hosts().within(mandate.async(), mandate.electionNanos() / 2);
+        Hosts bounded = mandate.hosts().within(mandate.async(), mandate.electionNanos() / 2);
         Hosts withShortTimeout = new Hosts() {
             @Override
             public <T> CompletableFuture<T> call(String address, Request<T> request) {
                 boolean isSuspect = suspects.remove(address);
-                return (isSuspect ? impatient : mandate.hosts()).call(address, request);
+                return (isSuspect ? bounded : mandate.hosts()).call(address, request);
             }
         };
         return Census.take(withShortTimeout, mandate.state().hosts().keySet(), host -> false);

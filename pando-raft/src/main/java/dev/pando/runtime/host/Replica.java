@@ -46,6 +46,9 @@ final class Replica {
     /** Whether a fence has stopped the replica, which therefore resumes when that is lifted. */
     private boolean isHeldByFence;
 
+    /** The reason that was logged last, so that each one is logged once. */
+    private String loggedFence = "";
+
     /** An operation that runs on the replica's loop and completes the result, at once or later. */
     interface Operation<T extends @Nullable Object> {
         void run(CompletableFuture<T> result) throws IOException;
@@ -388,7 +391,8 @@ final class Replica {
     }
 
     private void holdBack(String reason) {
-        if (!isHeldByFence) {
+        if (!isHeldByFence || !reason.equals(loggedFence)) {
+            loggedFence = reason;
             host.log.logLimited(Level.WARN, "The replica of group '{}' is stopped. {}", group, reason);
         }
         isHeldByFence = true;
