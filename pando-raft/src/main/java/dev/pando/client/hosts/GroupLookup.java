@@ -157,12 +157,16 @@ final class GroupLookup {
     private boolean isOutdated(String address, Located located) {
         boolean isCutOff = located.isInFleet() && located.recorded() == null;
         boolean isLearned = !hasCluster() && !hosts.given().contains(address);
+        boolean isUnlisted = isLearned
+                && hosts.given().stream()
+                        .map(responses::get)
+                        .noneMatch(given -> given != null && given.otherHosts().contains(address));
         return located.cluster() != null
                 && responses.entrySet().stream()
                         .filter(other -> isCutOff || (isLearned && hosts.given().contains(other.getKey())))
                         .map(Map.Entry::getValue)
                         .anyMatch(other -> other.recorded() != null
-                                && other.otherHosts().contains(address)
+                                && (isUnlisted || other.otherHosts().contains(address))
                                 && !other.recorded().contains(located.cluster()));
     }
 
