@@ -78,6 +78,9 @@ final class Claims {
                     return survey(recovered, state).thenCompose(survey -> {
                         List<Command.Claim> claims = new ArrayList<>();
                         unknown.forEach(replica -> claims.add(claimOf(replica, isEnrolling, state, survey)));
+                        claims.removeIf(claim -> claim.deposed()
+                                .filter(owner -> reportsLeader(owner, survey))
+                                .isPresent());
                         replicas.stream()
                                 .filter(this::hasUnknownRival)
                                 .forEach(replica -> claims.add(claimOfRival(replica)));
@@ -104,13 +107,18 @@ final class Claims {
         }
         List<Command.Claim> claims = former.allGroups()
                 .map(known -> new Command.Claim(known, true, former.successionOf(known.cluster()), Optional.empty()))
-                .filter(claim -> state.isUnknown(claim.group().name(), claim.group().cluster()) || state.hasMissedAdoption(claim))
+                .filter(claim ->
+                        state.isUnknown(claim.group().name(), claim.group().cluster())
+                                || state.hasMissedAdoption(claim))
                 .toList();
         return Async.inOrder(Reconciler.batches(claims, CLAIMS_PER_COMMAND), this::commit);
     }
 
+    /** Below protocol level 4, a report would make an orphan an owner. Such a replica stays fenced and unreported. */
     private boolean isUnknown(ReplicaView replica) {
-        return group.state().isUnknown(replica.group(), replica.cluster());
+        boolean isWithheld = group.state().ledger().isEmpty()
+                && host.standingOf(replica.group()).kind() == Standing.Kind.ORPHAN;
+        return !isWithheld && group.state().isUnknown(replica.group(), replica.cluster());
     }
 
     private boolean hasUnknownRival(ReplicaView replica) {
@@ -149,6 +157,13 @@ final class Claims {
                                 && hasLostQuorum(seen, replica, succession, survey)))
                 .findFirst();
         return new Command.Claim(describe(replica).asOrphan(hasLostName), mayHaveOwned, succession, deposed);
+    }
+
+    /** The owner may reach voters that this host cannot. A claim therefore waits until the owner has no leader. */
+    private static boolean reportsLeader(GroupRecord owner, Survey survey) {
+        return survey.reports(owner.name()).stream()
+                .map(GroupView.Report::replica)
+                .anyMatch(replica -> replica.cluster().equals(owner.cluster()) && replica.leader() != null);
     }
 
     /** A rival that other metadata has recorded is in conflict with the owner, until an operator decides. */
