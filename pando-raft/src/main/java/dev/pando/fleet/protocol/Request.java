@@ -56,6 +56,12 @@ public sealed interface Request<T> {
     /** Lifts the fence of the host with this id. The response tells whether it had one. */
     record Unfence(MemberId host) implements Request<Boolean> {}
 
+    /** Makes a standalone host fence its replicas of clusters that another host has recovered. */
+    record Supersede(List<Successor> successors) implements Request<Boolean> {}
+
+    /** A recovered cluster. */
+    record Successor(String group, ClusterId cluster, List<ClusterId> predecessors) {}
+
     /** Like {@link Merge}, on an operator's request. */
     record Cede(ClusterId fleet, Lineage into) implements Request<Metadata> {}
 
@@ -98,7 +104,9 @@ public sealed interface Request<T> {
     /** The replicas in a host's trash. */
     record TrashListing(List<TrashEntry> entries) {
         public boolean has(String group, ClusterId cluster) {
-            return entries.stream().anyMatch(entry -> entry.group().equals(group) && entry.cluster().equals(cluster));
+            return entries.stream()
+                    .anyMatch(entry ->
+                            entry.group().equals(group) && entry.cluster().equals(cluster));
         }
     }
 

@@ -17,7 +17,6 @@ import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Hosts;
-import dev.pando.fleet.protocol.NoResponseException;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
@@ -25,7 +24,6 @@ import dev.pando.internal.loop.Async;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.SingleFlight;
 import dev.pando.mux.Multiplexer;
-import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.Standing;
@@ -47,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a host's part in its fleet on one loop, which may block. Any thread may call the public methods. A standalone
- * host has no timer here, and its calls pass straight through.
+ * host has no timer here unless it has recovered a group, and its calls pass straight through.
  */
 public final class FleetAgent implements Hosts {
     private static final int ENROL_ELECTIONS = 10;
@@ -58,9 +56,11 @@ public final class FleetAgent implements Hosts {
     final Enrolment enrolment;
     final CopyDetector copies;
     final EmptyHosts emptyHosts;
+    final StandaloneRecoveries standaloneRecoveries;
     final Activations activations = new Activations();
 
     private final HostRequests requests;
+    private final HostCalls calls;
     private final DirectCalls direct;
     private final Screening screening;
     private final SingleFlight reviewFence = new SingleFlight(this::reviewFence);
@@ -95,6 +95,8 @@ public final class FleetAgent implements Hosts {
         this.resources = resources;
         this.async = new Async(loop);
         this.requests = new HostRequests(resources.mux().channels(Multiplexer.ADMIN), loop);
+        this.calls = new HostCalls(host, resources, requests, async);
+        this.standaloneRecoveries = new StandaloneRecoveries(host, resources, calls, async);
         this.copies = new CopyDetector(host, resources, this, async, this::self);
         this.lookForOriginal = new SingleFlight(copies::lookForOriginal);
         this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
@@ -153,6 +155,9 @@ public final class FleetAgent implements Hosts {
     /** Called once the host has tried to resume each replica. */
     public void onResumed() {
         hasResumed = true;
+        if (!enrolment.hasFleet()) {
+            async.loop().execute(standaloneRecoveries::announce);
+        }
         wake();
     }
 
@@ -222,28 +227,7 @@ public final class FleetAgent implements Hosts {
 
     @Override
     public <T> CompletableFuture<T> call(String address, Request<T> request) {
-        if (address.equals(resources.address())) {
-            return async.onLoop(host.serve(request));
-        }
-        CompletableFuture<T> response = requests.call(address, request);
-        return request instanceof Request.Describe
-                ? response.exceptionallyCompose(
-                        failure -> describeTwin(address, failure).thenApply(request.responseType()::cast))
-                : response;
-    }
-
-    /** Two hosts with one id reject each other's links, so a copy and its original can meet only as clients. */
-    private CompletableFuture<HostInfo> describeTwin(String address, Throwable failure) {
-        RuntimeException rejection = Failures.unchecked(failure);
-        if (!(rejection.getCause() instanceof NoResponseException cause && cause.isIncompatible())) {
-            throw rejection;
-        }
-        return probe(address).thenApply(other -> {
-            if (!resources.directory().id().equals(other.id())) {
-                throw rejection;
-            }
-            return other;
-        });
+        return calls.call(address, request);
     }
 
     public Optional<Fleet> describe() {
@@ -274,18 +258,6 @@ public final class FleetAgent implements Hosts {
     }
 
     // ---- on the loop ----
-
-    /** Connects as a client. An unrelated host at the address would otherwise lead its own clients to this fleet. */
-    private CompletableFuture<HostInfo> probe(String address) {
-        Multiplexer client = Multiplexer.forClient(
-                resources.environment().transport(),
-                () -> resources.environment().loop(LoopKind.RAFT, "pando-host-probe", failure -> resources
-                        .log()
-                        .warn("A request to {} has failed: {}", address, Failures.messageOf(failure))));
-        return new HostRequests(client.channels(Multiplexer.ADMIN), async.loop())
-                .call(address, new Request.Describe())
-                .whenComplete((other, failure) -> client.close());
-    }
 
     private HostInfo self() {
         return server.describe();
@@ -452,7 +424,7 @@ public final class FleetAgent implements Hosts {
                             group.member().term().number(),
                             group,
                             this,
-                            this::probe,
+                            calls::probe,
                             server::describe,
                             async,
                             resources.electionNanos(),

@@ -90,6 +90,8 @@ final class FleetServer {
             Metadata state = agent.state();
             return completedFuture(
                     state.excerpt(export.hasAllNames() ? state.groups().keySet() : state.contestedNames()));
+        } else if (request instanceof Request.Supersede announcement) {
+            return agent.standaloneRecoveries.supersede(announcement.successors());
         } else if (request instanceof Request.ListTrash) {
             return completedFuture(new Request.TrashListing(host.trashEntries()));
         } else if (request instanceof Request.Untrash untrash) {

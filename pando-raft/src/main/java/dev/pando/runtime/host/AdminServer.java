@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -170,7 +169,7 @@ final class AdminServer implements Transport.Acceptor {
         } else if (request instanceof Request.Keep keep) {
             response = CompletableFuture.supplyAsync(() -> uploads.keep(keep.upload()), uploadLoop);
         } else if (request instanceof Request.Find find && fleet.isStandalone()) {
-            response = completedFuture(new Request.Location(reports.locate(find.group()), false, Optional.empty()));
+            response = completedFuture(reports.locateWithoutFleet(find.group()));
         } else {
             response = fleet.serve(request);
         }

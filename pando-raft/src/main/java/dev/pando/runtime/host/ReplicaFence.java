@@ -42,7 +42,7 @@ final class ReplicaFence {
         ClusterId cluster = identity.cluster();
         Standing stored = host.directory.fences().standingOf(files.current()).orElse(Standing.UNCONTESTED);
         ancestry = identity.ancestry();
-        if (stored.kind() == Standing.Kind.UNREADABLE && !host.fleet.isStandalone()) {
+        if (stored.kind() == Standing.Kind.UNREADABLE) {
             standing = Standing.of(Standing.Kind.UNREADABLE, cluster);
         } else if (stored.cluster().equals(cluster)) {
             standing = stored;

@@ -6,6 +6,9 @@ import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.fleet.metadata.Metadata;
+import dev.pando.fleet.protocol.Ownership;
+import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.runtime.local.LocalMember;
@@ -17,6 +20,7 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +42,17 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
                 view == null || member == null ? ClusterId.UNKNOWN : view.cluster(),
                 view != null,
                 otherHosts(inRoster));
+    }
+
+    /** Adds the predecessors of a recovered group, which a fleet's host would take from its metadata. */
+    Request.Location locateWithoutFleet(String group) {
+        Optional<Ownership> ownership = replicas.fenceOf(group)
+                .map(fence -> new Ownership(
+                        Metadata.EMPTY.lineage(),
+                        0,
+                        fence.ancestry().predecessors(),
+                        fence.standing().explain(group)));
+        return new Request.Location(locate(group), false, Optional.empty(), ownership);
     }
 
     /** @param names sorted; none for all */

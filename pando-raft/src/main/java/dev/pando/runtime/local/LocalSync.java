@@ -161,6 +161,7 @@ public final class LocalSync implements Sync {
         });
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // a barrier is compared by identity
     private void forget(List<CompletableFuture<Long>> batch) {
         synchronized (lock) {
             inFlight.remove(batch.get(0));

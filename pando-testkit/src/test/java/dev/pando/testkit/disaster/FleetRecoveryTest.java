@@ -185,4 +185,38 @@ final class FleetRecoveryTest {
 
         assertThat(fleet.read(a)).isEqualTo("{1}");
     }
+
+    @Test
+    void recoveryDoesNotDisplaceAGroupWhoseQuorumOnlyTheRecoveredHostCannotReach() {
+        fleet.site.await(b.metadataMember()
+                .orElseThrow()
+                .transferLeadershipAsync(b.metadataMember().orElseThrow().self().id()));
+        stop(a);
+        fleet.write(b, 2);
+        fleet.site.world.network().cutBoth(a.machine.host(), c.machine.host());
+
+        fleet.recover(a, b, c);
+        fleet.pass(15);
+
+        assertThat(fleet.read(b)).isEqualTo("{1, 2}");
+    }
+
+    @Test
+    void predecessorOnStandaloneHostsStopsWhenTheyReturn() {
+        OperatedHost survivor = fleet.site.addHost();
+        OperatedHost[] lost = {fleet.site.addHost(), fleet.site.addHost()};
+        start(survivor);
+        start(lost);
+        fleet.site.await(survivor.runtime().start(GROUP));
+        List.of(lost).forEach(host -> fleet.site.await(host.runtime().join(GROUP, List.of(survivor.address()))));
+        stop(lost);
+        fleet.recover(survivor, lost);
+        fleet.write(survivor, 7);
+
+        start(lost);
+        fleet.pass(3);
+
+        assertThat(lost).noneMatch(host -> host.member(GROUP).isPresent());
+        assertThat(fleet.read(survivor)).isEqualTo("{7}");
+    }
 }
