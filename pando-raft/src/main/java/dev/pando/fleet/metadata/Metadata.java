@@ -135,8 +135,12 @@ public record Metadata(
         GroupRecord group = claim.group();
         Succession theirs = claim.succession();
         Succession ours = successionOf(group.cluster());
-        boolean isOrphan = find(group.name(), group.cluster()).filter(GroupRecord::isOrphan).isPresent();
-        boolean wasAdopted = !group.isOrphan() && theirs.hasServed() && !theirs.predecessors().isEmpty();
+        boolean isOrphan = find(group.name(), group.cluster())
+                .filter(GroupRecord::isOrphan)
+                .isPresent();
+        boolean wasAdopted = !group.isOrphan()
+                && theirs.hasServed()
+                && !theirs.predecessors().isEmpty();
         boolean isRecorded = ours.hasServed() && ours.predecessors().containsAll(theirs.predecessors());
         return isOrphan && wasAdopted && !isRecorded;
     }

@@ -36,9 +36,11 @@ record NameChanges(Metadata state, Ledger ledger, GroupChanges groups) {
 
     /** Records that an orphan has served, and puts it in conflict with the name's owner, if there is one. */
     private void contest(Command.Claim claim) {
-        GroupRecord orphan = state.find(claim.group().name(), claim.group().cluster()).orElseThrow();
+        GroupRecord orphan =
+                state.find(claim.group().name(), claim.group().cluster()).orElseThrow();
         Succession known = state.successionOf(orphan.cluster());
-        ledger.successions().put(orphan.cluster(), known.replacing(claim.succession().predecessors()));
+        ledger.successions()
+                .put(orphan.cluster(), known.replacing(claim.succession().predecessors()));
         if (!state.owners(orphan.name()).isEmpty()) {
             groups.put(orphan.asOrphan(false));
         }

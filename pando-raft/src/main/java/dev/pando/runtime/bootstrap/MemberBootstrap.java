@@ -217,7 +217,8 @@ public final class MemberBootstrap {
             Identity identity = EntryLimitCheck.withLimit(resolved, config.maxEntryBytes());
             log.setMember(identity.member());
             LogStore store = directory.openGroup(NodeConfig.GROUP, found -> {
-                RollbackCheck.checkOnlyVoter(found.recoveredLog(), identity.member(), environment.recordedRosterIndex());
+                RollbackCheck.checkOnlyVoter(
+                        found.recoveredLog(), identity.member(), environment.recordedRosterIndex());
                 checkMachines(found, path, backup != null);
                 EntryLimitCheck.checkLog(found, resolved, config.maxEntryBytes(), path);
             });

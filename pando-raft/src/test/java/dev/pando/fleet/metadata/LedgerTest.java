@@ -161,7 +161,8 @@ final class LedgerTest {
 
     @Test
     void missedAdoptionIsAConflictOnlyUntilAnOperatorHasDecided() {
-        Command adopted = new Command.Import(List.of(new Command.Claim(NEW, true, RECOVERY.replacing(List.of()), Optional.empty())));
+        Command adopted = new Command.Import(
+                List.of(new Command.Claim(NEW, true, RECOVERY.replacing(List.of()), Optional.empty())));
         fleet.accept(recovered(NEW, null), adopted);
         assertThat(owners()).containsExactly(OLD.cluster(), NEW.cluster());
 
