@@ -140,20 +140,27 @@ final class CopyDetector {
                     HostInfo own = self.get();
                     if (!Objects.equals(own.id(), other.id()) || other.address().equals(own.address())) {
                         movedFrom = "";
+                        return completedFuture(true);
                     }
-                    boolean isOriginal = !movedFrom.isEmpty() && isInService(other);
-                    return isOriginal ? yieldTo(other, own) : completedFuture(true);
+                    // A starting host must load its metadata to tell how another fleet is related to its own.
+                    boolean isLoading =
+                            own.details().metadataIndex() == 0 && !other.fleet().equals(own.fleet());
+                    return async.after(isLoading ? resources.electionNanos() : 0)
+                            .thenCompose(done -> yieldTo(other, self.get()));
                 });
     }
 
     /** An original in the predecessor makes the whole rebuilt fleet a copy, unless an operator has confirmed the rebuild. */
     private CompletableFuture<Boolean> yieldTo(HostInfo original, HostInfo own) {
+        boolean isActive = isInService(original) || original.lineage().isSiblingOf(own.lineage());
+        if (!isActive || fence().isPresent()) {
+            return completedFuture(true);
+        }
         if (own.succeeds(original.fleet())) {
             boolean isConfirmed = own.details().origin().relocations().isEmpty();
             Request.Commit mark = new Request.Commit(new Command.MarkCopy(own.fleet(), true));
             return isConfirmed ? completedFuture(true) : hosts.call(own.address(), mark);
         }
-        // A starting host does not know its fleet's predecessors yet.
         boolean isCopy = original.fleet().equals(own.fleet()) || own.details().metadataIndex() > 0;
         return isCopy ? set(new HostFence(HostFence.Kind.COPY, original.address(), List.of())) : completedFuture(true);
     }

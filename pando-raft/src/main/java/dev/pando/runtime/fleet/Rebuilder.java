@@ -2,15 +2,18 @@ package dev.pando.runtime.fleet;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.pando.NotDoneException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.HostRecord;
 import dev.pando.fleet.metadata.Metadata;
+import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.metadata.Origin;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.fleet.survey.Census;
+import dev.pando.internal.loop.Async;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -35,11 +38,24 @@ record Rebuilder(Enrolment enrolment, Hosts hosts) {
                     .filter(host ->
                             host.fleet().equals(fleet) && !host.details().isCopy())
                     .toList();
-            return newest(survivors, known)
+            return requireNoQuorum(survivors)
+                    .thenCompose(checked -> newest(survivors, known))
                     .thenCompose(state -> fleet.equals(enrolment.fleet())
                             ? bootstrap(fleet, state, survivors, expected)
                             : completedFuture(false));
         });
+    }
+
+    /** This host may reach a working part of the fleet that the caller did not. */
+    private CompletableFuture<?> requireNoQuorum(List<HostInfo> survivors) {
+        List<HostInfo> working = survivors.stream().filter(HostInfo::hasQuorum).toList();
+        return Async.<HostInfo, Request.Directory>forAll(
+                        working, host -> hosts.call(host.address(), new Request.Read("", 0)))
+                .thenAccept(reads -> {
+                    if (reads.stream().anyMatch(Request.Directory::isCurrent)) {
+                        throw new NotDoneException(MetadataGroup.HAS_QUORUM);
+                    }
+                });
     }
 
     private CompletableFuture<Metadata> newest(List<HostInfo> survivors, Metadata known) {

@@ -137,6 +137,19 @@ record Commands(Site site, Oracle oracle, List<String> via) {
         return run("rebuild-fleet", FleetClient::rebuild);
     }
 
+    /** Runs {@code rebuild-fleet} on a machine whose firewall lets it reach only one host. */
+    CompletableFuture<Boolean> rebuildFleetOutOfReach(OperatedHost only) {
+        String client = site.idleClientMachine().host(); // the machine that the next command gets
+        List<String> others = site.hosts(host -> host != only).stream()
+                .map(host -> host.machine.host())
+                .toList();
+        others.forEach(other -> site.world.network().resetConnections(client, other, true));
+        return via(only)
+                .rebuildFleet()
+                .whenComplete((done, failure) ->
+                        others.forEach(other -> site.world.network().resetConnections(client, other, false)));
+    }
+
     private static CompletableFuture<Boolean> commit(FleetClient client, Command.OfClient command) {
         return client.census(List.of(), false).thenCompose(census -> client.commit(command));
     }

@@ -229,8 +229,8 @@ final class OperatorAction {
         disks.install(disks.snapshot(other), copy);
         steps.then(() -> disks.recover(copy, losingAllBut(other, copy)));
         steps.then(copy::start);
-        steps.usually(commands.via(copy)::rebuildFleet);
-        steps.waitFor(lastsNanos / 2);
+        steps.usually(() -> commands.rebuildFleetOutOfReach(copy));
+        steps.waitFor(lastsNanos);
         steps.then(() -> site.reconnect(List.of(copy)));
     }
 

@@ -3,7 +3,10 @@ package dev.pando.testkit.disaster;
 import static dev.pando.testkit.disaster.ScriptedFleet.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Fleet;
+import dev.pando.core.membership.ClusterId;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +30,7 @@ final class OperatorMistakesTest {
     }
 
     @Test
-    void rebuiltCopyStopsOnceItReachesAnOriginalThatWasRebuiltToo() {
+    void rebuiltCopyDoesNotServeBesideAnOriginalThatWasRebuiltToo() {
         ScriptedFleet fleet = new ScriptedFleet(3, 1);
         OperatedHost original = fleet.holder();
         fleet.site.hosts(host -> host != original).forEach(OperatedHost::stop);
@@ -39,11 +42,34 @@ final class OperatorMistakesTest {
         fleet.pass(5);
         fleet.run(fleet.via(copy).rebuildFleet());
 
+        copy.stop();
         original.start();
-        fleet.pass(6);
+        fleet.pass(3);
 
+        fleet.startWithoutServing(copy);
         assertThat(original.member(GROUP)).isPresent();
-        assertThat(copy.member(GROUP)).isEmpty();
+    }
+
+    @Test
+    void rebuildFailsIfOnlyItsHostReachesAHostWithAQuorum() {
+        ScriptedFleet fleet = new ScriptedFleet(3, 3);
+        OperatedHost follower = fleet.host(1);
+        OperatedHost copy = fleet.copyOf(fleet.host(2));
+        Optional<ClusterId> before = follower.fleet().flatMap(Fleet::id);
+        fleet.site
+                .world
+                .network()
+                .cutBoth(copy.machine.host(), fleet.host(0).machine.host());
+        fleet.site
+                .world
+                .network()
+                .cutBoth(copy.machine.host(), fleet.host(2).machine.host());
+        copy.start();
+
+        fleet.site.await(fleet.via(copy).rebuildFleetOutOfReach(copy));
+        fleet.pass(10);
+
+        assertThat(follower.fleet().flatMap(Fleet::id)).isEqualTo(before);
     }
 
     @Test
