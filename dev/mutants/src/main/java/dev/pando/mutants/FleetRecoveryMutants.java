@@ -60,7 +60,7 @@ final class FleetRecoveryMutants {
             mutant(
                     "disaster-copy-runs-beside-its-original",
                     "A copy of a host cannot ask its original, and serves.",
-                    RAFT.edit("runtime/fleet/FleetAgent", "cause.isIncompatible()", "false")),
+                    RAFT.edit("runtime/fleet/HostCalls", "cause.isIncompatible()", "false")),
             mutant(
                     "disaster-listing-omits-a-remedy",
                     "The listing does not say how to take a lost host out of the fleet.",
