@@ -27,7 +27,8 @@ final class FleetRecoveryMutants {
             mutant(
                     "disaster-stale-recovery-takes-a-name",
                     "A recovery displaces a group that has a quorum.",
-                    RAFT.edit("runtime/fleet/Claims", "return wasMember && 2 * remaining <= voters;", "return true;")),
+                    RAFT.edit("runtime/fleet/Claims", "return wasMember && 2 * remaining <= voters;", "return true;"),
+                    RAFT.edit("runtime/fleet/Claims", "reportsLeader(owner, survey)", "false")),
             mutant(
                     "disaster-rebuild-forgets-names",
                     "After a rebuild, ensure creates an empty group in place of a lost one.",
