@@ -46,11 +46,19 @@ final class Claims {
     private final MetadataGroup group;
     private final Hosts hosts;
     private final Async async;
+    private final Screening screening;
 
     /** The groups whose replicas are fenced. */
     private final Set<String> fenced = new TreeSet<>();
 
-    Claims(FleetHost host, FleetHost.Resources resources, MetadataGroup group, Hosts hosts, Async async) {
+    Claims(
+            FleetHost host,
+            FleetHost.Resources resources,
+            MetadataGroup group,
+            Hosts hosts,
+            Async async,
+            Screening screening) {
+        this.screening = screening;
         this.host = host;
         this.resources = resources;
         this.group = group;
@@ -242,10 +250,13 @@ final class Claims {
                                 .filter(replica ->
                                         ownsName(replica) && !isPredecessorRunning(replica.group(), state, survey))
                                 .toList(),
-                        replica -> Async.succeeds(async.onLoop(host.setStanding(
-                                replica.group(),
-                                Objections.standing(
-                                        Standing.Kind.OWNER, state, replica.group(), replica.cluster())))))));
+                        replica -> liftFence(replica, state))));
+    }
+
+    private CompletableFuture<Boolean> liftFence(ReplicaView replica, Metadata state) {
+        screening.confirmOwner(replica.cluster());
+        Standing owner = Objections.standing(Standing.Kind.OWNER, state, replica.group(), replica.cluster());
+        return Async.succeeds(async.onLoop(host.setStanding(replica.group(), owner)));
     }
 
     private boolean ownsName(ReplicaView replica) {

@@ -405,7 +405,7 @@ public final class FleetAgent implements Hosts {
             controller = null;
         } else if (group().filter(group -> group.member().equals(member)).isEmpty()) {
             MetadataGroup group = new MetadataGroup(member, async, resources.electionNanos(), enrolment::whyIsolated);
-            attachment = new Attachment(group, new Reconciler(host, resources, group, this, async));
+            attachment = new Attachment(group, new Reconciler(host, resources, group, this, async, screening));
             controller = null;
             Member.Subscription unused = member.onTerm(term -> wake());
         }

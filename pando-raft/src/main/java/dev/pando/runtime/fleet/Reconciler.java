@@ -50,13 +50,19 @@ final class Reconciler {
 
     private boolean hasReportedAll;
 
-    Reconciler(FleetHost host, FleetHost.Resources resources, MetadataGroup group, Hosts hosts, Async async) {
+    Reconciler(
+            FleetHost host,
+            FleetHost.Resources resources,
+            MetadataGroup group,
+            Hosts hosts,
+            Async async,
+            Screening screening) {
         this.host = host;
         this.resources = resources;
         this.group = group;
         this.hosts = hosts;
         this.async = async;
-        this.claims = new Claims(host, resources, group, hosts, async);
+        this.claims = new Claims(host, resources, group, hosts, async, screening);
     }
 
     /** Returns whether the fleet has recorded this host as it is, and the replicas with which it started. */

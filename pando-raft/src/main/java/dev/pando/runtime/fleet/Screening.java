@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -39,6 +41,9 @@ final class Screening {
 
     /** By fleet, the newest metadata of other hosts. Replicas read it when they start. */
     private volatile Map<ClusterId, Metadata> learned = Map.of();
+
+    /** The clusters whose ownership a linearizable read has confirmed since this host last learned other metadata. */
+    private final Set<ClusterId> confirmed = ConcurrentHashMap.newKeySet();
 
     private long screenedOwnIndex;
 
@@ -130,7 +135,15 @@ final class Screening {
         Map<ClusterId, Metadata> all = new LinkedHashMap<>(learned);
         all.put(state.lineage().id(), state);
         learned = all;
+        confirmed.clear();
         return fence(host.views());
+    }
+
+    /** After the metadata has gone back in time, what was learned earlier has a higher index although it is obsolete. */
+    void confirmOwner(ClusterId cluster) {
+        if (learned.containsKey(ownFleet())) {
+            confirmed.add(cluster);
+        }
     }
 
     /** Called after the host's own metadata may have changed. */
@@ -167,6 +180,9 @@ final class Screening {
     Optional<Standing> objectionTo(String name, ClusterId cluster) {
         Metadata own = ownState.get();
         for (Metadata other : learned.values()) {
+            if (other.lineage().id().equals(ownFleet()) && confirmed.contains(cluster)) {
+                continue;
+            }
             // A second rebuild of the fleet can reveal a rival, but it cannot overrule this fleet's decisions.
             boolean isSibling = other.lineage().isSiblingOf(own.lineage());
             Optional<Standing> objection = Objections.ofOtherHost(other, ownFleet(), name, cluster)

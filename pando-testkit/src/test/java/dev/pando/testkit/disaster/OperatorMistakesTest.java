@@ -73,6 +73,33 @@ final class OperatorMistakesTest {
     }
 
     @Test
+    void adoptionOverrulesWhatHostsLearnedBeforeTheMetadataWentBack() {
+        ScriptedFleet fleet = new ScriptedFleet(3, 3);
+        OperatedHost survivor = fleet.host(0);
+        List<OperatedHost> others = List.of(fleet.host(1), fleet.host(2));
+        ClusterId old = fleet.write(survivor, 2);
+        List<Disks.Image> images = others.stream().map(fleet.disks::snapshot).toList();
+        fleet.recover(survivor, fleet.host(1), fleet.host(2));
+        ClusterId recovered = StoredReplica.current(survivor.machine.disk(), GROUP)
+                .orElseThrow()
+                .cluster();
+        fleet.run(fleet.via(survivor).adopt(GROUP, recovered));
+        for (int i = 0; i < 40; i++) { // raises the metadata's index
+            fleet.run(fleet.via(survivor).undrain(survivor.address()));
+        }
+
+        images.forEach(image -> fleet.disks.install(image, image.source()));
+        fleet.pass(3);
+        others.forEach(OperatedHost::start);
+        fleet.site.pass(Site.SECOND / 5);
+        survivor.stop();
+        fleet.pass(10);
+        fleet.run(fleet.via(fleet.host(1)).adopt(GROUP, old));
+
+        assertThat(fleet.read(fleet.host(1))).isEqualTo("{1, 2}");
+    }
+
+    @Test
     void hostRejoinsMetadataThatWentBackToBeforeItsMemberJoined() {
         ScriptedFleet fleet = new ScriptedFleet(1, 1);
         fleet.addHosts(1);
