@@ -203,6 +203,8 @@ final class ArchitectureTest {
                 .and()
                 .doNotHaveSimpleName("LoopTimer") // supplies real time to pooled loops
                 .and()
+                .doNotHaveSimpleName("PooledEnvironment") // supplies the date for a host's trash
+                .and()
                 .doNotHaveSimpleName("LocalLog") // callers' threads wait here
                 .and()
                 .doNotHaveSimpleName("PendingBytesLimiter") // callers' threads wait here

@@ -20,7 +20,6 @@ import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.host.Standing;
 import dev.pando.storage.internal.Failures;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -69,9 +68,14 @@ public final class OfflineHost {
      * @since 0.4
      */
     public static List<Path> trashedReplicasOf(Path path, String group) throws IOException {
-        return HostDirectory.replicasIn(new FileDiskForReading(), path.resolve(HostLayout.TRASH), group).stream()
-                .filter(Files::isDirectory) // a note's name could be that of another group's directory
-                .toList();
+        Disk disk = new FileDiskForReading();
+        List<Path> directories = new ArrayList<>();
+        for (Path entry : HostDirectory.replicasIn(disk, path.resolve(HostLayout.TRASH), group)) {
+            if (DurableFiles.isDirectory(disk, entry)) { // a note's name could be that of another group's directory
+                directories.add(entry);
+            }
+        }
+        return directories;
     }
 
     /**
