@@ -146,11 +146,12 @@ public final class RemoteGroups implements Groups {
 
     @Override
     public void adopt(String name, ClusterId cluster) {
+        GroupNames.check(name);
         if (Objects.requireNonNull(cluster, "cluster").equals(ClusterId.UNKNOWN)) {
             throw new IllegalArgumentException(
                     "The id " + cluster + " means an unknown cluster, which cannot be adopted.");
         }
-        awaitChange(client().repairs().adopt(GroupNames.check(name), cluster));
+        awaitChange(client().repairs().adopt(name, cluster));
     }
 
     @Override
