@@ -21,8 +21,10 @@ final class PlanGeneratorTest {
 
     @Test
     void otherKindsStillOccurBesideFrequentOnes() {
+        EnumSet<FaultKind> ofOtherModes = EnumSet.range(FaultKind.CRASH_IN_REPLAY, FaultKind.TORN_JOURNAL);
+        ofOtherModes.addAll(EnumSet.of(FaultKind.DISASTER, FaultKind.OPERATOR_ACTION));
         assertThat(EnumSet.copyOf(kinds(DEFAULT.often(FaultKind.MEMBERSHIP))))
-                .isEqualTo(EnumSet.complementOf(EnumSet.range(FaultKind.CRASH_IN_REPLAY, FaultKind.TORN_JOURNAL)));
+                .isEqualTo(EnumSet.complementOf(ofOtherModes));
     }
 
     @Test
