@@ -144,6 +144,17 @@ public final class MetadataGroup {
                 });
     }
 
+    /**
+     * Submits a command that moves a name. A log records that an entry is committed only with a later entry, so a survivor
+     * that restarts without a quorum would not apply the command, and a rebuild would undo it. An upgrade serves as that
+     * later entry, and has no effect.
+     */
+    public CompletableFuture<Boolean> decide(Command.OfLedger decision) {
+        return submit(decision)
+                .thenCompose(done -> Async.succeeds(submit(new Command.Upgrade())))
+                .thenApply(isFollowed -> true);
+    }
+
     /** Describes the fleet as this replica knows it. Called by any thread. */
     public Fleet describe() {
         Metadata known = state;

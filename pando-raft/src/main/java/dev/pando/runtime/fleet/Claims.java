@@ -136,7 +136,7 @@ final class Claims {
     /** Below protocol level 4, a report that names the recovered member deposes the owner. */
     private CompletableFuture<Boolean> commit(List<Command.Claim> claims) {
         if (group.state().ledger().isPresent()) {
-            return group.submit(new Command.Import(claims));
+            return group.decide(new Command.Import(claims));
         }
         List<Command.Sighting> sightings = new ArrayList<>();
         for (Command.Claim claim : claims) {

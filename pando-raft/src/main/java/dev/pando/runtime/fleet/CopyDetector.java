@@ -165,6 +165,13 @@ final class CopyDetector {
         return isCopy ? set(new HostFence(HostFence.Kind.COPY, original.address(), List.of())) : completedFuture(true);
     }
 
+    /** Fences a host whose fleet has rejected its replica of the metadata group, so that an operator decides. */
+    void fenceAsCopyOf(String original) {
+        if (fence().isEmpty()) {
+            set(new HostFence(HostFence.Kind.COPY, original, List.of()));
+        }
+    }
+
     /** Ends a dispute if an original has appeared. */
     CompletableFuture<Boolean> reviewDispute() {
         if (!isFencedAs(HostFence.Kind.DISPUTED)) {

@@ -284,6 +284,9 @@ final class Enrolment {
         if (replica != null && !formerAddress().isEmpty()) {
             // This may be a copy of another host's directory, which must not take the place of the original.
             problem = replica.problem();
+            if (replica.state() == HostedGroup.State.FAILED && !via.isEmpty()) {
+                copies.fenceAsCopyOf(formerAddress());
+            }
             return;
         }
         isLaunching = true;
@@ -408,6 +411,23 @@ final class Enrolment {
     private CompletableFuture<Boolean> run(Operation operation, ClusterId cluster, List<String> via) {
         return async.onLoop(host.run(new Operate(0, operation, GroupNames.METADATA, cluster, null, via)))
                 .thenApply(done -> true);
+    }
+
+    /** Lists a new address among the contacts, so that a copy of this directory finds this host before it is enrolled. */
+    void recordNewAddress() {
+        FleetMembership saved = resources.directory().fleet();
+        if (formerAddress().isEmpty() || saved.contacts().contains(resources.address())) {
+            return;
+        }
+        List<String> contacts = Stream.concat(saved.contacts().stream(), Stream.of(resources.address()))
+                .toList();
+        try {
+            resources
+                    .directory()
+                    .saveFleet(new FleetMembership(saved.id(), saved.address(), contacts, saved.movedFrom()));
+        } catch (IOException e) {
+            report(e);
+        }
     }
 
     /** Durably records the fleet, and the hosts through which to find it. */

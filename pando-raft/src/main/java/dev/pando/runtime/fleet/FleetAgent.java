@@ -131,6 +131,7 @@ public final class FleetAgent implements Hosts {
 
     /** Asks the other hosts whether this host's replicas may run. It waits only briefly, and needs no quorum. */
     public CompletableFuture<?> screenAtStart() {
+        enrolment.recordNewAddress();
         return !enrolment.hasFleet()
                 ? completedFuture(true)
                 : requests.run(() -> Async.succeeds(

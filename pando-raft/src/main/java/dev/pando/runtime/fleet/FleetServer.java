@@ -120,18 +120,8 @@ final class FleetServer {
             if (command instanceof Command.OfLedger && state.ledger().isEmpty()) {
                 throw new NotDoneException(Ledger.REQUIRED);
             }
-            return command instanceof Command.Assign decision ? assign(group, decision) : group.submit(command);
+            return command instanceof Command.Assign decision ? group.decide(decision) : group.submit(command);
         });
-    }
-
-    /**
-     * A log records that an entry is committed only with a later entry. A survivor that restarts without a quorum would
-     * thus not apply the decision, and a rebuild would undo it. The upgrade serves as that entry, and has no effect.
-     */
-    private static CompletableFuture<Boolean> assign(MetadataGroup group, Command.Assign decision) {
-        return group.submit(decision)
-                .thenCompose(done -> Async.succeeds(group.submit(new Command.Upgrade())))
-                .thenApply(isFollowed -> true);
     }
 
     /** A fleet that does not list this host's address comes second to one that does. */

@@ -3,6 +3,7 @@ package dev.pando.testkit.disaster;
 import dev.pando.RaftException;
 import dev.pando.Recovery;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.runtime.bootstrap.HostRecovery;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.storage.host.HostDirectory;
@@ -50,7 +51,7 @@ final class Disks {
         oracle.sample();
         Map<ClusterFacts, BitSet> acknowledged = new LinkedHashMap<>();
         for (StoredReplica replica : StoredReplica.all(host.machine.disk())) {
-            if (site.groups.contains(replica.group())) {
+            if (!replica.group().equals(GroupNames.METADATA)) {
                 ClusterFacts cluster = oracle.cluster(replica.group(), replica.cluster());
                 acknowledged.put(cluster, (BitSet) cluster.acknowledged.clone());
             }

@@ -3,6 +3,7 @@ package dev.pando.testkit.disaster;
 import static dev.pando.testkit.disaster.ScriptedFleet.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.GroupListing;
 import dev.pando.Trouble;
 import dev.pando.core.membership.ClusterId;
 import java.util.List;
@@ -218,5 +219,34 @@ final class FleetRecoveryTest {
 
         assertThat(lost).noneMatch(host -> host.member(GROUP).isPresent());
         assertThat(fleet.read(survivor)).isEqualTo("{7}");
+    }
+
+    @Test
+    void copyOfACopyThatIsNotEnrolledFindsItsSource() {
+        OperatedHost first = fleet.copyOf(a);
+        stop(a, b, c);
+        start(first);
+        fleet.pass(3);
+        OperatedHost second = fleet.copyOf(first);
+
+        fleet.startWithoutServing(second);
+    }
+
+    @Test
+    void rebuildKeepsARecoveryThatWasTheLastDecisionBeforeAKill() {
+        fleet.addHosts(2);
+        stop(b, c);
+        fleet.recover(a, b, c);
+        ClusterId recovered = fleet.write(a, 2);
+        OperatedHost survivor = fleet.host(3);
+        stop(a, survivor, fleet.host(4));
+        start(survivor);
+        fleet.pass(5);
+
+        fleet.run(fleet.via(survivor).rebuildFleet());
+
+        assertThat(fleet.list(survivor).groups())
+                .extracting(GroupListing.Group::cluster)
+                .containsExactly(Optional.of(recovered));
     }
 }
