@@ -68,7 +68,7 @@ public interface Groups {
     /**
      * Like {@link #create(List, int)}, but gives each group the contents of a {@linkplain PandoClient#backup backup} of
      * any group or single cluster. Each group is a new cluster. The call first sends each backup to two hosts, and
-     * the operation is recorded after that. A group that has lost all its replicas is replaced.
+     * the operation is recorded after that. A group whose replicas are all lost or have failed becomes an orphan.
      *
      * @param backups the local backup file of each group name
      * @param advanceIndexBy 0, or as for {@link RaftOptions#restore(String, Path, long)}

@@ -64,7 +64,7 @@ public record BackupUploads(FleetClient client, Survey survey) {
         for (String name : names) {
             List<GroupView> existing = survey.named(name);
             existing.forEach(group -> lost.add(group.cluster()));
-            if (!existing.stream().allMatch(group -> survey.ledger().isPresent() && survey.isLost(group))) {
+            if (!existing.stream().allMatch(survey::isRestorable)) {
                 throw new GroupExistsException("Group '" + name
                         + "' already exists. Nothing has changed. Delete a group before restoring it.");
             }

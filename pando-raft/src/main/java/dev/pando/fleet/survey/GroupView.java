@@ -78,7 +78,7 @@ public record GroupView(
         }
         ClusterId only = byCluster.size() == 1 ? byCluster.keySet().iterator().next() : ClusterId.UNKNOWN;
         for (Report report : reports) {
-            ClusterId cluster = clusterOf(report, reports, only);
+            ClusterId cluster = recordedClusterOf(report, records).orElseGet(() -> clusterOf(report, reports, only));
             byCluster.computeIfAbsent(cluster, unused -> new ArrayList<>()).add(report);
             recorded.putIfAbsent(cluster, GroupRecord.withoutMembers(name, cluster));
         }
@@ -88,6 +88,17 @@ public record GroupView(
                 .map(each -> merge(
                         Objects.requireNonNull(recorded.get(each.getKey())), clusters, each.getValue(), reachable))
                 .toList();
+    }
+
+    /** Returns the cluster whose record lists a replica that does not know its own; the owner if several do. */
+    private static Optional<ClusterId> recordedClusterOf(Report report, List<GroupRecord> records) {
+        if (!report.replica.cluster().equals(ClusterId.UNKNOWN)) {
+            return Optional.empty();
+        }
+        return records.stream()
+                .filter(record -> record.has(report.replica.member()))
+                .min(Comparator.comparing(GroupRecord::isOrphan))
+                .map(GroupRecord::cluster);
     }
 
     /** A replica that does not know its cluster belongs to the one that lists it, or else to the only one. */

@@ -179,12 +179,13 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
     private Trouble unknown(HostInfo host) {
         String address = host.address();
         boolean isStandalone = !host.hasFleet() && host.problem().isEmpty();
+        Remedy restart = Remedies.onHost(Action.RESTART_HOST, "if it does not enter the fleet by itself", address);
         String cause = isStandalone ? "It was started without --join." : host.problem();
         return trouble(
                 Kind.HOST_UNKNOWN,
                 address,
                 ("The fleet's metadata does not know host " + address + ". " + cause).strip(),
-                List.of(Remedies.onHost(Action.RESTART_HOST, "if it does not enter the fleet by itself", address)));
+                isStandalone ? List.of(restart, merging("to enrol it without a restart", address)) : List.of(restart));
     }
 
     private Trouble unhealthy(String address, String description, Action repair) {

@@ -48,10 +48,12 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
                         .isEmpty()) {
             return List.of(lost(owner));
         }
+        List<Remedy> replacements = new ArrayList<>(adoptionsInPlaceOf(owner));
+        if (survey.isRestorable(owner)) {
+            replacements.add(restoring());
+        }
         List<Trouble> troubles = new ClusterTroubles(survey, diagnosis, owner)
-                .find(
-                        adoptionsInPlaceOf(owner),
-                        orphans().filter(this::isRedundant).toList());
+                .find(replacements, orphans().filter(this::isRedundant).toList());
         if (troubles.isEmpty()
                 && owner.voters() == 1
                 && !successionOf(owner).lostHosts().isEmpty()) {

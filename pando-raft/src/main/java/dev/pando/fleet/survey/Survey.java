@@ -209,9 +209,19 @@ public final class Survey {
 
     /** Returns whether each replica of a group is missing from its host, or is on a host that was given up. */
     public boolean isLost(GroupView group) {
-        return group.replicas().stream()
-                .allMatch(replica -> replica.state() == ReplicaState.State.MISSING
-                        || (replica.state() == ReplicaState.State.UNREACHABLE && isGivenUp(replica.host())));
+        return group.replicas().stream().allMatch(this::isGone);
+    }
+
+    /** Returns whether a backup may replace a group, because each replica is lost or has failed. Their files are kept. */
+    public boolean isRestorable(GroupView group) {
+        return ledger.isPresent()
+                && group.replicas().stream()
+                        .allMatch(replica -> isGone(replica) || replica.state() == ReplicaState.State.FAILED);
+    }
+
+    private boolean isGone(ReplicaState replica) {
+        return replica.state() == ReplicaState.State.MISSING
+                || (replica.state() == ReplicaState.State.UNREACHABLE && isGivenUp(replica.host()));
     }
 
     /** Returns whether the host at an address was removed, or was missing at a rebuild and has not returned. */

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import dev.pando.HostedGroup;
 import dev.pando.NoLeaderException;
+import dev.pando.Readiness;
 import dev.pando.StorageFailedException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.Command;
@@ -211,10 +212,10 @@ final class Enrolment {
         LocalMember member = replica == null ? null : replica.member();
         HostInfo other = hostWithQuorum;
         boolean reachesLeader = other != null && other.details().isController();
-        return member != null
-                && member.term().leader().isEmpty()
-                && reachesLeader
-                && formerAddress().isEmpty();
+        // A read replica never campaigns, so it remembers a leader that it has lost.
+        boolean isIsolated = member != null
+                && (member.term().leader().isEmpty() || member.readiness().state() == Readiness.State.NO_QUORUM);
+        return isIsolated && reachesLeader && formerAddress().isEmpty();
     }
 
     /** @param other null if the host did not respond */

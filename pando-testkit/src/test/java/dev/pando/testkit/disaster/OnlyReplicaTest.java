@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.GroupListing;
 import dev.pando.Trouble;
+import dev.pando.storage.testing.MemoryDisk;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,5 +97,22 @@ final class OnlyReplicaTest {
         fleet.run(fleet.via(retired).via(Site.addresses(fleet.site.hosts())).ensure(List.of(GROUP), 1));
 
         assertThat(fleet.read(retired)).isEqualTo("an error");
+    }
+
+    @Test
+    void backupReplacesAGroupWhoseOnlyReplicaHasFailed() throws IOException {
+        ScriptedFleet fleet = new ScriptedFleet(3, 1);
+        OperatedHost holder = fleet.holder();
+        Backups backups = new Backups();
+        backups.take(holder, GROUP);
+        holder.stop();
+        MemoryDisk disk = holder.machine.disk();
+        disk.flip(StoredReplica.current(disk, GROUP).orElseThrow().path().resolve("identity"), 30, 1);
+        holder.start();
+        fleet.pass(5);
+
+        fleet.run(fleet.via(holder).restore(GROUP, 1, backups.of(GROUP).orElseThrow()));
+
+        assertThat(fleet.read(holder)).isEqualTo("{1}");
     }
 }
