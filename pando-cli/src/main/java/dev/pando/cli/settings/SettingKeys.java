@@ -43,7 +43,7 @@ public final class SettingKeys {
      * as the Unix group of a service, so it is neither read nor warned about. The exception is the {@code --shards} of
      * a host, which describes the host.
      */
-    private static final Set<String> OF_GROUPS = Set.of("group", "shards");
+    private static final Set<String> OF_GROUPS = Set.of("group", "shards", "cluster");
 
     private static final int MAX_TYPOS = 2;
 
