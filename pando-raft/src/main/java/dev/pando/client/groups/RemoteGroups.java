@@ -146,8 +146,9 @@ public final class RemoteGroups implements Groups {
 
     @Override
     public void adopt(String name, ClusterId cluster) {
+        Objects.requireNonNull(cluster, "cluster");
         GroupNames.check(name);
-        if (Objects.requireNonNull(cluster, "cluster").equals(ClusterId.UNKNOWN)) {
+        if (cluster.equals(ClusterId.UNKNOWN)) {
             throw new IllegalArgumentException(
                     "The id " + cluster + " means an unknown cluster, which cannot be adopted.");
         }
