@@ -9,6 +9,9 @@ module dev.pando.storage {
     exports dev.pando.storage;
     exports dev.pando.storage.directory;
     exports dev.pando.storage.offline;
+    exports dev.pando.storage.ancestry to
+            dev.pando,
+            dev.pando.testkit;
     exports dev.pando.storage.snapshot to
             dev.pando,
             dev.pando.testkit;

@@ -6,7 +6,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.storage.StorageFullException;
-import dev.pando.storage.directory.Ancestry;
+import dev.pando.storage.ancestry.Ancestry;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import java.io.IOException;

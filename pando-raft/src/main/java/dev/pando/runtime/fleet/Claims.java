@@ -22,7 +22,7 @@ import dev.pando.fleet.survey.Surveyor;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
-import dev.pando.storage.directory.Ancestry;
+import dev.pando.storage.ancestry.Ancestry;
 import dev.pando.storage.host.Standing;
 import dev.pando.transport.HostPacket;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import dev.pando.mux.Multiplexer;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.Notices;
-import dev.pando.storage.directory.Ancestry;
+import dev.pando.storage.ancestry.Ancestry;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.host.Standing;
 import dev.pando.storage.host.TrashEntry;

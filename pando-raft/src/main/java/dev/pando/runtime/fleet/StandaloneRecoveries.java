@@ -6,7 +6,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.local.ReplicaView;
-import dev.pando.storage.directory.Ancestry;
+import dev.pando.storage.ancestry.Ancestry;
 import dev.pando.storage.host.Standing;
 import java.util.ArrayList;
 import java.util.List;

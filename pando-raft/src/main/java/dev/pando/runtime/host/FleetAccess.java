@@ -6,7 +6,7 @@ import dev.pando.fleet.protocol.Request;
 import dev.pando.runtime.fleet.FleetHost;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
-import dev.pando.storage.directory.Ancestry;
+import dev.pando.storage.ancestry.Ancestry;
 import dev.pando.storage.host.Standing;
 import dev.pando.storage.host.TrashEntry;
 import dev.pando.transport.HostPacket;

@@ -4,7 +4,7 @@ import dev.pando.NotDoneException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
-import dev.pando.storage.directory.Ancestry;
+import dev.pando.storage.ancestry.Ancestry;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.host.HostFence;
 import dev.pando.storage.host.Standing;

@@ -3,7 +3,7 @@ package dev.pando.runtime.recovery;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.storage.directory.Ancestry;
+import dev.pando.storage.ancestry.Ancestry;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -6,7 +6,7 @@ import dev.pando.internal.loop.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.peer.PeerDialer;
-import dev.pando.storage.directory.Ancestry;
+import dev.pando.storage.ancestry.Ancestry;
 import java.util.LinkedHashSet;
 import java.util.Set;
 

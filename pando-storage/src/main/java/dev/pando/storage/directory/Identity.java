@@ -2,6 +2,7 @@ package dev.pando.storage.directory;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.storage.ancestry.Ancestry;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+@SuppressWarnings({"InvalidBlockTag", "exports"}) // Error Prone does not know @hidden; only Pando uses the ancestry
 public record Identity(
         MemberId member,
         ClusterId cluster,
@@ -60,6 +61,10 @@ public record Identity(
 
     public Identity {
         checkLine(advertised);
+        ancestry.lostAddresses().forEach(Identity::checkLine);
+        if (!ancestry.formerAddress().isEmpty()) {
+            checkLine(ancestry.formerAddress());
+        }
         wrongSnapshots = Collections.unmodifiableMap(new TreeMap<>(wrongSnapshots));
         mayRejoin = mayRejoin && state == State.REMOVED;
     }

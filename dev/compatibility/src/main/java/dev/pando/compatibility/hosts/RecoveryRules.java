@@ -43,7 +43,8 @@ record RecoveryRules(LoadedHosts hosts, Sandbox sandbox, Build release, Build cu
         await("the deleted group to reach the trash", () -> hasTrouble("trash", DELETED_GROUP));
         for (Build cli : List.of(release, current)) {
             sandbox.cli(cli)
-                    .runSuccessfully("get", "newer", "--group", IDLE_GROUP, "--timeout=1m", "--via=" + stopped.address());
+                    .runSuccessfully(
+                            "get", "newer", "--group", IDLE_GROUP, "--timeout=1m", "--via=" + stopped.address());
         }
         offline.runSuccessfully("verify", data, "--group", DELETED_GROUP);
         Path exported = sandbox.path("orphan.backup");
@@ -60,7 +61,8 @@ record RecoveryRules(LoadedHosts hosts, Sandbox sandbox, Build release, Build cu
     private boolean hasTrouble(String kind, String group) throws IOException, InterruptedException {
         Cli.Outcome listing = hosts.tryPando(current, "groups", "list", "--json");
         for (JsonNode trouble : Json.parse(String.join("", listing.lines())).path("troubles")) {
-            if (trouble.path("kind").asText().equals(kind) && trouble.path("group").asText().equals(group)) {
+            if (trouble.path("kind").asText().equals(kind)
+                    && trouble.path("group").asText().equals(group)) {
                 return true;
             }
         }

@@ -1,4 +1,4 @@
-package dev.pando.storage.directory;
+package dev.pando.storage.ancestry;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
@@ -18,10 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param lostAddresses the addresses of the members that were declared lost; empty on every other member
  * @param unchecked the number of recoveries since the member last ran. Not maintained on hosts
  * @param displacedBy the cluster to which the member's own has given way; null unless the member has stopped for that
- * @hidden Internal.
- * @since 0.4
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Ancestry(
         Descent descent,
         String formerAddress,
@@ -36,10 +33,6 @@ public record Ancestry(
     public Ancestry {
         unchecked = Math.max(0, Math.min(unchecked, descent.predecessors().size()));
         lostAddresses = List.copyOf(lostAddresses);
-        lostAddresses.forEach(Identity::checkLine);
-        if (!formerAddress.isEmpty()) {
-            Identity.checkLine(formerAddress);
-        }
     }
 
     /** Creates a record with only what a fleet uses. */
