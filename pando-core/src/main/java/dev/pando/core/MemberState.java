@@ -35,6 +35,9 @@ final class MemberState extends ByValue {
     /** The index up to which this member acknowledged entries that it no longer has, or 0 if none are lost. */
     long lackingIndex;
 
+    /** How many terms the next election skips, or 0 once this member has campaigned or followed a leader. */
+    int termGap;
+
     MemberState(
             CoreOptions options, long group, MemberId self, HardState hardState, StoredLog stored, long randomSeed) {
         this.options = options;
@@ -66,6 +69,7 @@ final class MemberState extends ByValue {
         isToldOfRemoval = other.isToldOfRemoval;
         installedIndex = other.installedIndex;
         lackingIndex = other.lackingIndex;
+termGap = other.termGap;
     }
 
     MemberState copy() {
@@ -131,7 +135,7 @@ final class MemberState extends ByValue {
             role,
             isToldOfRemoval,
             installedIndex,
-            lackingIndex
+            lackingIndex, termGap
         };
     }
 }

@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class RaftCore {
-    private final MemberState state;
+    private static final int MAX_TERM_GAP = 1 << 20;
+
+private final MemberState state;
     private final Roles roles;
     private final Elections elections;
     private final Appending appending;
@@ -70,6 +72,19 @@ public final class RaftCore {
         reads = new Reads(state, commitment);
         membership = new Membership(state, elections, appending, commitment);
         transfers = new LeadershipTransfer(state);
+    }
+
+    /**
+     * Makes a restarted member skip terms if it campaigns before it has followed a leader. The disks of a majority may
+     * have been restored from older copies. That majority would otherwise elect a second leader for a past term, and
+     * different entries would have the same index and term.
+     *
+     * @param random decides how many terms are skipped; must differ between starts
+     */
+    public void avoidPastTerms(long random) {
+        if (state.term() > 0) {
+            state.termGap = Math.floorMod(random, MAX_TERM_GAP);
+        }
     }
 
     /** Returns an independent copy in the same state. */

@@ -80,6 +80,7 @@ final class Roles {
                     "Both %s and %s are leaders in term %d.".formatted(leader, follower.leader, state.term()));
         }
         follower.leader = leader;
+state.termGap = 0;
         int turn = Succession.turnOf(state.self, leader, state.configuration());
         state.timer.recordLeaderContact(turn * state.options.heartbeatTicks(), isLeaseFree);
         return follower;
@@ -89,9 +90,10 @@ final class Roles {
         return becomeCandidate(true, null);
     }
 
-    /** Increments the term and votes for this member (§3.4). */
+    /** Advances the term and votes for this member (§3.4). */
     CandidateState becomeCandidate(@Nullable Bootstrap bootstrap) {
-        enterTerm(state.term() + 1);
+        enterTerm(state.term() + 1 + state.termGap);
+state.termGap = 0;
         state.ballot.voteFor(state.self);
         return becomeCandidate(false, bootstrap);
     }

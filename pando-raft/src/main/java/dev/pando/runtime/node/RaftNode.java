@@ -87,13 +87,14 @@ public final class RaftNode implements NodeContext {
 
     public RaftNode(NodeResources resources) {
         this.resources = resources;
-        this.core = new RaftCore(
+        long randomSeed = resources.environment().random();
+this.core = new RaftCore(
                 config().core(),
                 group(),
                 self(),
                 resources.store().recoveredHardState(),
-                resources.store().recoveredLog(),
-                resources.environment().random());
+                resources.store().recoveredLog(), randomSeed);
+core.avoidPastTerms(randomSeed);
         this.observer = resources.environment().observer();
         this.components = new NodeComponents(this, resources);
         this.quiescence = components.quiescence;
