@@ -1,6 +1,7 @@
 package dev.pando.testkit.recovery;
 
 import dev.pando.Readiness;
+import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.MemberRemedy;
@@ -71,7 +72,7 @@ public final class Runbook {
         Generation kept = clusterToKeep();
         List<Node> members = kept == null ? List.of() : site.membersOf(kept);
         List<Node> working = members.stream()
-                .filter(node -> node.canCommit() || site.hasMajority(node, site.world.nowNanos()))
+                .filter(node -> node.canCommit() || canBeElected(node))
                 .toList();
         if (kept == null || kept.isCompromised || working.isEmpty()) {
             recover(members);
@@ -84,6 +85,20 @@ public final class Runbook {
         }
         tidy(Collections.max(working, Comparator.comparing(Node::canCommit)));
         site.nodes(node -> node.serving() == null).forEach(this::remedy);
+    }
+
+    /** A majority in an outdated configuration does not count: a voter with a later one rejects this member's log. */
+    private boolean canBeElected(Node node) {
+        if (!site.hasMajority(node, site.world.nowNanos())) {
+            return false;
+        }
+        Roster own = Objects.requireNonNull(node.serving()).roster();
+        long votes = site.membersOf(node.generation).stream()
+                .flatMap(each -> Stream.ofNullable(each.serving()))
+                .filter(voter -> own.voters().contains(voter.self()))
+                .filter(voter -> voter.roster().index() <= own.index())
+                .count();
+        return votes > own.voters().size() / 2;
     }
 
     /** Prefers a cluster that works, then one that runs, and among equals the newest. */
