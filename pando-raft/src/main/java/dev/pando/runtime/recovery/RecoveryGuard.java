@@ -10,15 +10,16 @@ import dev.pando.transport.Verdict;
 import java.util.function.Predicate;
 
 /**
- * Passes what handshakes reveal about recoveries to {@link PredecessorWatch} and {@link SuccessorCheck}. A host's
- * replica has no guard, because its fleet decides which cluster owns a name. Runs on the node's event loop, except where
- * noted.
+ * Passes what handshakes reveal to {@link PredecessorWatch}, {@link SuccessorCheck} and {@link RemovalInquiry}. A
+ * host's replica has no guard, because its fleet decides which cluster owns a name. Runs on the node's event loop,
+ * except where noted.
  */
 public final class RecoveryGuard {
     private final NodeContext node;
     private final NodeResources resources;
     private final PredecessorWatch predecessors;
     private final SuccessorCheck successors;
+    private final RemovalInquiry removal;
 
     public RecoveryGuard(
             NodeContext node, NodeResources resources, PeerDialer dialer, Predicate<MemberId> isConnected) {
@@ -26,6 +27,7 @@ public final class RecoveryGuard {
         this.resources = resources;
         this.predecessors = new PredecessorWatch(node, resources, dialer);
         this.successors = new SuccessorCheck(node, resources, dialer, isConnected);
+        this.removal = new RemovalInquiry(node, resources.environment().transport(), dialer);
     }
 
     public void start() {
@@ -55,6 +57,9 @@ public final class RecoveryGuard {
         }
         if (isOtherCluster || code == Verdict.Code.OTHER_MEMBER) {
             predecessors.suspect(address);
+        }
+        if (code == Verdict.Code.OTHER_MEMBER) {
+            removal.askAt(address);
         }
     }
 }
