@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which cluster a new client or an empty member belongs to. After a recovery, its addresses may lead to several
  * clusters, so the first member to respond is accepted only after the other addresses have been asked. A successor wins
- * over its predecessor. Anything else is a conflict. Runs on the given event loop.
+ * over its predecessor, unless it may be a copy. Anything else is a conflict. Runs on the given event loop.
  */
 public final class ClusterChoice implements AddressSweep.Listener {
     /** How long an unresponsive address delays the choice, at least. */
@@ -114,10 +114,21 @@ public final class ClusterChoice implements AddressSweep.Listener {
         onResult.accept(objection());
     }
 
+    /**
+     * Returns whether a cluster is no rival of the candidate. Only the candidate's own record can clear the candidate: a
+     * cluster that a third one has replaced shows that this third one exists, even while it is down.
+     */
+    private boolean isRuledOut(ClusterId cluster) {
+        if (successors.containsKey(candidate.cluster())) {
+            return successors.containsKey(cluster); // the candidate is rejected either way
+        }
+        return candidate.descent().supersedes(cluster);
+    }
+
     private @Nullable Objection objection() {
         Map<ClusterId, String> remaining = new LinkedHashMap<>();
         found.forEach((at, member) -> remaining.merge(member.cluster(), at, (first, next) -> first + ", " + next));
-        remaining.keySet().removeAll(successors.keySet());
+        remaining.keySet().removeIf(this::isRuledOut);
         if (remaining.size() > 1) {
             String clusters = remaining.entrySet().stream()
                     .map(each -> each.getKey() + " at " + each.getValue())

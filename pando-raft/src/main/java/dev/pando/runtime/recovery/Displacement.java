@@ -24,6 +24,10 @@ public final class Displacement {
     /** Returns the failure with which the member stops, and with which each later start fails. */
     public static InvalidDataException failure(Identity displaced, Path directory) {
         return FailureCause.invalidData(
-                FailureCause.Kind.DISPLACED, displaced.refusal(directory) + " " + MemberRemedy.REJOIN.text());
+                FailureCause.Kind.DISPLACED,
+                displaced.refusal(directory) + " " + MemberRemedy.REJOIN.text()
+                        + " But if the other cluster is the wrong one, such as a rehearsal on a copy, keep the"
+                        + " directory: stop that cluster's members, and run `pando recover` on this cluster's member"
+                        + " with the latest log.");
     }
 }

@@ -17,10 +17,14 @@ public final class FirstStartCheck {
 
     /** Runs {@code onSuccess}, unless the check stops the member. */
     public static void run(NodeContext node, NodeResources resources, Ancestry ancestry, Runnable onSuccess) {
+        // One member's report of a quorum can be an election timeout old, so it stops only a possible copy.
+        boolean mayBeCopy = !node.advertised().equalsIgnoreCase(ancestry.formerAddress());
         PredecessorSurvey.Observer observer = new PredecessorSurvey.Observer() {
             @Override
             public void onFound(PredecessorSurvey survey, String address, ClusterId predecessor) {
-                boolean isAlive = survey.hasMajority(predecessor) || survey.hasOriginal(predecessor);
+                boolean isAlive = survey.hasMajority(predecessor)
+                        || survey.hasOriginal(predecessor)
+                        || (mayBeCopy && survey.canCommit(predecessor));
                 if (isAlive && ancestry.uncheckedPredecessors().contains(predecessor)) {
                     Displacement.stop(node, resources, predecessor);
                 }

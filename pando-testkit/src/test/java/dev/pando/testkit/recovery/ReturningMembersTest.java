@@ -8,14 +8,17 @@ import dev.pando.InvalidDataException;
 import dev.pando.NotDoneException;
 import dev.pando.Peer;
 import dev.pando.Recovery;
+import dev.pando.RemovedException;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
 import dev.pando.testkit.fault.FaultListener;
 import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -223,6 +226,84 @@ final class ReturningMembersTest {
         assertThat(read(client(via(a, b))))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContainingAll(a.generation.cluster + " at " + a, b.generation.cluster + " at " + b);
+    }
+
+    @Test
+    void clientDoesNotChooseAnUnrelatedClusterWhileAKnownSuccessorIsDown() {
+        operator.backUp();
+        recover(a);
+        separate(a, b, c);
+        Node unrelated = site.add();
+        operator.commands.restore(unrelated);
+        start(b, c);
+        ThreadlessClient client = client(via(unrelated, a, b));
+        assertThat(read(client)).isInstanceOf(NotDoneException.class);
+
+        a.stop();
+        pass(5);
+
+        assertThat(read(client)).hasMessageContainingAll(old + " at " + b, "at " + unrelated);
+    }
+
+    @Test
+    void removedMemberStopsAlthoughNewMembersHaveAllAddressesThatItKnows() {
+        a.stop();
+        pass(5);
+        site.add().join(a.status.self());
+        pass(10);
+        for (Node node : List.of(b, c)) {
+            MemberId replaced = node.status.self();
+            node.wipe();
+            pass(5);
+            node.join(replaced);
+            pass(10);
+        }
+
+        start(a);
+
+        assertThat(a.failure).isInstanceOf(RemovedException.class);
+    }
+
+    @Test
+    void copyStopsAtItsFirstStartIfItReachesOneMemberThatCanCommit() {
+        Node copy = copyOf(a);
+        a.stop();
+        pass(5);
+        separate(copy, c);
+
+        operator.commands.recover(copy);
+        pass(5);
+
+        assertDisplaced(old + ", which is still running", copy);
+        assertThat(site.nodes(Node::canCommit)).containsExactly(b, c);
+    }
+
+    @Test
+    void clientDoesNotTrustAPossibleCopyWhileItsPredecessorRunsWithoutTheOriginal() {
+        Node copy = copyOf(a);
+        recover(copy);
+        separate(copy, b, c);
+        start(b, c);
+
+        assertThat(read(client(via(b, copy)))).hasMessageContainingAll(old + " at " + b, "at " + copy);
+    }
+
+    @Test
+    void membersThatACopyHasDisplacedNameTheRemedyThatKeepsTheirWrites() {
+        Node copy = copyOf(a);
+        CompletableFuture<byte[]> write = client(via(b)).submit(IdSet.DATA, 7L);
+        pass(3);
+        assertThat(write).isCompleted();
+        recover(copy);
+        start(b, c);
+        assertDisplaced("`pando recover`", b, c);
+
+        copy.stop();
+        recover(b);
+        CompletableFuture<byte[]> read = client(via(b)).read(IdSet.DATA, 0L, Consistency.LINEARIZABLE);
+        pass(3);
+
+        assertThat(read).isCompletedWithValueMatching(ids -> BitSet.valueOf(ids).get(7));
     }
 
     @Test
