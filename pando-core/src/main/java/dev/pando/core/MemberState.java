@@ -69,7 +69,7 @@ final class MemberState extends ByValue {
         isToldOfRemoval = other.isToldOfRemoval;
         installedIndex = other.installedIndex;
         lackingIndex = other.lackingIndex;
-termGap = other.termGap;
+        termGap = other.termGap;
     }
 
     MemberState copy() {
@@ -135,7 +135,8 @@ termGap = other.termGap;
             role,
             isToldOfRemoval,
             installedIndex,
-            lackingIndex, termGap
+            lackingIndex,
+            termGap
         };
     }
 }

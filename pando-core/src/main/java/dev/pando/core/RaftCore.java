@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class RaftCore {
     private static final int MAX_TERM_GAP = 1 << 20;
 
-private final MemberState state;
+    private final MemberState state;
     private final Roles roles;
     private final Elections elections;
     private final Appending appending;

@@ -240,7 +240,9 @@ final class RaftLog extends ByValue {
         if (from <= commitIndex) {
             throw new InvariantViolation(
                     "The leader of term %d conflicts with this log at index %d, but the commit index is %d."
-                            .formatted(term, from, commitIndex));
+                                    .formatted(term, from, commitIndex)
+                            + " The data of other members may have been restored from older copies. Keep this member's"
+                            + " data, because it may have writes that they lack.");
         }
         if (from <= requestedIndex) {
             truncateFrom = truncateFrom == 0 ? from : Math.min(truncateFrom, from);

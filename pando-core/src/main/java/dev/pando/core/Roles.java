@@ -80,7 +80,7 @@ final class Roles {
                     "Both %s and %s are leaders in term %d.".formatted(leader, follower.leader, state.term()));
         }
         follower.leader = leader;
-state.termGap = 0;
+        state.termGap = 0;
         int turn = Succession.turnOf(state.self, leader, state.configuration());
         state.timer.recordLeaderContact(turn * state.options.heartbeatTicks(), isLeaseFree);
         return follower;
@@ -93,7 +93,7 @@ state.termGap = 0;
     /** Advances the term and votes for this member (§3.4). */
     CandidateState becomeCandidate(@Nullable Bootstrap bootstrap) {
         enterTerm(state.term() + 1 + state.termGap);
-state.termGap = 0;
+        state.termGap = 0;
         state.ballot.voteFor(state.self);
         return becomeCandidate(false, bootstrap);
     }

@@ -313,7 +313,8 @@ class SafetyPitfallsTest {
         member.receive(append(B, A, 2, 1, 1, 2, data(2, 2)));
         assertThatThrownBy(() -> member.receive(append(C, A, 3, 1, 1, 0, data(2, 3))))
                 .isInstanceOf(InvariantViolation.class)
-                .hasMessage("The leader of term 3 conflicts with this log at index 2, but the commit index is 2.");
+                .hasMessageStartingWith(
+                        "The leader of term 3 conflicts with this log at index 2, but the commit index is 2.");
     }
 
     @Test

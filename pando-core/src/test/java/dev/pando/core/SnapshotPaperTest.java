@@ -785,7 +785,8 @@ class SnapshotPaperTest {
             member.receive(append(C, A, 5, 9, 3, 9));
             assertThatThrownBy(() -> member.receive(append(C, A, 5, 8, 3, 9, data(9, 5))))
                     .isInstanceOf(InvariantViolation.class)
-                    .hasMessage("The leader of term 5 conflicts with this log at index 9, but the commit index is 9.");
+                    .hasMessageStartingWith(
+                            "The leader of term 5 conflicts with this log at index 9, but the commit index is 9.");
         }
     }
 
@@ -849,7 +850,8 @@ class SnapshotPaperTest {
             member.receive(append(B, A, 4, 9, 3, 9));
             assertThatThrownBy(() -> member.receive(append(B, A, 4, 8, 3, 9, data(9, 4))))
                     .isInstanceOf(InvariantViolation.class)
-                    .hasMessage("The leader of term 4 conflicts with this log at index 9, but the commit index is 9.");
+                    .hasMessageStartingWith(
+                            "The leader of term 4 conflicts with this log at index 9, but the commit index is 9.");
         }
 
         @Test

@@ -88,13 +88,14 @@ public final class RaftNode implements NodeContext {
     public RaftNode(NodeResources resources) {
         this.resources = resources;
         long randomSeed = resources.environment().random();
-this.core = new RaftCore(
+        this.core = new RaftCore(
                 config().core(),
                 group(),
                 self(),
                 resources.store().recoveredHardState(),
-                resources.store().recoveredLog(), randomSeed);
-core.avoidPastTerms(randomSeed);
+                resources.store().recoveredLog(),
+                randomSeed);
+        core.avoidPastTerms(randomSeed);
         this.observer = resources.environment().observer();
         this.components = new NodeComponents(this, resources);
         this.quiescence = components.quiescence;
