@@ -17,6 +17,7 @@ import dev.pando.transport.HostPacket.Operate;
 import java.lang.reflect.ParameterizedType;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -58,6 +59,12 @@ public sealed interface Request<T> {
 
     /** Makes a standalone host fence its replicas of clusters that another host has recovered. */
     record Supersede(List<Successor> successors) implements Request<Boolean> {}
+
+    /** Requests what a standalone host must know before it resumes its replicas. */
+    record Screen() implements Query<Evidence> {}
+
+    /** A host's recovered clusters, and the commit index of each of its running replicas. */
+    record Evidence(List<Successor> successors, Map<ClusterId, Long> commitIndexes) {}
 
     /** A recovered cluster. */
     record Successor(String group, ClusterId cluster, List<ClusterId> predecessors) {}

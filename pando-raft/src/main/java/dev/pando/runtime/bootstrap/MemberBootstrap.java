@@ -9,6 +9,7 @@ import dev.pando.core.StoredLog;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.PeerList;
 import dev.pando.internal.call.Interrupts;
@@ -23,6 +24,7 @@ import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
+import dev.pando.runtime.env.RollbackCheck;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.membership.DuplicateMemberCheck;
 import dev.pando.runtime.node.ConnectionAcceptor;
@@ -217,8 +219,9 @@ public final class MemberBootstrap {
             Identity identity = EntryLimitCheck.withLimit(resolved, config.maxEntryBytes());
             log.setMember(identity.member());
             LogStore store = directory.openGroup(NodeConfig.GROUP, found -> {
-                RollbackCheck.checkOnlyVoter(
-                        found.recoveredLog(), identity.member(), environment.recordedRosterIndex());
+                if (environment.rollbackCheck().rejectsOnlyVoter(found.recoveredLog(), identity.member())) {
+                    throw environment.rollbackCheck().failure();
+                }
                 checkMachines(found, path, backup != null);
                 EntryLimitCheck.checkLog(found, resolved, config.maxEntryBytes(), path);
             });
@@ -367,8 +370,30 @@ public final class MemberBootstrap {
                 }
             });
         }
-        node.loop().execute(afterChecks(node, resources, identity, begin));
+        Runnable checked = afterChecks(node, resources, identity, begin);
+        if (resumed) {
+            afterScreening(node, resources.store().recoveredLog(), checked);
+        } else {
+            node.loop().execute(checked);
+        }
         return resumed || isTogether ? participating : resources.voting();
+    }
+
+    /** Runs a task on the node's loop, unless the member's peers show that its data is outdated. */
+    private void afterScreening(RaftNode node, StoredLog stored, Runnable task) {
+        List<String> peers = node.configuration().servers().stream()
+                .filter(server -> !server.id().equals(node.self()))
+                .map(Server::address)
+                .toList();
+        CompletableFuture<?> unused = environment.screen(peers).thenRun(() -> node.loop()
+                .execute(() -> {
+                    RollbackCheck check = environment.rollbackCheck();
+                    if (check.rejectsOnlyVoter(stored, node.self())) {
+                        node.fail(check.failure());
+                    } else {
+                        task.run();
+                    }
+                }));
     }
 
     /** Returns a task that runs {@code begin} once a member that has moved, or was recovered, has proved to be no copy. */

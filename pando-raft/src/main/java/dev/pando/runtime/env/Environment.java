@@ -12,6 +12,8 @@ import dev.pando.storage.journal.JournalOptions;
 import dev.pando.transport.Transport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +42,14 @@ public interface Environment extends AutoCloseable {
         return ClusterId.UNKNOWN;
     }
 
-    /** Returns the index of a committed configuration that the member's fleet has recorded; 0 if there is none. */
-    default long recordedRosterIndex() {
-        return 0;
+    /** Returns what the member's host knew to be committed before the member began to take part in its group. */
+    default RollbackCheck rollbackCheck() {
+        return RollbackCheck.NONE;
+    }
+
+    /** Lets the host ask a resuming member's peers whether the data is outdated. Completes normally, on any thread. */
+    default CompletableFuture<?> screen(List<String> peers) {
+        return CompletableFuture.completedFuture(true);
     }
 
     /** Returns the id for a cluster that this member starts. */

@@ -68,15 +68,22 @@ final class EmptyHosts {
                 && host.problem().isEmpty();
     }
 
-    /** Waits until this host has run long enough to be dialled, and returns the connected hosts whose fleets list it. */
-    CompletableFuture<List<HostInfo>> awaitClaims() {
-        long leftNanos =
-                startNanos + WAIT_INTERVALS * intervalNanos() - async.loop().nanoTime();
+    long waitNanos() {
+        return WAIT_INTERVALS * intervalNanos();
+    }
+
+    /** Waits until this host has run long enough to be dialled, and returns the connected hosts. */
+    CompletableFuture<List<String>> awaitCallers() {
+        long leftNanos = startNanos + waitNanos() - async.loop().nanoTime();
         return async.after(Math.max(0, leftNanos))
-                .thenCompose(done -> Census.take(
-                        hosts.within(async, resources.electionNanos()),
-                        resources.mux().connectedHosts(),
-                        other -> false))
+                .thenApply(done -> resources.mux().connectedHosts());
+    }
+
+    /** Like {@link #awaitCallers}, but returns only the hosts whose fleets list this one. */
+    CompletableFuture<List<HostInfo>> awaitClaims() {
+        return awaitCallers()
+                .thenCompose(
+                        callers -> Census.take(hosts.within(async, resources.electionNanos()), callers, other -> false))
                 .thenApply(census -> census.found().stream()
                         .filter(other -> other.hasFleet() && other.neighbours().contains(resources.address()))
                         .toList());

@@ -33,6 +33,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,9 @@ final class Enrolment {
     private final Async async;
     private final Screening screening;
     private final CopyDetector copies;
+
+    /** Saves the {@link FormerMetadata}. It must succeed before the host gives up its replica. */
+    private final Supplier<CompletableFuture<?>> saveMetadata;
 
     /** The other peers, or the hosts to join. */
     private final List<String> seeds;
@@ -75,7 +79,9 @@ final class Enrolment {
             Hosts hosts,
             Async async,
             Screening screening,
-            CopyDetector copies) {
+            CopyDetector copies,
+            Supplier<CompletableFuture<?>> saveMetadata) {
+        this.saveMetadata = saveMetadata;
         this.screening = screening;
         this.copies = copies;
         this.host = host;
@@ -184,7 +190,7 @@ final class Enrolment {
         }
         forgottenSteps = isForgotten(replica) ? forgottenSteps + 1 : 0;
         if (replica != null && forgottenSteps > RETRY_ELECTIONS) {
-            return async.onLoop(host.purge(replica));
+            return saveMetadata.get().thenCompose(saved -> async.onLoop(host.purge(replica)));
         }
         List<String> others = otherHosts();
         if (hasFleet()) {
@@ -237,7 +243,11 @@ final class Enrolment {
     /** Like {@link #follow}, once the replicas that the other host knows to be outdated have stopped. */
     CompletableFuture<Boolean> meet(HostInfo other) {
         ClusterId before = fleet();
-        return screening.meet(other).thenApply(mayFollow -> {
+        CompletableFuture<Boolean> prepared = screening.meet(other).thenCompose(mayFollow -> {
+            boolean leavesFleet = mayFollow && hasFleet() && other.succeeds(fleet());
+            return leavesFleet ? saveMetadata.get().thenApply(saved -> true) : completedFuture(mayFollow);
+        });
+        return prepared.thenApply(mayFollow -> {
             if (!mayFollow || !before.equals(fleet())) {
                 return false;
             }
@@ -306,12 +316,15 @@ final class Enrolment {
     private CompletableFuture<Boolean> repair(List<String> via) {
         if (hasRetriedReplica && !via.isEmpty()) {
             hasRetriedReplica = false;
-            return run(Operation.REPLACE, fleet(), via);
+            return replace(via);
         }
         hasRetriedReplica = true;
         return run(Operation.RESUME, fleet(), via)
-                .exceptionallyCompose(
-                        failure -> via.isEmpty() ? failedFuture(failure) : run(Operation.REPLACE, fleet(), via));
+                .exceptionallyCompose(failure -> via.isEmpty() ? failedFuture(failure) : replace(via));
+    }
+
+    private CompletableFuture<Boolean> replace(List<String> via) {
+        return saveMetadata.get().thenCompose(saved -> run(Operation.REPLACE, fleet(), via));
     }
 
     private CompletableFuture<Boolean> seek(Census census) {

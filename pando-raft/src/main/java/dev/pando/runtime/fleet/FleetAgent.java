@@ -26,7 +26,6 @@ import dev.pando.internal.loop.SingleFlight;
 import dev.pando.mux.Multiplexer;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
-import dev.pando.storage.host.Standing;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -57,14 +56,17 @@ public final class FleetAgent implements Hosts {
     final CopyDetector copies;
     final EmptyHosts emptyHosts;
     final StandaloneRecoveries standaloneRecoveries;
+    final StandaloneScreening standaloneScreening;
     final Activations activations = new Activations();
 
     private final HostRequests requests;
     private final HostCalls calls;
     private final DirectCalls direct;
     private final Screening screening;
+    private final FormerMetadata former;
     private final SingleFlight reviewFence = new SingleFlight(this::reviewFence);
     private final FleetServer server;
+    private final StartChecks startChecks;
     final SingleFlight enrol;
     private final SingleFlight lookForOriginal;
     private final SingleFlight refresh = new SingleFlight(this::refresh);
@@ -83,8 +85,8 @@ public final class FleetAgent implements Hosts {
     private @Nullable Controller controller;
     private boolean isTicking;
 
-    /** The newest metadata of this host's earlier replicas, until the host has enrolled through its present one. */
-    private Metadata formerState = Metadata.EMPTY;
+    /** True from a start without data until the host's former fleet, if it had one, has had time to claim it. */
+    private volatile boolean mayBeWiped;
 
     private String reconcileProblem = HostInfo.ENTERING;
 
@@ -101,7 +103,12 @@ public final class FleetAgent implements Hosts {
         this.lookForOriginal = new SingleFlight(copies::lookForOriginal);
         this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
         this.screening = new Screening(host, resources, this, async, copies, this::state);
-        this.enrolment = new Enrolment(host, resources, this, async, screening, copies);
+        this.standaloneScreening = new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
+        this.former = new FormerMetadata(resources.directory().formerMetadata());
+        this.mayBeWiped =
+                resources.hasFixedPort() && resources.directory().records().isEmpty();
+        this.enrolment = new Enrolment(host, resources, this, async, screening, copies, this::saveMetadata);
+        this.startChecks = new StartChecks(this, requests, screening, lookForOriginal);
         this.enrol = new SingleFlight(() -> enrolment.advance().thenRun(this::wake));
         this.direct = new DirectCalls(host, resources, async, activations);
         this.server = new FleetServer(this);
@@ -129,23 +136,8 @@ public final class FleetAgent implements Hosts {
         return !enrolment.formerAddress().isEmpty();
     }
 
-    /** Asks the other hosts whether this host's replicas may run. It waits only briefly, and needs no quorum. */
-    public CompletableFuture<?> screenAtStart() {
-        enrolment.recordNewAddress();
-        return !enrolment.hasFleet()
-                ? completedFuture(true)
-                : requests.run(() -> Async.succeeds(
-                        CompletableFuture.allOf(screening.meetAll(enrolment.otherHosts()), lookForOriginal.run())));
-    }
-
-    /** Returns why a cluster must not serve, if this host knows a reason. */
-    public Optional<Standing> objectionTo(String group, ClusterId cluster) {
-        return screening.objectionTo(group, cluster);
-    }
-
-    /** Returns the index of a cluster's latest configuration in any metadata that this host has seen, or 0. */
-    public long recordedRosterIndex(String group, ClusterId cluster) {
-        return screening.recordedRosterIndex(group, cluster);
+    public StartChecks startChecks() {
+        return startChecks;
     }
 
     /** Returns the other hosts that the options name. */
@@ -156,6 +148,7 @@ public final class FleetAgent implements Hosts {
     /** Called once the host has tried to resume each replica. */
     public void onResumed() {
         hasResumed = true;
+        startChecks.onResumed();
         if (!enrolment.hasFleet()) {
             async.loop().execute(standaloneRecoveries::announce);
         }
@@ -175,6 +168,9 @@ public final class FleetAgent implements Hosts {
     /** Creates a group. The function starts its first replica with a cluster id, or with {@link ClusterId#UNKNOWN} for any. */
     public CompletableFuture<LocalMember> start(
             String group, Function<ClusterId, CompletableFuture<LocalMember>> launch) {
+        if (mayBeWiped && isStandalone()) {
+            return requests.run(this::followClaimants).thenCompose(done -> start(group, launch));
+        }
         standaloneStarts.incrementAndGet();
         if (isStandalone()) {
             CompletableFuture<LocalMember> started = Async.start(() -> launch.apply(ClusterId.UNKNOWN));
@@ -262,6 +258,23 @@ public final class FleetAgent implements Hosts {
 
     private HostInfo self() {
         return server.describe();
+    }
+
+    /** Waits to be dialled, and enters the fleet that lists this host's address, if there is one. */
+    CompletableFuture<Boolean> followClaimants() {
+        return emptyHosts
+                .awaitClaims()
+                .thenCompose(claimants -> Async.inOrder(claimants, enrolment::meet))
+                .thenApply(done -> {
+                    mayBeWiped = false;
+                    wake();
+                    return true;
+                });
+    }
+
+    private CompletableFuture<?> saveMetadata() {
+        return Async.succeeds(awaitMetadata().thenCompose(MetadataGroup::refresh))
+                .thenRun(() -> former.save(state()));
     }
 
     Optional<MetadataGroup> group() {
@@ -360,6 +373,7 @@ public final class FleetAgent implements Hosts {
             enrolment.onInService();
             lookForOriginal.run();
         }
+        screening.stopRolledBackLeaders();
         react();
         if (controller != null) {
             controller.tick();
@@ -398,8 +412,8 @@ public final class FleetAgent implements Hosts {
         LocalMember member = replica != null && replica.cluster().equals(enrolment.fleet()) ? replica.member() : null;
         boolean isDetaching =
                 group().filter(group -> !group.member().equals(member)).isPresent();
-        if (isDetaching && state().index() > formerState.index()) {
-            formerState = state();
+        if (isDetaching) {
+            former.remember(state());
         }
         if (member == null) {
             attachment = null;
@@ -450,17 +464,18 @@ public final class FleetAgent implements Hosts {
         }
         List<String> names =
                 Stream.generate(changed::pollFirst).takeWhile(Objects::nonNull).toList();
+        Metadata submitted = attached.reconciler.isEnrolled() ? Metadata.EMPTY : former.state();
         return attached.reconciler
-                .run(names, formerState)
+                .run(names, submitted)
                 .thenCompose(done -> direct.abandonInterrupted(attached.group))
                 .thenRun(() -> {
                     Metadata state = attached.group.state();
                     host.releaseUploads(state);
-                    if (attached.equals(attachment)) {
-                        formerState = Metadata.EMPTY;
-                    }
                     if (state.lineage().id().equals(enrolment.fleet())) {
                         enrolment.save(enrolment.fleet(), state.hosts().keySet());
+                        if (attached.equals(attachment)) {
+                            former.onSubmitted(submitted);
+                        }
                     }
                 })
                 .whenComplete((done, failure) -> {

@@ -22,9 +22,14 @@ import org.jspecify.annotations.Nullable;
 /** What a fleet's components need from their host. Thread-safe. The futures complete on any thread. */
 public interface FleetHost {
 
-    /** The host's fixed resources. */
+    /**
+     * The host's fixed resources.
+     *
+     * @param hasFixedPort false if the system chose the address's port, so that no other host can remember the address
+     */
     record Resources(
             String address,
+            boolean hasFixedPort,
             RaftOptions options,
             HostOptions hostOptions,
             HostDirectory directory,

@@ -92,6 +92,8 @@ final class FleetServer {
                     state.excerpt(export.hasAllNames() ? state.groups().keySet() : state.contestedNames()));
         } else if (request instanceof Request.Supersede announcement) {
             return agent.standaloneRecoveries.supersede(announcement.successors());
+        } else if (request instanceof Request.Screen) {
+            return completedFuture(agent.standaloneScreening.evidence());
         } else if (request instanceof Request.ListTrash) {
             return completedFuture(new Request.TrashListing(host.trashEntries()));
         } else if (request instanceof Request.Untrash untrash) {
@@ -142,7 +144,7 @@ final class FleetServer {
         if (!agent.isStandalone() || !host.views().isEmpty()) {
             return completedFuture(true);
         }
-        return agent.emptyHosts.awaitClaims().thenCompose(claimants -> Async.inOrder(claimants, agent.enrolment::meet));
+        return agent.followClaimants();
     }
 
     /** A replica that was fenced comes back fenced, and resumes when the host next compares it with the metadata. */

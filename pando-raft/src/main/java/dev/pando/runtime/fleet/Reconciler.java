@@ -7,7 +7,6 @@ import dev.pando.NotDoneException;
 import dev.pando.Peer;
 import dev.pando.Readiness;
 import dev.pando.Roster;
-import dev.pando.Term;
 import dev.pando.core.membership.MemberId;
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.GroupRecord;
@@ -17,7 +16,6 @@ import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.loop.Async;
-import dev.pando.runtime.bootstrap.RollbackCheck;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.Standing;
@@ -44,6 +42,7 @@ final class Reconciler {
     private final Hosts hosts;
     private final Async async;
     private final Claims claims;
+    private final Screening screening;
 
     /** The {@link Metadata#removals} up to which all replicas have been checked; -1 if they must be checked again. */
     private long checkedRemovals = -1;
@@ -62,6 +61,7 @@ final class Reconciler {
         this.group = group;
         this.hosts = hosts;
         this.async = async;
+        this.screening = screening;
         this.claims = new Claims(host, resources, group, hosts, async, screening);
     }
 
@@ -89,7 +89,7 @@ final class Reconciler {
                 : changed.stream().map(host::view).filter(Objects::nonNull).toList();
         checkedRemovals = -1;
         changed.stream().map(host::view).filter(Objects::nonNull).forEach(this::wakeGroupIfLeftBehind);
-        replicas.forEach(this::stopIfRolledBack);
+        replicas.forEach(replica -> screening.stopIfRolledBack(replica, group.state()));
         boolean wasEnrolled = isEnrolled();
         CompletableFuture<?> reported = wasEnrolled
                 ? claims.submit(replicas, false).thenCompose(done -> report(replicas))
@@ -141,27 +141,6 @@ final class Reconciler {
                 && member.term().leader().isEmpty()) {
             known.hosts().forEach(address -> hosts.call(address, new Request.Wake(replica.group())));
         }
-    }
-
-    /** A leader that a quorum confirms has every committed configuration, unless that quorum's disks went back. */
-    private void stopIfRolledBack(ReplicaView replica) {
-        LocalMember member = replica.member();
-        if (member == null) {
-            return;
-        }
-        long recordedIndex = group.state()
-                .find(replica.group(), replica.cluster())
-                .map(GroupRecord::rosterIndex)
-                .orElse(0L);
-        Term term = member.term();
-        if (!member.isLeader() || member.roster().index() >= recordedIndex) {
-            return;
-        }
-        async.onLoop(member.sync().barrierAsync()).thenRun(() -> {
-            if (member.term().equals(term) && member.roster().index() < recordedIndex) {
-                member.stopAsync(RollbackCheck.failure(recordedIndex));
-            }
-        });
     }
 
     private CompletableFuture<Boolean> report(List<ReplicaView> replicas) {

@@ -2,8 +2,8 @@ package dev.pando.runtime.fleet;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.pando.HostedGroup;
 import dev.pando.NoLeaderException;
+import dev.pando.Term;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.GroupRecord;
 import dev.pando.fleet.metadata.Metadata;
@@ -12,6 +12,8 @@ import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.fleet.survey.Census;
 import dev.pando.internal.loop.Async;
+import dev.pando.runtime.env.RollbackCheck;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.Standing;
 import java.util.Comparator;
@@ -105,16 +107,38 @@ final class Screening {
             if (!isTrusted || !hasNews(other)) {
                 return completedFuture(isTrusted);
             }
-            boolean needsAllNames = !other.fleet().equals(ownFleet()) || hasStartingReplica();
+            boolean needsAllNames = !other.fleet().equals(ownFleet()) || !host.views().isEmpty();
             return hosts.call(other.address(), new Request.Export(needsAllNames))
                     .thenCompose(state ->
                             state.lineage().id().equals(other.fleet()) ? learn(state) : completedFuture(false));
         });
     }
 
-    /** A starting replica is compared with its group's recorded members, even if its name is not contested. */
-    private boolean hasStartingReplica() {
-        return host.views().stream().anyMatch(replica -> replica.state() == HostedGroup.State.STARTING);
+    /** Checks the running leaders against the metadata of other hosts. */
+    void stopRolledBackLeaders() {
+        for (Metadata other : learned.values()) {
+            host.views().forEach(replica -> stopIfRolledBack(replica, other));
+        }
+    }
+
+    /** A leader that a quorum confirms has every committed configuration, unless that quorum's disks went back. */
+    void stopIfRolledBack(ReplicaView replica, Metadata state) {
+        LocalMember member = replica.member();
+        if (member == null) {
+            return;
+        }
+        long recordedIndex = state.find(replica.group(), replica.cluster())
+                .map(GroupRecord::rosterIndex)
+                .orElse(0L);
+        Term term = member.term();
+        if (!member.isLeader() || member.roster().index() >= recordedIndex) {
+            return;
+        }
+        async.onLoop(member.sync().barrierAsync()).thenRun(() -> {
+            if (member.term().equals(term) && member.roster().index() < recordedIndex) {
+                member.stopAsync(new RollbackCheck(recordedIndex, 0).failure());
+            }
+        });
     }
 
     private boolean hasNews(HostInfo other) {
@@ -131,7 +155,11 @@ final class Screening {
         return other.succeeds(ownFleet()) || (other.lineage().isSiblingOf(own.lineage()) && !mayBeCopy);
     }
 
-    private CompletableFuture<Boolean> learn(Metadata state) {
+    /** Acts on another host's metadata, unless newer metadata of that fleet is known. */
+    CompletableFuture<Boolean> learn(Metadata state) {
+        if (state.index() < learned.getOrDefault(state.lineage().id(), Metadata.EMPTY).index()) {
+            return completedFuture(true);
+        }
         Map<ClusterId, Metadata> all = new LinkedHashMap<>(learned);
         all.put(state.lineage().id(), state);
         learned = all;

@@ -44,15 +44,22 @@ final class StandaloneRecoveries {
     }
 
     /** A replica that was recovered at a new address may be a copy, which must not stop its original's cluster. */
-    private Map<String, List<Request.Successor>> successorsByLostHost() {
-        Map<String, List<Request.Successor>> byHost = new TreeMap<>();
+    List<Request.Successor> successors() {
+        List<Request.Successor> successors = new ArrayList<>();
         for (ReplicaView replica : host.views()) {
             Ancestry ancestry = host.ancestryOf(replica.group());
             if (ancestry.formerAddress().equals(resources.address())) {
-                Request.Successor successor =
-                        new Request.Successor(replica.group(), replica.cluster(), ancestry.predecessors());
-                ancestry.lostAddresses().forEach(lost -> byHost.computeIfAbsent(lost, unused -> new ArrayList<>())
-                        .add(successor));
+                successors.add(new Request.Successor(replica.group(), replica.cluster(), ancestry.predecessors()));
+            }
+        }
+        return successors;
+    }
+
+    private Map<String, List<Request.Successor>> successorsByLostHost() {
+        Map<String, List<Request.Successor>> byHost = new TreeMap<>();
+        for (Request.Successor successor : successors()) {
+            for (String lost : host.ancestryOf(successor.group()).lostAddresses()) {
+                byHost.computeIfAbsent(lost, unused -> new ArrayList<>()).add(successor);
             }
         }
         return byHost;

@@ -108,9 +108,11 @@ final class HostResources {
             address = ListenAddresses.toAdvertise(listen, port, options);
             mux.advertise(address);
             log.setAddress(address);
+            boolean hasFixedPort = ListenAddresses.parse(listen).port() != 0 || !address.endsWith(":" + port);
             fleet = new FleetAgent(
                     replicas,
-                    new FleetHost.Resources(address, options, hostOptions, directory, environment, mux, log),
+                    new FleetHost.Resources(
+                            address, hasFixedPort, options, hostOptions, directory, environment, mux, log),
                     loop(LoopKind.NOTIFIER, "pando-host-fleet"));
         } catch (RuntimeException | Error e) {
             close();

@@ -54,7 +54,7 @@ public final class HostRuntime {
         replicas.load();
         admin = new AdminServer(this);
         isLoaded = true;
-        resumed = replicas.recoverAll(resources.fleet.screenAtStart());
+        resumed = replicas.recoverAll(resources.fleet.startChecks().screenHost());
         admin.listen(resources.mux);
         resumed.whenComplete((done, failure) -> resources.fleet.onResumed());
         // A replica that is awake may be acknowledging writes to deleted files, so it is checked more often.

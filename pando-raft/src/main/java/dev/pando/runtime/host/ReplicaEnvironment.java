@@ -11,6 +11,8 @@ import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.env.MemoryBudgets;
 import dev.pando.runtime.env.ReplicaBudgets;
 import dev.pando.runtime.env.ReplicaLogLimiter;
+import dev.pando.runtime.env.RollbackCheck;
+import dev.pando.runtime.fleet.StartChecks;
 import dev.pando.storage.Disk;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.journal.DeferredSync;
@@ -18,6 +20,8 @@ import dev.pando.storage.journal.JournaledDisk;
 import dev.pando.transport.Transport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +40,15 @@ final class ReplicaEnvironment implements Environment {
     /** Null if the replica bypasses the journal. */
     private final @Nullable JournaledDisk journaled;
 
+    /** Fixed once the member takes part in its group, because a later commit proves nothing about an election. */
+    private volatile RollbackCheck rollbackCheck;
+
+    private volatile CompletableFuture<?> screened = CompletableFuture.completedFuture(true);
+
     ReplicaEnvironment(HostResources host, ReplicaRecord replica, ClusterId cluster, boolean hasCustomLog) {
         this.cluster = cluster;
         this.journaled = hasCustomLog ? null : host.journal.diskOf(replica);
+        this.rollbackCheck = host.fleet.startChecks().rollbackCheck(replica.group(), cluster);
         this.host = host;
         this.replica = replica;
         this.observer = host.environment.observer(replica.group());
@@ -64,8 +74,21 @@ final class ReplicaEnvironment implements Environment {
     }
 
     @Override
-    public long recordedRosterIndex() {
-        return host.fleet.recordedRosterIndex(replica.group(), cluster);
+    public RollbackCheck rollbackCheck() {
+        return rollbackCheck;
+    }
+
+    @Override
+    public CompletableFuture<?> screen(List<String> peers) {
+        StartChecks checks = host.fleet.startChecks();
+        screened = checks.screenReplica(replica.group(), peers)
+                .thenRun(() -> rollbackCheck = checks.rollbackCheck(replica.group(), cluster));
+        return screened;
+    }
+
+    /** Completes when the member no longer waits for {@link #screen}. */
+    CompletableFuture<?> screened() {
+        return screened;
     }
 
     @Override

@@ -99,8 +99,8 @@ final class ReplicaLaunch {
         }
     }
 
-    private MemberBootstrap bootstrap() {
-        return new MemberBootstrap(new ReplicaEnvironment(host, replica, cluster, options.logStore() != null), options);
+    private ReplicaEnvironment newEnvironment() {
+        return new ReplicaEnvironment(host, replica, cluster, options.logStore() != null);
     }
 
     /** The channels ignore the address to bind, but a member checks that it is allowed. */
@@ -114,10 +114,13 @@ final class ReplicaLaunch {
 
     private void startMember(@Nullable Restoration backup, boolean mayRepair) {
         MemberBootstrap.Started started;
+        ReplicaEnvironment environment;
         try {
+            environment = newEnvironment();
+            MemberBootstrap bootstrap = new MemberBootstrap(environment, options);
             started = backup == null
-                    ? bootstrap().start(intent, listen(), via)
-                    : bootstrap().restore(listen(), backup.source(), backup.advanceBy());
+                    ? bootstrap.start(intent, listen(), via)
+                    : bootstrap.restore(listen(), backup.source(), backup.advanceBy());
         } catch (RuntimeException e) {
             if (mayRepair && e instanceof InvalidDataException invalid && MemberBootstrap.isRepairable(invalid)) {
                 startRepair(invalid);
@@ -137,11 +140,11 @@ final class ReplicaLaunch {
         if (intent == Intent.JOIN) {
             listener.waitsForOthers();
         }
-        after(timeoutMs(), () -> {
-            if (!started.ready().isDone()) { // this loop may have waited for its turn while other replicas started
-                giveUp(starting, timeout(starting));
-            }
-        });
+        if (environment.screened().isDone()) {
+            startTimeout(started);
+        } else {
+            environment.screened().thenRun(() -> loop.execute(() -> startTimeout(started)));
+        }
         started.ready()
                 .whenComplete((done, cause) -> loop.execute(() -> {
                     if (cause != null) {
@@ -151,6 +154,17 @@ final class ReplicaLaunch {
                         awaitAdmission(started);
                     }
                 }));
+    }
+
+    private void startTimeout(MemberBootstrap.Started started) {
+        if (member == null) {
+            return;
+        }
+        after(timeoutMs(), () -> {
+            if (!started.ready().isDone()) { // this loop may have waited for its turn while other replicas started
+                giveUp(started.member(), timeout(started.member()));
+            }
+        });
     }
 
     private void awaitAdmission(MemberBootstrap.Started started) {
@@ -208,7 +222,7 @@ final class ReplicaLaunch {
     private void startRepair(InvalidDataException corruption) {
         StartupRepair started;
         try {
-            started = bootstrap().repair(listen(), via);
+            started = new MemberBootstrap(newEnvironment(), options).repair(listen(), via);
         } catch (RuntimeException | Error e) {
             listener.failed(LaunchFailures.repairNotStarted(corruption, e), null);
             return;

@@ -236,7 +236,7 @@ public final class NodeComponents {
         installer = new SnapshotInstaller(node, resources, monitor, repairCoordinator, pipeline, applier);
         exports = new ExportServer(node, resources, repairCoordinator, dispatcher, compactor.backups());
         packetRouter = new PacketRouter(node, resources, this);
-        stateChanges = new StateChangeNotifier(node, this);
+        stateChanges = new StateChangeNotifier(node, this, resources.environment());
     }
 
     // Late binding, for components that are created before the one that they call.

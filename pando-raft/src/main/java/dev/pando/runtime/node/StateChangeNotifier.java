@@ -5,6 +5,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.env.Environment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,7 @@ final class StateChangeNotifier {
     private final NodeContext node;
     private final NodeComponents components;
     private final RaftCore core;
+    private final Environment environment;
 
     private long term = -1;
     private @Nullable MemberId leader;
@@ -31,7 +33,8 @@ final class StateChangeNotifier {
     /** The servers that this member connects to. */
     private List<Server> knownServers = List.of();
 
-    StateChangeNotifier(NodeContext node, NodeComponents components) {
+    StateChangeNotifier(NodeContext node, NodeComponents components, Environment environment) {
+        this.environment = environment;
         this.node = node;
         this.components = components;
         this.core = node.core();
@@ -39,6 +42,10 @@ final class StateChangeNotifier {
 
     void notifyChanges() {
         if (core.term() != term || !Objects.equals(core.leader(), leader)) {
+            if (node.isLeader() && environment.rollbackCheck().rejectsNewLeader(core)) {
+                node.fail(environment.rollbackCheck().failure());
+                return;
+            }
             components.monitor.termChanged(leader);
             term = core.term();
             leader = core.leader();

@@ -32,6 +32,7 @@ import java.util.function.Supplier;
  * catalog/NUMBER.forgotten       keeps the number of a forgotten record from being reused
  * catalog/NUMBER.standing        whether the replica is fenced; see {@link Fences}
  * catalog/host.fence             why all replicas are fenced
+ * catalog/former.metadata        see {@link FormerMetadataFile}
  * replicas/NUMBER-GROUP/         the replica's {@link DataDirectory}
  * journal/                       the journal that the replicas share
  * trash/                         see {@link Trash}
@@ -199,6 +200,10 @@ public final class HostDirectory implements AutoCloseable {
 
     public Fences fences() {
         return fences;
+    }
+
+    public FormerMetadataFile formerMetadata() {
+        return new FormerMetadataFile(this, disk, directory.resolve(HostLayout.CATALOG));
     }
 
     public Trash trash() {

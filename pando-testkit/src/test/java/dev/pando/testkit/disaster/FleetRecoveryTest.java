@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a fleet serves after recoveries, and after disks were wiped, copied or put back. */
 @Tag("slow")
@@ -202,8 +204,9 @@ final class FleetRecoveryTest {
         assertThat(fleet.read(b)).isEqualTo("{1, 2}");
     }
 
-    @Test
-    void predecessorOnStandaloneHostsStopsWhenTheyReturn() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void predecessorOnStandaloneHostsStopsAtTheFirstContact(boolean startsCutOff) {
         OperatedHost survivor = fleet.site.addHost();
         OperatedHost[] lost = {fleet.site.addHost(), fleet.site.addHost()};
         start(survivor);
@@ -214,10 +217,15 @@ final class FleetRecoveryTest {
         fleet.recover(survivor, lost);
         fleet.write(survivor, 7);
 
-        start(lost);
-        fleet.pass(3);
+        if (startsCutOff) {
+            fleet.site.cutOff(List.of(lost));
+            start(lost);
+            fleet.passUntil(() -> lost[0].member(GROUP).isPresent());
+            fleet.site.reconnect(List.of(lost));
+            fleet.pass(10);
+        }
+        fleet.startWithoutServing(lost);
 
-        assertThat(lost).noneMatch(host -> host.member(GROUP).isPresent());
         assertThat(fleet.read(survivor)).isEqualTo("{7}");
     }
 

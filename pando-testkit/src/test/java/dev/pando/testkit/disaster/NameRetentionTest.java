@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Trouble;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.argument.GroupNames;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A fleet keeps its record of a name's owner, so that no client finds the group empty or outdated. */
 @Tag("slow")
@@ -68,8 +73,9 @@ final class NameRetentionTest {
         assertThat(fleet.troubles(a)).contains(Trouble.Kind.GROUP_LOST).doesNotContain(Trouble.Kind.TRASH);
     }
 
-    @Test
-    void adoptionThatRestoredDisksLackBecomesAConflict() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void adoptionThatRestoredDisksLackBecomesAConflict(boolean crashes) {
         fleet.recover(a, b, c);
         List<Disks.Image> images = List.of(fleet.disks.snapshot(b), fleet.disks.snapshot(c));
         fleet.run(fleet.via(a).adopt(GROUP, clusterAt(a)));
@@ -80,14 +86,15 @@ final class NameRetentionTest {
         c.start();
         fleet.pass(8);
 
-        a.start();
+        startAdopter(crashes);
         fleet.pass(30);
 
         assertConflictKeepsTheWrites();
     }
 
-    @Test
-    void adoptionThatTheSurvivorMissedBecomesAConflict() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void adoptionThatTheSurvivorMissedBecomesAConflict(boolean crashes) {
         fleet.recover(a, b, c);
         fleet.run(fleet.via(a).undrain(a.address())); // a later entry, so that each log has the orphan as committed
         fleet.pass(1);
@@ -100,11 +107,29 @@ final class NameRetentionTest {
         b.start();
         fleet.run(fleet.via(b).rebuildFleet());
 
-        a.start();
-        c.start();
+        startAdopter(crashes);
         fleet.pass(20);
 
         assertConflictKeepsTheWrites();
+    }
+
+    /** @param crashes whether the host is killed as soon as it has given up its replica of the metadata group */
+    private void startAdopter(boolean crashes) {
+        Optional<Path> former = metadataPath();
+        a.start();
+        if (!crashes) {
+            return;
+        }
+        for (int step = 0; metadataPath().equals(former); step++) {
+            assertThat(step).isLessThan(60_000);
+            fleet.site.pass(Site.SECOND / 1_000);
+        }
+        a.stop();
+        a.start();
+    }
+
+    private Optional<Path> metadataPath() {
+        return StoredReplica.current(a.machine.disk(), GroupNames.METADATA).map(StoredReplica::path);
     }
 
     private void assertConflictKeepsTheWrites() {

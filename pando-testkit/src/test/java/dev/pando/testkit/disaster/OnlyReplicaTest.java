@@ -2,12 +2,15 @@ package dev.pando.testkit.disaster;
 
 import static dev.pando.testkit.disaster.ScriptedFleet.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.GroupExistsException;
 import dev.pando.GroupListing;
 import dev.pando.Trouble;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +63,23 @@ final class OnlyReplicaTest {
 
         fleet.site.await(fleet.via(first).ensure(List.of(GROUP), 1));
 
+        assertThat(fleet.read(first)).isEqualTo("{1}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3_700})
+    void wipedFirstHostCannotStartAGroupThatItsFleetHas(int downMs) {
+        ScriptedFleet fleet = new ScriptedFleet(3, 1);
+        OperatedHost first = fleet.host(0);
+        moveOff(fleet, first);
+        fleet.disks.wipe(first);
+        fleet.site.pass(downMs * 1_000_000L);
+        first.start();
+
+        CompletableFuture<?> started = first.runtime().start(GROUP);
+        fleet.passUntil(started::isDone);
+
+        assertThatThrownBy(started::join).hasCauseInstanceOf(GroupExistsException.class);
         assertThat(fleet.read(first)).isEqualTo("{1}");
     }
 

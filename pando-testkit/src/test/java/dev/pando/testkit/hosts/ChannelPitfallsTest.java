@@ -80,13 +80,15 @@ final class ChannelPitfallsTest {
                     && data.packet() instanceof Packet.Raft raft
                     && raft.message() instanceof Message.AppendRequest request
                     && !request.entries().isEmpty()) {
+                if (channels.isEmpty()) {
+                    c.machine().stallLogFor(2_000 * MILLI);
+                }
                 channels.add(data.channel());
             }
         });
 
         s.heal();
         s.runUntil(() -> !channels.isEmpty(), 10_000, "the first entries to be sent");
-        c.machine().stallLogFor(2_000 * MILLI);
         s.runFor(1_900);
 
         assertThat(channels).hasSize(HostBudgets.MAX_CATCH_UP_REQUESTS);

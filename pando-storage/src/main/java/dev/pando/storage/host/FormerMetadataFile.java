@@ -1,0 +1,75 @@
+package dev.pando.storage.host;
+
+import dev.pando.storage.Disk;
+import dev.pando.storage.StorageException;
+import dev.pando.storage.files.DurableFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/** Holds the encoded state of a replica of the metadata group that the host has given up. Has one user at a time. */
+public final class FormerMetadataFile {
+    private static final String NAME = "former.metadata";
+    private static final int FORMAT = 1;
+    private static final int HEADER_BYTES = 2 * Integer.BYTES;
+
+    private final HostDirectory host;
+    private final Disk disk;
+    private final Path directory;
+
+    FormerMetadataFile(HostDirectory host, Disk disk, Path directory) {
+        this.host = host;
+        this.disk = disk;
+        this.directory = directory;
+    }
+
+    public Path path() {
+        return directory.resolve(NAME);
+    }
+
+    /** Returns the content; empty if there is no file. */
+    public Optional<ByteBuffer> read() throws IOException {
+        if (!disk.exists(path())) {
+            return Optional.empty();
+        }
+        try (Disk.File file = disk.open(path())) {
+            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
+            int length = file.read(bytes, 0);
+            if (length >= HEADER_BYTES && bytes.getInt(0) == FORMAT) {
+                ByteBuffer content = bytes.slice(HEADER_BYTES, length - HEADER_BYTES);
+                if (bytes.getInt(Integer.BYTES) == checksum(content)) {
+                    return Optional.of(content);
+                }
+            }
+            throw new StorageException(path() + " is corrupt, or has a newer format.");
+        }
+    }
+
+    /** Durably and atomically replaces the content. */
+    public void write(byte[] content) throws StorageException {
+        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.length)
+                .putInt(FORMAT)
+                .putInt(checksum(ByteBuffer.wrap(content)))
+                .put(content);
+        host.change(() -> {
+            DurableFiles.replace(disk, directory, NAME, bytes.array());
+            return NAME;
+        });
+    }
+
+    public void delete() throws StorageException {
+        host.change(() -> {
+            disk.delete(path());
+            disk.syncDirectory(directory);
+            return NAME;
+        });
+    }
+
+    private static int checksum(ByteBuffer content) {
+        CRC32C crc = new CRC32C();
+        crc.update(content.duplicate());
+        return (int) crc.getValue();
+    }
+}
