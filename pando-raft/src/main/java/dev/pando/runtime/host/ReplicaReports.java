@@ -1,10 +1,12 @@
 package dev.pando.runtime.host;
 
 import dev.pando.HostedGroup;
+import dev.pando.Peer;
 import dev.pando.Readiness;
 import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
 import dev.pando.fleet.metadata.GroupRecord;
 import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.protocol.Ownership;
@@ -116,9 +118,16 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
                 !roster.replicas().isEmpty() && wantsNoVote(view.group()),
                 status.term(),
                 status.commitIndex(),
-                status.leader().orElse(null),
+                hasLostLeader(member) ? null : status.leader().orElse(null),
                 GroupRecord.membersOf(roster),
                 view.launch());
+    }
+
+    /** A member without a vote never campaigns, so its status keeps naming a leader that is gone. */
+    private static boolean hasLostLeader(LocalMember member) {
+        MemberId self = member.self().id();
+        boolean isVoter = member.roster().voters().stream().map(Peer::id).anyMatch(self::equals);
+        return !isVoter && member.readiness().state() == Readiness.State.NO_QUORUM;
     }
 
     /** Returns why a running replica is unhealthy; empty if it is healthy. */

@@ -4,6 +4,7 @@ import static dev.pando.testkit.disaster.ScriptedFleet.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.GroupListing;
+import dev.pando.RaftOptions;
 import dev.pando.Trouble;
 import dev.pando.core.membership.ClusterId;
 import java.util.List;
@@ -227,6 +228,18 @@ final class FleetRecoveryTest {
         fleet.startWithoutServing(lost);
 
         assertThat(fleet.read(survivor)).isEqualTo("{7}");
+    }
+
+    @Test
+    void readReplicaThatRemembersItsLeaderDoesNotBlockARecovery() {
+        fleet.addHosts(2);
+        fleet.site.await(fleet.host(3).runtime().join(GROUP, List.of(a.address()), RaftOptions::readReplica));
+        fleet.pass(3);
+        stop(b, c);
+
+        fleet.recover(a, b, c);
+
+        fleet.passUntil(() -> a.member(GROUP).isPresent());
     }
 
     @Test

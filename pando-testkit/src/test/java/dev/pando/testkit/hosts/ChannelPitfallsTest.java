@@ -64,6 +64,7 @@ final class ChannelPitfallsTest {
                 .mapToObj(number -> "g" + number)
                 .toList();
         groups.forEach(s::grow);
+        s.awaitSilence(); // an acknowledgement that is still in flight would later free a permit
         s.cutOff(c);
         s.runFor(3_000);
         groups.stream().map(group -> s.appendAsync(a, group, "missed")).toList().forEach(s::await);
@@ -80,15 +81,13 @@ final class ChannelPitfallsTest {
                     && data.packet() instanceof Packet.Raft raft
                     && raft.message() instanceof Message.AppendRequest request
                     && !request.entries().isEmpty()) {
-                if (channels.isEmpty()) {
-                    c.machine().stallLogFor(2_000 * MILLI);
-                }
                 channels.add(data.channel());
             }
         });
 
         s.heal();
         s.runUntil(() -> !channels.isEmpty(), 10_000, "the first entries to be sent");
+        c.machine().stallLogFor(2_000 * MILLI);
         s.runFor(1_900);
 
         assertThat(channels).hasSize(HostBudgets.MAX_CATCH_UP_REQUESTS);
