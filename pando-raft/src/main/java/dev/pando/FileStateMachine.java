@@ -34,6 +34,16 @@ public interface FileStateMachine<C, R> extends StateMachine<C, R> {
      */
     Callable<Set<Path>> checkpoint(Path empty) throws IOException;
 
+    /**
+     * Returns whether the store holds data although the factory received an empty directory. Other members would lack
+     * that data, so Pando rejects the instance. Called once, after such a call of the factory.
+     *
+     * @since 0.4
+     */
+    default boolean hasInitialState() {
+        return false;
+    }
+
     /** Called instead of {@link #checkpoint} only while the cluster is below protocol level 3. By default, it fails. */
     @Override
     default void snapshot(OutputStream out) throws IOException {

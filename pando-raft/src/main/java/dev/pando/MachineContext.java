@@ -20,4 +20,12 @@ public interface MachineContext {
 
     /** Returns the name of the replica's group on a host; empty for a member with a port of its own. */
     Optional<String> group();
+
+    /**
+     * Has the same effect as throwing the exception. A store calls this method from any thread when it finds
+     * corruption in the background, or if the application might catch the exception. The call returns at once.
+     *
+     * @since 0.4
+     */
+    default void reportCorruption(CorruptStoreException corruption) {}
 }
