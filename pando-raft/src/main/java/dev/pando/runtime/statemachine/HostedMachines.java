@@ -1,6 +1,5 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.InvalidDataException;
 import dev.pando.MachineType;
 import dev.pando.RaftException;
 import dev.pando.RegisteredMachine;
@@ -11,19 +10,15 @@ import dev.pando.internal.LongMap;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
-import dev.pando.internal.format.RejectionMarks;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotCodec;
 import dev.pando.storage.CorruptLogException;
-import dev.pando.storage.StorageException;
 import dev.pando.storage.snapshot.FileSnapshotReader;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +42,7 @@ final class HostedMachines {
     private final HaltController halts;
     private final MachineMemory memory;
     private final MachineLifecycle lifecycle;
+    private final MachineLoader loader;
     private final FileSnapshotStore store;
     private final SkipRegistry skips = new SkipRegistry();
 
@@ -82,6 +78,7 @@ final class HostedMachines {
         this.halts = halts;
         this.memory = new MachineMemory(resources, this);
         this.lifecycle = new MachineLifecycle(resources, this::isCaughtUp);
+        this.loader = new MachineLoader(resources, this, halts);
         this.store = FileSnapshotStore.of(resources.store());
     }
 
@@ -217,8 +214,8 @@ final class HostedMachines {
         if (reader != null) {
             SnapshotCodec.Input in = memory.restoreFrom(reader);
             loaded = AppliedState.of(point, in.sessions());
-            results = readResults(in, point);
-            restore(in, reader, id -> halts.of(id) == null);
+            results = loader.readResults(in, point);
+            loader.restore(in, reader, id -> halts.of(id) == null);
         }
         state = loaded;
         isLoaded = true;
@@ -233,10 +230,10 @@ final class HostedMachines {
             SnapshotCodec.Input in = new SnapshotCodec.Input(reader);
             in.sessions();
             // A copied snapshot has the right results for commands that this member missed or got wrong.
-            readResults(in, point)
+            loader.readResults(in, point)
                     .all()
                     .forEach(result -> results.replace(result.session(), result.sequence(), result.encoded()));
-            restore(in, reader, id -> discarded.contains(id) || id == OperatorEntries.MACHINE);
+            loader.restore(in, reader, id -> discarded.contains(id) || id == OperatorEntries.MACHINE);
         }
         discarded.forEach(id -> replay(id, point.index() + 1));
         discarded.clear();
@@ -263,42 +260,18 @@ final class HostedMachines {
         halts.add(new Halt(id, nameOf(id), index, Halt.Reason.NO_STATE, message, cause));
     }
 
-    private ResultCache readResults(SnapshotCodec.Input in, SnapshotPoint point) throws IOException {
-        if (!in.hasStateMachines()) {
-            throw new InvalidDataException("The snapshot up to index " + point.index()
-                    + " holds events from an application-compacted log, so this cluster does not use state"
-                    + " machines. Resume the member without state machines.");
-        }
-        return in.results(memory.newResultCache());
-    }
-
     private void create(IntPredicate which, @Nullable FileSnapshotReader reader) throws IOException {
         try {
             for (RegisteredMachine<?, ?> spec : resources.config().options().machines()) {
                 if (which.test(spec.type().id()) && !isExcluded(spec.type())) {
-                    create(spec, reader);
+                    HostedMachine<?, ?> machine = loader.create(spec, reader);
+                    if (machine != null) {
+                        byId.put(machine.id(), machine);
+                    }
                 }
             }
         } finally {
             publishInstances();
-        }
-    }
-
-    /** A factory that cannot open its checkpoint halts only its state machine, as a failed {@code restore()} does. */
-    private void create(RegisteredMachine<?, ?> spec, @Nullable FileSnapshotReader reader) throws IOException {
-        int id = spec.type().id();
-        try {
-            byId.put(id, lifecycle.create(spec, reader == null ? null : reader.checkpoints()));
-        } catch (RuntimeException | Error e) {
-            HostedMachine.rethrowFatal(e);
-            if (state != null
-                    || isStopped()
-                    || reader == null
-                    || !(spec.factory() instanceof DirectoryFactory)
-                    || !reader.checkpoints().hasCheckpointOf(id)) {
-                throw e;
-            }
-            haltAtRestore(id, spec.type().name(), reader.snapshot().point().index(), e);
         }
     }
 
@@ -315,62 +288,6 @@ final class HostedMachines {
         sorted = byId.values().stream()
                 .sorted(Comparator.comparingInt(HostedMachine::id))
                 .toList();
-    }
-
-    /** Restores the selected state machines that the snapshot contains. The others stay unchanged. */
-    private void restore(SnapshotCodec.Input in, FileSnapshotReader reader, IntPredicate which) throws IOException {
-        for (String name = in.machine(); name != null; name = in.machine()) {
-            int id = MachineIds.of(name);
-            InputStream content = in.content(resources.loops()::checkNotStopped);
-            used.add(id);
-            if (id == OperatorEntries.MACHINE) {
-                skips.restore(content);
-            } else if (which.test(id)) {
-                restore(id, name, content, reader);
-            }
-            content.transferTo(OutputStream.nullOutputStream()); // restore() may not have read to the end
-        }
-    }
-
-    private void restore(int id, String name, InputStream content, FileSnapshotReader reader) throws IOException {
-        long index = reader.snapshot().point().index();
-        HostedMachine<?, ?> machine = byId.get(id);
-        if (machine == null || !machine.type().name().equals(name)) {
-            String message = "The snapshot up to index " + index + " contains " + describeMissing(id, name);
-            halts.add(new Halt(id, name, index, Halt.Reason.NO_STATE, message, null));
-            return;
-        }
-        if (resources.identity().isSnapshotWrong(id, index)) {
-            String message = "State machine " + name + " is halted on this member, because it had diverged before the"
-                    + " member's snapshot was taken. Replace the member with an empty data directory, or "
-                    + RejectionMarks.WRONG_SNAPSHOT + " after entry " + index
-                    + ", so that the member can copy that snapshot.";
-            halts.add(new Halt(id, name, index + 1, Halt.Reason.WRONG_SNAPSHOT, message, null));
-            return;
-        }
-        try {
-            machine.restore(content, reader.checkpoints().hasCheckpointOf(id));
-        } catch (Exception | Error e) {
-            HostedMachine.rethrowFatal(e);
-            rethrowStorageFailure(e);
-            content.transferTo(OutputStream.nullOutputStream()); // reports corruption that the exception may hide
-            haltAtRestore(id, name, index, e);
-        }
-    }
-
-    private void haltAtRestore(int id, String name, long index, Throwable cause) {
-        String message = "State machine " + name + " failed to restore the snapshot up to index " + index
-                + ", and is halted on this member: " + cause;
-        halts.add(new Halt(id, name, index, Halt.Reason.NO_STATE, message, cause));
-    }
-
-    /** Rethrows a storage failure that the state machine may have wrapped, so that it can be repaired. */
-    private static void rethrowStorageFailure(Throwable failure) throws StorageException {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof StorageException stored) {
-                throw stored;
-            }
-        }
     }
 
     /** Completes a sentence about a state machine that this member cannot run. */

@@ -1,0 +1,116 @@
+package dev.pando.runtime.statemachine;
+
+import dev.pando.InvalidDataException;
+import dev.pando.RegisteredMachine;
+import dev.pando.core.SnapshotPoint;
+import dev.pando.internal.argument.DirectoryFactory;
+import dev.pando.internal.format.MachineIds;
+import dev.pando.internal.format.OperatorEntries;
+import dev.pando.internal.format.RejectionMarks;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.session.ResultCache;
+import dev.pando.runtime.snapshot.SnapshotCodec;
+import dev.pando.storage.StorageException;
+import dev.pando.storage.snapshot.FileSnapshotReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** Creates state machines and restores them from a snapshot, and halts those that fail. Runs on their loop. */
+final class MachineLoader {
+    private final NodeResources resources;
+    private final HostedMachines machines;
+    private final HaltController halts;
+
+    MachineLoader(NodeResources resources, HostedMachines machines, HaltController halts) {
+        this.resources = resources;
+        this.machines = machines;
+        this.halts = halts;
+    }
+
+    /** Returns a new instance, or null if the factory cannot open its checkpoint, which halts the state machine. */
+    @Nullable HostedMachine<?, ?> create(RegisteredMachine<?, ?> spec, @Nullable FileSnapshotReader reader) throws IOException {
+        int id = spec.type().id();
+        try {
+            return machines.lifecycle().create(spec, reader == null ? null : reader.checkpoints());
+        } catch (RuntimeException | Error e) {
+            HostedMachine.rethrowFatal(e);
+            if (machines.state() != null
+                    || machines.isStopped()
+                    || reader == null
+                    || !(spec.factory() instanceof DirectoryFactory)
+                    || !reader.checkpoints().hasCheckpointOf(id)) {
+                throw e;
+            }
+            haltAtRestore(id, spec.type().name(), reader.snapshot().point().index(), e);
+            return null;
+        }
+    }
+
+    ResultCache readResults(SnapshotCodec.Input in, SnapshotPoint point) throws IOException {
+        if (!in.hasStateMachines()) {
+            throw new InvalidDataException("The snapshot up to index " + point.index()
+                    + " holds events from an application-compacted log, so this cluster does not use state"
+                    + " machines. Resume the member without state machines.");
+        }
+        return in.results(machines.memory().newResultCache());
+    }
+
+    /** Restores the selected state machines that the snapshot contains. The others stay unchanged. */
+    void restore(SnapshotCodec.Input in, FileSnapshotReader reader, IntPredicate which) throws IOException {
+        for (String name = in.machine(); name != null; name = in.machine()) {
+            int id = MachineIds.of(name);
+            InputStream content = in.content(resources.loops()::checkNotStopped);
+            machines.used().add(id);
+            if (id == OperatorEntries.MACHINE) {
+                machines.skips().restore(content);
+            } else if (which.test(id)) {
+                restore(id, name, content, reader);
+            }
+            content.transferTo(OutputStream.nullOutputStream()); // restore() may not have read to the end
+        }
+    }
+
+    private void restore(int id, String name, InputStream content, FileSnapshotReader reader) throws IOException {
+        long index = reader.snapshot().point().index();
+        HostedMachine<?, ?> machine = machines.get(id);
+        if (machine == null || !machine.type().name().equals(name)) {
+            String message = "The snapshot up to index " + index + " contains " + machines.describeMissing(id, name);
+            halts.add(new Halt(id, name, index, Halt.Reason.NO_STATE, message, null));
+            return;
+        }
+        if (resources.identity().isSnapshotWrong(id, index)) {
+            String message = "State machine " + name + " is halted on this member, because it had diverged before the"
+                    + " member's snapshot was taken. Replace the member with an empty data directory, or "
+                    + RejectionMarks.WRONG_SNAPSHOT + " after entry " + index
+                    + ", so that the member can copy that snapshot.";
+            halts.add(new Halt(id, name, index + 1, Halt.Reason.WRONG_SNAPSHOT, message, null));
+            return;
+        }
+        try {
+            machine.restore(content, reader.checkpoints().hasCheckpointOf(id));
+        } catch (Exception | Error e) {
+            HostedMachine.rethrowFatal(e);
+            rethrowStorageFailure(e);
+            content.transferTo(OutputStream.nullOutputStream()); // reports corruption that the exception may hide
+            haltAtRestore(id, name, index, e);
+        }
+    }
+
+    private void haltAtRestore(int id, String name, long index, Throwable cause) {
+        String message = "State machine " + name + " failed to restore the snapshot up to index " + index
+                + ", and is halted on this member: " + cause;
+        halts.add(new Halt(id, name, index, Halt.Reason.NO_STATE, message, cause));
+    }
+
+    /** Rethrows a storage failure that the state machine may have wrapped, so that it can be repaired. */
+    private static void rethrowStorageFailure(Throwable failure) throws StorageException {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof StorageException stored) {
+                throw stored;
+            }
+        }
+    }
+}
