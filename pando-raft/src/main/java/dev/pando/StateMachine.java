@@ -91,6 +91,17 @@ public interface StateMachine<C, R> {
     }
 
     /**
+     * Returns why the state machine's store is stopping or heavily throttling its writes, or empty (the default). If a
+     * stall lasts, the member becomes unhealthy and gives up leadership. It is called after each batch of commands, and
+     * periodically during a stall, so it must be fast. Unlike the state, the result may differ between members.
+     *
+     * @since 0.4
+     */
+    default Optional<String> writeStall() {
+        return Optional.empty();
+    }
+
+    /**
      * Returns the earliest {@linkplain CommandContext#timeMs replicated time} at which {@link #onDeadline} must be
      * called, or {@link #NO_DEADLINE} (the default). This is how a state machine sets a timer: it keeps its deadlines
      * in its state, and thus in its snapshots. The method is called before each command, so it must be fast. It must

@@ -1,0 +1,40 @@
+package dev.pando.runtime.statemachine;
+
+/** The calls that a member makes into a state machine, its factory and its codecs. */
+enum MachineCall {
+    FACTORY("its factory"),
+    DECODE_COMMAND("the command codec's decode()"),
+    APPLY("apply()"),
+    ENCODE_RESULT("the result codec's encode()"),
+    RESULT_CHECKSUM("the result codec's resultChecksum()"),
+    ON_DEADLINE("onDeadline()"),
+    NEXT_DEADLINE("nextDeadlineMs()"),
+    END_BATCH("endBatch()"),
+    USAGE("usage()"),
+    WRITE_STALL("writeStall()"),
+    QUERY("a query"),
+    BEGIN_READ("beginRead()"),
+    RUN_READ("a read's run()"),
+    WAIT_KEY("waitKey()"),
+    COMMAND_IF_ABANDONED("commandIfAbandoned()"),
+    SNAPSHOT("snapshot()"),
+    VIEW("view()"),
+    WRITE_VIEW("a view's writeTo()"),
+    RELEASE_VIEW("a view's release()"),
+    CHECKPOINT("checkpoint()"),
+    CHECKPOINT_TASK("a checkpoint's task"),
+    RESTORE("restore()"),
+    CLOSE("close()");
+
+    private final String text;
+
+    MachineCall(String text) {
+        this.text = text;
+    }
+
+    /** Returns the call's name for a message, as in "failed in apply()". */
+    @Override
+    public String toString() {
+        return text;
+    }
+}
