@@ -1,5 +1,6 @@
 package dev.pando;
 
+import java.util.Optional;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -35,13 +36,17 @@ public interface FileStateMachine<C, R> extends StateMachine<C, R> {
     Callable<Set<Path>> checkpoint(Path empty) throws IOException;
 
     /**
-     * Returns whether the store holds data although the factory received an empty directory. Other members would lack
-     * that data, so Pando rejects the instance. Called once, after such a call of the factory.
+     * Returns whether the store holds data that came neither from commands nor from a checkpoint. Pando calls this
+     * method once after the factory has run on an empty directory, and rejects the instance if the result is true,
+     * because other members would lack that data. Data that the factory creates alike on every member, such as a
+     * schema, does not count.
      *
+     * @return empty (the default) if unknown. If the factory has then written files, a new cluster's first member
+     *     passes them on in a checkpoint, and any other member logs a warning when it begins to use its own
      * @since 0.4
      */
-    default boolean hasInitialState() {
-        return false;
+    default Optional<Boolean> hasInitialState() {
+        return Optional.empty();
     }
 
     /** Called instead of {@link #checkpoint} only while the cluster is below protocol level 3. By default, it fails. */
