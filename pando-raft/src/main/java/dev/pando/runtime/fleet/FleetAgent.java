@@ -56,6 +56,7 @@ public final class FleetAgent implements Hosts {
     final CopyDetector copies;
     final EmptyHosts emptyHosts;
     final StandaloneRecoveries standaloneRecoveries;
+private final LostPeerDialler lostPeers;
     final StandaloneScreening standaloneScreening;
     final Activations activations = new Activations();
 
@@ -103,12 +104,14 @@ public final class FleetAgent implements Hosts {
         this.lookForOriginal = new SingleFlight(copies::lookForOriginal);
         this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
         this.screening = new Screening(host, resources, this, async, copies, this::state);
-        this.standaloneScreening = new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
+        
+this.standaloneScreening = new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
         this.former = new FormerMetadata(resources.directory().formerMetadata());
         this.mayBeWiped =
                 resources.hasFixedPort() && resources.directory().records().isEmpty();
         this.enrolment = new Enrolment(host, resources, this, async, screening, copies, this::saveMetadata);
-        this.startChecks = new StartChecks(this, requests, screening, lookForOriginal);
+        this.lostPeers = new LostPeerDialler(calls, emptyHosts.intervalNanos(), enrolment::hasFleet);
+this.startChecks = new StartChecks(this, requests, screening, lookForOriginal);
         this.enrol = new SingleFlight(() -> enrolment.advance().thenRun(this::wake));
         this.direct = new DirectCalls(host, resources, async, activations);
         this.server = new FleetServer(this);
@@ -151,6 +154,7 @@ public final class FleetAgent implements Hosts {
         startChecks.onResumed();
         if (!enrolment.hasFleet()) {
             async.loop().execute(standaloneRecoveries::announce);
+async.loop().execute(lostPeers::run);
         }
         wake();
     }

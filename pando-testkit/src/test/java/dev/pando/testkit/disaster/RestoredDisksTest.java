@@ -116,7 +116,7 @@ final class RestoredDisksTest {
         fleet.pass(3);
 
         fleet.disks.install(earlier, first);
-        fleet.pass(movesInAFleet ? 120 : 0); // only a fleet keeps dialling a lost host while its groups are idle
+        fleet.pass(120); // until the group is idle
 
         fleet.startWithoutServing(first);
     }
