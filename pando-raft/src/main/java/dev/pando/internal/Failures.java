@@ -13,6 +13,8 @@ public final class Failures {
     /** The problem that a member with a full disk reports. Clients recognize it, so it must never change. */
     public static final String DISK_FULL = "This member's disk is full. Free some space.";
 
+    private static final int MAX_CAUSES = 100;
+
     private Failures() {}
 
     /** Returns the exception's message, or its class name if it has none. */
@@ -53,17 +55,54 @@ public final class Failures {
     public static <T extends @Nullable Object> T callApplication(Supplier<T> code) {
         try {
             return code.get();
-        } catch (RuntimeException e) {
-            throw e;
-        } catch (Exception e) {
-            throw new UndeclaredThrowableException(e, "The application's code threw " + e);
+        } catch (Throwable thrown) {
+            Throwable failure = contained(thrown);
+            if (failure instanceof RuntimeException || failure instanceof Error) {
+                throw rethrowContained(failure);
+            }
+            throw new UndeclaredThrowableException(failure, "The application's code threw " + failure);
         }
+    }
+
+    /**
+     * Returns what application code has thrown, or a substitute if handling it could fail too: if it is neither an
+     * exception nor an error, cannot be printed, or is its own cause.
+     */
+    public static Throwable contained(Throwable thrown) {
+        if (!isPrintable(thrown, 0)) {
+            return new IllegalStateException(
+                    "The application's code threw " + thrown.getClass().getName() + ", which cannot be printed.");
+        }
+        return thrown instanceof Exception || thrown instanceof Error
+                ? thrown
+                : new UndeclaredThrowableException(thrown, "The application's code threw " + thrown);
+    }
+
+    private static boolean isPrintable(Throwable thrown, int depth) {
+        try {
+            String unused = thrown.toString() + thrown.getMessage();
+            Throwable cause = thrown.getCause();
+            return cause == null || (depth < MAX_CAUSES && isPrintable(cause, depth + 1));
+        } catch (Throwable another) {
+            return thrown instanceof OutOfMemoryError; // which must stay fatal
+        }
+    }
+
+    /** Like {@code toString()}, for what application code has thrown. */
+    public static String describe(Throwable thrown) {
+        return contained(thrown).toString();
+    }
+
+    /** Throws the {@link #contained} failure, even if it is checked. The result type lets a caller write {@code throw}. */
+    @SuppressWarnings("unchecked") // the cast is erased, which is its purpose
+    public static <E extends Throwable> RuntimeException rethrowContained(Throwable thrown) throws E {
+        throw (E) contained(thrown);
     }
 
     /** Passes a task's failure to its loop's handler. Never throws, because the loop would stall permanently. */
     public static void report(Throwable failure, Consumer<Throwable> onFailure) {
         try {
-            onFailure.accept(failure);
+            onFailure.accept(contained(failure));
         } catch (Throwable another) {
             if (!another.equals(failure)) { // a handler may rethrow
                 failure.addSuppressed(another);

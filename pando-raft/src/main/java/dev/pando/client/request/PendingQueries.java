@@ -178,6 +178,10 @@ final class PendingQueries {
         private final Map<String, MemberId> haltedMembers = new HashMap<>();
 
         private Window window;
+
+        /** Whether the connected member has this query, and has not responded. */
+        private boolean isAtMember;
+
         private @Nullable MachineHaltedException halt;
 
         /** The chunks of the result that have arrived, or null if there are none. */
@@ -238,15 +242,18 @@ final class PendingQueries {
             } else if (!connection.send(
                     new Packet.Query(id, machine.id(), freshness, query, target, call.isTyped(), waitMs))) {
                 retryOrFail(null); // the send queue is full
-            } else if (waitMs > CHECK_MS) {
-                held.add(this);
-                scheduleCheck();
+            } else {
+                isAtMember = true;
+                if (waitMs > CHECK_MS) {
+                    held.add(this);
+                    scheduleCheck();
+                }
             }
         }
 
         /** Called when the result is complete, which the caller may have caused. */
         void withdraw() {
-            if (held.contains(this) && connection.isUp()) {
+            if (isAtMember && hasLongWaits() && connection.isUp()) {
                 connection.send(new Packet.TailCancel(id));
             }
             remove();
@@ -269,6 +276,7 @@ final class PendingQueries {
 
         @Override
         void onResponse(Packet response) {
+            isAtMember = false;
             held.remove(this);
             watchdog.onResponse();
             if (response instanceof Packet.QueryReply reply) {
@@ -315,12 +323,14 @@ final class PendingQueries {
 
         @Override
         void onDisconnected() {
+            isAtMember = false;
             held.remove(this);
             partial = null;
         }
 
         @Override
         void onRejection(Refusal rejection) {
+            isAtMember = false;
             held.remove(this);
             lastError = " " + rejection.detail();
             if (rejection.code() == Refusal.Code.HALTED) {

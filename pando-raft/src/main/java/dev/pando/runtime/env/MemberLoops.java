@@ -7,6 +7,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.call.BlockingGuard;
+import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.loop.ApplicationLoop;
 import dev.pando.internal.loop.ApplicationLoop.Work;
 import dev.pando.internal.loop.EventLoop;
@@ -38,6 +39,13 @@ public final class MemberLoops {
     public final EventLoop snapshots;
     public final EventLoop machines;
     public final Notifier notifier;
+
+    // The calls into application code that the state machine loop, the snapshot loop and the node's loop are making.
+    public final CallTracker machineCalls = new CallTracker();
+    public final CallTracker snapshotCalls = new CallTracker();
+    public final CallTracker codecCalls = new CallTracker();
+    private final List<CallTracker> trackers =
+            new CopyOnWriteArrayList<>(List.of(machineCalls, snapshotCalls, codecCalls));
 
     /** Guards the member's blocking calls and futures, except those that {@link #snapshotsGuard} guards. */
     public final BlockingGuard guard;
@@ -143,6 +151,17 @@ public final class MemberLoops {
         return loop;
     }
 
+    /** Creates the tracker for the calls of a loop for concurrent reads. */
+    public CallTracker newQueryTracker() {
+        CallTracker tracker = new CallTracker();
+        trackers.add(tracker);
+        return tracker;
+    }
+
+    public List<CallTracker> trackers() {
+        return trackers;
+    }
+
     /** Has the loop report stalls. The snapshot loop is not watched, since long tasks are its purpose. */
     private EventLoop watched(EventLoop loop, Work work) {
         Owner attached = owner;
@@ -162,7 +181,7 @@ public final class MemberLoops {
 
     /** Logs an exception from an application callback. The member is not affected. */
     public void callbackFailed(Throwable failure) {
-        warn("An application callback threw an exception.", failure);
+        warn("An application callback threw an exception.", Failures.contained(failure));
     }
 
     private void warn(String message, @Nullable Throwable cause) {

@@ -54,8 +54,8 @@ final class QueryResponder {
     /** The queries that wait for capacity, by order of arrival. */
     private final TreeMap<Long, Deferred> deferred = new TreeMap<>();
 
-    /** The unanswered queries that may wait for a change, by request id. */
-    private final Map<Long, Slot> waits = new LinkedHashMap<>();
+    /** The unanswered queries, by request id. */
+    private final Map<Long, Slot> unanswered = new LinkedHashMap<>();
 
     /** The size of the responses that the connection has not taken yet, counted from when they are built. */
     private final AtomicLong unsentBytes = new AtomicLong();
@@ -88,9 +88,7 @@ final class QueryResponder {
         boolean mayWait = query.waitMs() > 0 && waitBytes < waitBudget.limit(Long.MAX_VALUE);
         if (mayWait || (queryBytes < MAX_QUERY_BYTES && share.hasCapacity(Resource.QUERY_BYTES))) {
             Slot slot = new Slot(++arrivals, query, mayWait);
-            if (mayWait) {
-                waits.put(query.requestId(), slot);
-            }
+            unanswered.put(query.requestId(), slot);
             slot.count(1);
             return slot;
         }
@@ -103,9 +101,9 @@ final class QueryResponder {
         return null;
     }
 
-    /** Ends a waiting query, if there is one with this id. It needs no response. */
+    /** Ends a query, if there is one with this id. It needs no response. */
     void withdraw(long requestId) {
-        Slot slot = waits.remove(requestId);
+        Slot slot = unanswered.remove(requestId);
         if (slot != null) {
             slot.isWithdrawn = true;
             slot.result.cancel(false);
@@ -113,12 +111,12 @@ final class QueryResponder {
     }
 
     List<Packet.Query> waitingQueries() {
-        return waits.values().stream().map(slot -> slot.request).toList();
+        return unanswered.values().stream().filter(Slot::mayWait).map(slot -> slot.request).toList();
     }
 
     void close() {
         isClosed = true;
-        List.copyOf(waits.keySet()).forEach(this::withdraw);
+        List.copyOf(unanswered.keySet()).forEach(this::withdraw);
         unsent.forEach(this::release);
         unsent.clear();
         deferred.values().forEach(waiting -> waiting.slot().count(-1));
@@ -246,7 +244,7 @@ final class QueryResponder {
         void respond(List<Packet> response) {
             response.forEach(packet -> countResponses(size(packet)));
             loop.execute(() -> {
-                waits.remove(request.requestId(), this);
+                unanswered.remove(request.requestId(), this);
                 for (int i = 0; i < response.size(); i++) {
                     unsent.add(new Unsent(response.get(i), i == response.size() - 1 ? this : null));
                 }

@@ -10,6 +10,7 @@ import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.CatalogEntry;
+import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
@@ -46,6 +47,7 @@ public final class BackupReplay {
     private final BackupReader.Source source;
     private final MachineDirectories directories;
     private final int level;
+    private final CallTracker calls = CallTracker.onCallerThread();
     private final Map<Integer, MachineContext> contexts = new TreeMap<>();
     private final RaftOptions options;
     private final boolean ignoresRawEntries;
@@ -113,7 +115,7 @@ public final class BackupReplay {
                 if (!isReused(machine)) {
                     machine.close();
                 }
-            } catch (Exception e) {
+            } catch (Exception | Error e) {
                 LoggerFactory.getLogger(BackupReplay.class).warn("State {} could not be closed.", machine.type(), e);
             }
         }
@@ -131,12 +133,13 @@ public final class BackupReplay {
                             .filter(spec -> spec.type().id() == machine.id())
                             .findAny()
                             .orElseThrow(),
-                    null);
+                    null,
+                    calls);
             if (second.machine() == machine.machine()) {
                 return true;
             }
             second.close();
-        } catch (Exception e) {
+        } catch (Exception | Error e) {
             // The first instance may hold a lock that the factory needs.
         }
         return false;
@@ -231,7 +234,7 @@ public final class BackupReplay {
         try {
             if (entry.kind() == EntryKind.DATA) {
                 CommandOutcome<R> outcome = machine.apply(entry.index(), entry, ByteBuffer.wrap(entry.payload()));
-                record(entry, outcome.encode(machine.type().results()));
+                record(entry, machine.call(MachineCall.ENCODE_RESULT, () -> outcome.encode(machine.type().results())));
             } else {
                 machine.applyTimer(entry);
             }
@@ -272,7 +275,7 @@ public final class BackupReplay {
                             && MachineRegistry.areCompatible(
                                     entry.kind(), spec.type().kind()));
             if (spec.type().id() == id && fits) {
-                HostedMachine<?, ?> machine = HostedMachine.create(spec, contexts.get(id));
+                HostedMachine<?, ?> machine = HostedMachine.create(spec, contexts.get(id), calls);
                 machines.put(id, machine);
                 return machine;
             }
@@ -306,8 +309,8 @@ public final class BackupReplay {
                     machines.containsKey(id) || isRetired(id) ? machines.get(id) : createIfRegistered(id);
             if (machine != null) {
                 try {
-                    machine.machine().onIndexAdvanced(index);
-                    machine.machine().endBatch();
+                    machine.run(MachineCall.ON_INDEX_ADVANCED, () -> machine.machine().onIndexAdvanced(index));
+                    machine.run(MachineCall.END_BATCH, machine.machine()::endBatch);
                 } catch (Exception | Error e) {
                     throw machineFailed(machine, "advance to index " + index, e);
                 }
@@ -350,11 +353,11 @@ public final class BackupReplay {
             throws StorageException {
         try {
             if (machine.takesCheckpointsAt(level)) {
-                PendingCheckpoint checkpoint = new PendingCheckpoint(new MachineUse(machine));
+                PendingCheckpoint checkpoint = new PendingCheckpoint(new MachineUse(machine), calls);
                 checkpoint.begin();
                 checkpoint.writeTo(writer, () -> {});
             } else {
-                machine.machine().snapshot(out);
+                machine.run(MachineCall.SNAPSHOT, () -> machine.machine().snapshot(out));
             }
         } catch (StorageException e) {
             throw e;

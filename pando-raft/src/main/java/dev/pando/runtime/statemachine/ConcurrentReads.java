@@ -1,6 +1,7 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.ConcurrentQueryable;
+import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.MemberLoops;
 import java.util.ArrayDeque;
@@ -8,8 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the reads of {@link ConcurrentQueryable} state machines on a few loops, which are created as they are needed.
@@ -22,6 +22,9 @@ final class ConcurrentReads {
 
     private static final int MAX_WORKERS = 8;
 
+    /** An interrupt closes any channel that a read is using, so a short read whose caller has gone may finish. */
+    private static final long INTERRUPT_DELAY_NANOS = 100_000_000;
+
     private final MemberLoops loops;
     private final MachineLifecycle lifecycle;
     private final Set<Runnable> postponed = new LinkedHashSet<>();
@@ -29,8 +32,16 @@ final class ConcurrentReads {
     private int workers;
 
     // Both guarded by this.
-    private final ArrayDeque<Runnable> queued = new ArrayDeque<>();
-    private final ArrayDeque<EventLoop> idle = new ArrayDeque<>();
+    private final ArrayDeque<OpenRead> queued = new ArrayDeque<>();
+    private final ArrayDeque<Worker> idle = new ArrayDeque<>();
+
+    private record Worker(EventLoop loop, CallTracker calls) {}
+
+    /** Runs a read on a worker, and reports its outcome unless the use is cancelled. */
+    interface Reporter {
+        /** @param read may be called once */
+        void report(Callable<?> read, MachineUse use, CallTracker calls);
+    }
 
     ConcurrentReads(MemberLoops loops, MachineLifecycle lifecycle) {
         this.loops = loops;
@@ -50,69 +61,103 @@ final class ConcurrentReads {
     /**
      * Runs a read that has begun, and closes it.
      *
-     * @param report runs on a worker. It may call its argument once, and reports the outcome unless the read is cancelled
+     * @param result completes early if the caller has gone, which interrupts the read
      * @param onCancel runs on the state machine loop if the state machine must be closed first
      */
     void run(
             HostedMachine<?, ?> machine,
             ConcurrentQueryable.Read<?> read,
-            BiConsumer<Callable<?>, MachineUse> report,
+            CompletableFuture<?> result,
+            Reporter reporter,
             Runnable onCancel) {
-        MachineUse use = lifecycle.begin(machine);
+        OpenRead task = new OpenRead(lifecycle.begin(machine), read, reporter);
         open++;
-        AtomicBoolean isClosed = new AtomicBoolean();
-        Runnable close = () -> {
-            if (!isClosed.getAndSet(true)) {
-                lifecycle.closeQuietly("A read", read);
-            }
-        };
-        Runnable end = () -> {
-            close.run();
-            loops.machines.execute(() -> ended(use));
-        };
-        Runnable task = () -> {
-            try {
-                report.accept(
-                        () -> {
-                            try {
-                                return use.call(read::run);
-                            } finally {
-                                close.run();
-                            }
-                        },
-                        use);
-            } finally {
-                end.run();
-            }
-        };
-        use.cancelled.thenRun(() -> {
+        task.use.cancelled.thenRun(() -> {
             onCancel.run();
-            if (withdraw(task)) { // the workers may be busy with other state machines
-                end.run();
-            }
+            task.endIfQueued();
         });
         submit(task);
+        result.whenComplete((value, failure) -> task.abandon());
     }
 
-    private synchronized boolean withdraw(Runnable task) {
+    /** A read that has pinned its version. The loop that takes it from the queue ends it. */
+    private final class OpenRead {
+        private final MachineUse use;
+        private final ConcurrentQueryable.Read<?> read;
+        private final Reporter reporter;
+        private volatile boolean isClosed;
+
+        OpenRead(MachineUse use, ConcurrentQueryable.Read<?> read, Reporter reporter) {
+            this.use = use;
+            this.read = read;
+            this.reporter = reporter;
+        }
+
+        void run(CallTracker calls) {
+            try {
+                reporter.report(() -> runAndClose(calls), use, calls);
+            } finally {
+                end(calls);
+            }
+        }
+
+        private @Nullable Object runAndClose(CallTracker calls) throws Exception {
+            try {
+                return use.call(calls, MachineCall.RUN_READ, read::run);
+            } finally {
+                close(calls);
+            }
+        }
+
+        /** Called by any thread. */
+        void abandon() {
+            if (!isClosed) {
+                loops.machines.execute(this::endIfQueued);
+                loops.node.schedule(INTERRUPT_DELAY_NANOS, use::interrupt);
+            }
+        }
+
+        /** Unpins the version at once, because the workers may be busy with other reads for long. */
+        void endIfQueued() {
+            boolean wasQueued = withdraw(this);
+            if (wasQueued) {
+                end(loops.machineCalls);
+            }
+        }
+
+        private void end(CallTracker calls) {
+            close(calls);
+            loops.machines.execute(() -> ended(use));
+        }
+
+        private void close(CallTracker calls) {
+            if (!isClosed) {
+                isClosed = true;
+                String name = use.machine.type().name();
+                lifecycle.closeQuietly("A read", () -> calls.run(name, MachineCall.CLOSE_READ, read::close));
+            }
+        }
+    }
+
+    private synchronized boolean withdraw(OpenRead task) {
         return queued.remove(task);
     }
 
-    private synchronized void submit(Runnable task) {
+    private synchronized void submit(OpenRead task) {
         queued.add(task);
         if (idle.isEmpty() && workers < MAX_WORKERS) {
-            idle.push(loops.newQueryLoop());
+            idle.push(new Worker(loops.newQueryLoop(), loops.newQueryTracker()));
             workers++;
         }
-        EventLoop worker = idle.poll();
+        Worker worker = idle.poll();
         if (worker != null) {
-            worker.execute(() -> work(worker));
+            worker.loop.execute(() -> work(worker));
         }
     }
 
     /** Runs one read per task, so that the groups of a host take turns. */
-    private void work(EventLoop worker) {
-        Runnable task;
+    private void work(Worker worker) {
+        OpenRead task;
         synchronized (this) {
             task = queued.poll();
             if (task == null) {
@@ -120,8 +165,8 @@ final class ConcurrentReads {
                 return;
             }
         }
-        worker.execute(() -> work(worker));
-        task.run();
+        worker.loop.execute(() -> work(worker));
+        task.run(worker.calls);
     }
 
     private void ended(MachineUse use) {

@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.ClosedException;
 import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
@@ -16,6 +17,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
+import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.divergence.ResultChecksums;
@@ -37,6 +39,7 @@ final class HostedMachine<C, R> {
     private final int id;
     private final StateMachine<C, R> machine;
     private final @Nullable Path directory;
+    private final CallTracker calls;
     private final Context context = new Context();
     private ResultChecksums checksums;
 
@@ -55,12 +58,15 @@ final class HostedMachine<C, R> {
     /** Read by any thread. */
     private volatile Optional<Usage> usage = Optional.empty();
 
+    private volatile Optional<String> writeStall = Optional.empty();
+
     /** The value of {@link #changes} at the end of the last batch. */
     private long batchedChanges;
 
     private @Nullable Throwable batchFailure;
 
-    private HostedMachine(MachineType<C, R> type, StateMachine<C, R> machine, @Nullable Path directory) {
+    private HostedMachine(MachineType<C, R> type, StateMachine<C, R> machine, @Nullable Path directory, CallTracker calls) {
+        this.calls = calls;
         this.directory = directory;
         this.type = type;
         this.id = type.id();
@@ -70,29 +76,53 @@ final class HostedMachine<C, R> {
 
     /** @param context null unless the state machine is registered with a directory */
     @SuppressWarnings("unchecked") // a registered factory has the types of its state machine
-    static <C, R> HostedMachine<C, R> create(RegisteredMachine<C, R> spec, @Nullable MachineContext context) {
-        StateMachine<C, R> machine = Failures.callApplication(() -> context == null
+    static <C, R> HostedMachine<C, R> create(RegisteredMachine<C, R> spec, @Nullable MachineContext context, CallTracker calls) {
+        StateMachine<C, R> machine = calls.call(spec.type().name(), MachineCall.FACTORY, () -> Failures.callApplication(() -> context == null
                 ? spec.factory().get()
-                : ((DirectoryFactory<C, R>) spec.factory()).function().apply(context));
+                : ((DirectoryFactory<C, R>) spec.factory()).function().apply(context)));
         Objects.requireNonNull(machine, "The factory of " + spec.type() + " returned null instead of a state machine.");
         HostedMachine<C, R> hosted =
-                new HostedMachine<>(spec.type(), machine, context == null ? null : context.directory());
+                new HostedMachine<>(spec.type(), machine, context == null ? null : context.directory(), calls);
         try {
             if (context == null && machine instanceof FileStateMachine) {
                 throw new IllegalArgumentException(
                         "State " + spec.type()
                                 + " is a FileStateMachine. Register it with machineInDirectory(), and keep its files in the directory that the factory receives.");
             }
-            hosted.updateDeadline();
+            hosted.refreshDeadline();
             return hosted;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             try {
                 hosted.close();
-            } catch (Exception another) {
-                e.addSuppressed(another);
+            } catch (Exception | Error another) {
+                Failures.report(another, e::addSuppressed);
             }
             throw e;
         }
+    }
+
+    /** Calls the application's code on behalf of this state machine. Calls do not nest. */
+    <T extends @Nullable Object, E extends Exception> T call(MachineCall call, CallTracker.Code<T, E> code) throws E {
+        return calls.call(type.name(), call, code);
+    }
+
+    /** Like {@link #call}, without a result. */
+    <E extends Exception> void run(MachineCall call, CallTracker.Action<E> action) throws E {
+        calls.run(type.name(), call, action);
+    }
+
+    /** Calls a hook on which no result depends, so that any failure counts as an empty result. */
+    <T> Optional<T> callOptional(MachineCall call, CallTracker.Code<Optional<T>, RuntimeException> hook) {
+        try {
+            return Objects.requireNonNull(call(call, hook));
+        } catch (Exception | Error e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the call that has just thrown. */
+    MachineCall lastCall() {
+        return (MachineCall) calls.lastCall();
     }
 
     @Nullable Path directory() {
@@ -110,7 +140,7 @@ final class HostedMachine<C, R> {
     void close() throws Exception {
         try {
             if (machine instanceof AutoCloseable closeable) {
-                closeable.close();
+                run(MachineCall.CLOSE, closeable::close);
             }
         } finally {
             if (directory != null) {
@@ -124,7 +154,7 @@ final class HostedMachine<C, R> {
         if (batchedChanges != changes && batchFailure == null) {
             batchedChanges = changes;
             try {
-                machine.endBatch();
+                run(MachineCall.END_BATCH, machine::endBatch);
             } catch (Exception | Error e) {
                 batchFailure = e;
             }
@@ -151,9 +181,25 @@ final class HostedMachine<C, R> {
      * @param payload the payload of the entry at {@code index}
      */
     CommandOutcome<R> apply(long index, LogEntry first, ByteBuffer payload) {
+        calls.enter(type.name(), MachineCall.DECODE_COMMAND);
+        try {
+            CommandOutcome<R> outcome = decodeAndApply(index, first, payload);
+            if (calls.wasInterrupted()) { // the state machine may have returned another result than on other members
+                throw new ClosedException("The command was interrupted, because the member has stopped.");
+            }
+            return outcome;
+        } catch (Throwable thrown) {
+            throw Failures.rethrowContained(thrown);
+        } finally {
+            calls.exit();
+        }
+    }
+
+    private CommandOutcome<R> decodeAndApply(long index, LogEntry first, ByteBuffer payload) {
         C command = type.commands().decode(payload);
         context.moveTo(index, first);
         handleDeadline();
+        calls.moveTo(MachineCall.APPLY);
         CommandOutcome<R> outcome;
         try {
             outcome = outcome(machine.apply(context, command));
@@ -168,9 +214,17 @@ final class HostedMachine<C, R> {
     /** Encodes a command's outcome and adds it to the {@link #checksums}. Any exception comes from the codec. */
     byte[] recordOutcome(long index, CommandOutcome<R> outcome) {
         Codec<R> codec = type.results();
-        byte[] content = outcome.content(codec);
+        calls.enter(type.name(), MachineCall.ENCODE_RESULT);
+        try {
+            byte[] content = outcome.content(codec);
+            calls.moveTo(MachineCall.RESULT_CHECKSUM);
         checksums.add(index, outcome.value() == null ? ResultChecksums.REJECTED : codec.resultChecksum(content));
-        return outcome.encodeWith(content);
+            return outcome.encodeWith(content);
+        } catch (Throwable thrown) {
+            throw Failures.rethrowContained(thrown);
+        } finally {
+            calls.exit();
+        }
     }
 
     ResultChecksums checksums() {
@@ -184,23 +238,33 @@ final class HostedMachine<C, R> {
     /** Applies a timer entry. Any exception comes from the state machine. */
     void applyTimer(LogEntry entry) {
         context.moveTo(entry.index(), entry);
-        handleDeadline();
-        updateDeadline();
+        run(MachineCall.ON_DEADLINE, () -> {
+            handleDeadline();
+            updateDeadline();
+        });
     }
 
     private void handleDeadline() {
         if (batchFailure != null) {
+            calls.moveTo(MachineCall.END_BATCH);
             throw new IllegalStateException("endBatch() has failed: " + batchFailure, batchFailure);
         }
         hasState = true;
         changes++;
         if (deadlineMs <= context.timeMs) {
+            calls.moveTo(MachineCall.ON_DEADLINE);
             machine.onDeadline(context);
         }
     }
 
     /** Asks the state machine for its next deadline. Any exception comes from the state machine. */
-    void updateDeadline() {
+    private void refreshDeadline() {
+        deadlineMs = call(MachineCall.NEXT_DEADLINE, () -> Failures.callApplication(machine::nextDeadlineMs));
+    }
+
+    /** Like {@link #refreshDeadline}, within the call that has changed the state. */
+    private void updateDeadline() {
+        calls.moveTo(MachineCall.NEXT_DEADLINE);
         long next = machine.nextDeadlineMs();
         if (next != deadlineMs) {
             deadlineMs = next;
@@ -211,13 +275,13 @@ final class HostedMachine<C, R> {
     void restore(InputStream in, boolean isCheckpoint) throws IOException {
         hasState = true;
         if (!isCheckpoint) {
-            machine.restore(in);
+            run(MachineCall.RESTORE, () -> machine.restore(in));
             changes++;
         } else if (directory == null) {
             throw new IllegalStateException(
                     "The snapshot holds a checkpoint of files. Register the state machine with machineInDirectory(), as on the member that took it.");
         }
-        updateDeadline();
+        refreshDeadline();
     }
 
     /** Called by any thread. */
@@ -230,12 +294,18 @@ final class HostedMachine<C, R> {
         return usage;
     }
 
+    /** Called by any thread. */
+    Optional<String> writeStall() {
+        return writeStall;
+    }
+
     void publishUsage() {
-        try {
-            usage = Objects.requireNonNull(machine.usage());
-        } catch (RuntimeException e) {
-            usage = Optional.empty(); // a metric must not halt the state machine
-        }
+        usage = callOptional(MachineCall.USAGE, machine::usage);
+        publishWriteStall();
+    }
+
+    void publishWriteStall() {
+        writeStall = callOptional(MachineCall.WRITE_STALL, machine::writeStall);
     }
 
     /** Sets the queries that the state machine's commands wake. */
@@ -246,12 +316,10 @@ final class HostedMachine<C, R> {
     /** Returns what the caller of a waiting query leaves to be submitted, if anything. */
     @SuppressWarnings("unchecked") // a local query has the command type
     Optional<Cleanup<C>> cleanupOf(Object query, boolean isEncoded) {
-        try {
-            return machine.commandIfAbandoned(isEncoded ? type.commands().decode((byte[]) query) : (C) query)
-                    .map(command -> new Cleanup<>(type, command));
-        } catch (RuntimeException e) {
-            return Optional.empty(); // a cleanup is optional, and its caller is gone
-        }
+        Optional<C> cleanup = callOptional(
+                MachineCall.COMMAND_IF_ABANDONED,
+                () -> machine.commandIfAbandoned(isEncoded ? type.commands().decode((byte[]) query) : (C) query));
+        return cleanup.map(command -> new Cleanup<>(type, command));
     }
 
     /** See {@link StateMachine#commandIfAbandoned}. */
@@ -291,7 +359,7 @@ final class HostedMachine<C, R> {
             return new QueryTarget<>(type, type.commands(), type.results(), machine::query, machine::waitKey);
         }
         if (machine instanceof Queryable<?, ?> queryable) {
-            return QueryTarget.of(type, queryable);
+            return call(MachineCall.QUERY_TYPE, () -> QueryTarget.of(type, queryable));
         }
         throw new NotDoneException("State " + type + " has no separate query type: "
                 + machine.getClass().getName() + " does not implement Queryable. Use Machine.read() instead.");

@@ -61,11 +61,11 @@ final class MachineLifecycle {
         close(id);
         MachineContext context = Objects.requireNonNull(directories.prepare(spec));
         if (checkpoints == null) {
-            return HostedMachine.create(spec, context);
+            return HostedMachine.create(spec, context, resources.loops().machineCalls);
         }
         checkpoints.restore(id, context.directory(), resources.loops()::checkNotStopped);
         try {
-            return HostedMachine.create(spec, context);
+            return HostedMachine.create(spec, context, resources.loops().machineCalls);
         } catch (RuntimeException e) {
             checkpoints.verify(resources.loops()::checkNotStopped); // reports corruption that the exception may hide
             throw e;
@@ -78,13 +78,13 @@ final class MachineLifecycle {
         HostedMachine<?, ?> previous = ending.get(id);
         HostedMachine<?, ?> next;
         try {
-            next = HostedMachine.create(spec, null);
+            next = HostedMachine.create(spec, null, resources.loops().machineCalls);
         } catch (RuntimeException e) {
             if (previous == null) {
                 throw e;
             }
             close(id); // it may hold a lock that the factory needs
-            return HostedMachine.create(spec, null);
+            return HostedMachine.create(spec, null, resources.loops().machineCalls);
         }
         if ((previous != null && previous.machine() == next.machine()) || holds(spec.factory(), next)) {
             reused.add(id);

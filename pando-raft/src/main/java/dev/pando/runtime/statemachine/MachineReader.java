@@ -8,6 +8,7 @@ import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.internal.Failures;
+import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.command.QueryOutcome;
 import dev.pando.internal.format.RejectionMarks;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class MachineReader {
     private final EventLoop loop;
     private final EventLoop callbackLoop;
+    private final CallTracker calls;
     private final HostedMachines machines;
     private final HaltController halts;
     private final AppliedIndexWaiters waiters;
@@ -47,9 +49,13 @@ public final class MachineReader {
 
     private volatile @Nullable Member member;
 
+    /** The result of the query that is running on the state machine loop; null if none is. */
+    private volatile @Nullable CompletableFuture<?> running;
+
     MachineReader(NodeResources resources, HostedMachines machines, HaltController halts, AppliedIndexWaiters waiters) {
         this.loop = resources.loops().machines;
         this.callbackLoop = resources.loops().callbacks;
+        this.calls = resources.loops().machineCalls;
         this.machines = machines;
         this.halts = halts;
         this.waiters = waiters;
@@ -90,7 +96,7 @@ public final class MachineReader {
         });
         new Read(query, /* isEncoded= */ false, result) {
             @Override
-            void succeed(QueryTarget<?, ?> target, @Nullable Object value) {
+            void succeed(QueryTarget<?, ?> target, @Nullable Object value, CallTracker tracker) {
                 callbackLoop.executeHere(() -> result.complete(cast(value)));
             }
 
@@ -126,8 +132,8 @@ public final class MachineReader {
             }
 
             @Override
-            void succeed(QueryTarget<?, ?> target, @Nullable Object value) {
-                result.complete(target.encode(value));
+            void succeed(QueryTarget<?, ?> target, @Nullable Object value, CallTracker tracker) {
+                result.complete(tracker.call(target.type().name(), MachineCall.ENCODE_RESULT, () -> target.encode(value)));
             }
 
             @Override
@@ -181,9 +187,19 @@ public final class MachineReader {
     }
 
     private CompletableFuture<?> submit(Stream<HostedMachine.Cleanup<?>> cleanups) {
-        return CompletableFuture.allOf(cleanups.distinct()
+        try {
+            return CompletableFuture.allOf(cleanups.distinct()
                 .map(cleanup -> cleanup.submitTo(Objects.requireNonNull(member)))
                 .toArray(CompletableFuture<?>[]::new));
+        } catch (Throwable thrown) { // from a command's codec, equals() or hashCode(). A cleanup is optional
+            return completedFuture(false);
+        }
+    }
+
+    /** Returns whether the state machine loop is running a query whose caller has gone. */
+    boolean isRunningAbandonedQuery() {
+        CompletableFuture<?> result = running;
+        return result != null && result.isDone();
     }
 
     /** Runs on the state machine loop. */
@@ -217,7 +233,7 @@ public final class MachineReader {
             return !result.isDone();
         }
 
-        abstract void succeed(QueryTarget<?, ?> target, @Nullable Object value);
+        abstract void succeed(QueryTarget<?, ?> target, @Nullable Object value, CallTracker tracker);
 
         abstract void queryFailed(RuntimeException failure);
 
@@ -259,10 +275,10 @@ public final class MachineReader {
         @Override
         Optional<String> key() {
             try {
-                return Objects.requireNonNull(machines.get(query.machine()))
-                        .queries(query.isTyped())
-                        .waitKey(query.query(), isEncoded);
-            } catch (RuntimeException e) {
+                HostedMachine<?, ?> machine = Objects.requireNonNull(machines.get(query.machine()));
+                QueryTarget<?, ?> target = machine.queries(query.isTyped());
+                return machine.call(MachineCall.WAIT_KEY, () -> target.waitKey(query.query(), isEncoded));
+            } catch (Exception | Error e) {
                 return Optional.empty(); // waiting for any change is always correct
             }
         }
@@ -289,13 +305,22 @@ public final class MachineReader {
                     runConcurrently(machine, queryable, target, index);
                     return;
                 }
-                Object value = target.run(query.query(), isEncoded);
+                Object value = runHere(machine, target);
                 isReported = value != null || isLast;
                 if (isReported) {
-                    succeed(target, value);
+                    succeed(target, value, calls);
                 }
             } catch (Throwable thrown) { // a query changes nothing, so even an Error is only its outcome
                 queryFailed(QueryFailures.ofQuery(machine.type(), thrown));
+            }
+        }
+
+        private @Nullable Object runHere(HostedMachine<?, ?> machine, QueryTarget<?, ?> target) {
+            running = result;
+            try {
+                return machine.call(MachineCall.QUERY, () -> target.run(query.query(), isEncoded));
+            } finally {
+                running = null;
             }
         }
 
@@ -315,11 +340,12 @@ public final class MachineReader {
             }
             concurrent.run(
                     machine,
-                    target.begin(queryable, query.query(), isEncoded),
-                    (read, use) -> {
+                    machine.call(MachineCall.BEGIN_READ, () -> target.begin(queryable, query.query(), isEncoded)),
+                    result,
+                    (read, use, tracker) -> {
                         try {
                             if (isWanted()) {
-                                succeed(target, read.call());
+                                succeed(target, read.call(), tracker);
                             }
                         } catch (Throwable thrown) {
                             if (!use.isCancelled()) {

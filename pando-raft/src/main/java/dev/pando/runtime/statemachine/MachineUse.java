@@ -1,6 +1,7 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.NotDoneException;
+import dev.pando.internal.call.CallTracker;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -11,8 +12,10 @@ final class MachineUse {
     final HostedMachine<?, ?> machine;
     private volatile boolean isCancelled;
 
-    /** The thread that is inside {@link #call}. Guarded by this. */
-    private @Nullable Thread runner;
+    /** The tracker of the loop that runs this use, and the number of its call; null until then. Guarded by this. */
+    private @Nullable CallTracker tracker;
+
+    private long callNumber;
 
     /** Completes on the state machine loop. */
     final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
@@ -22,19 +25,27 @@ final class MachineUse {
     }
 
     /** Runs the application's code unless the use is cancelled. A cancellation interrupts that code, and no other. */
-    <T extends @Nullable Object> T call(Callable<T> code) throws Exception {
-        synchronized (this) {
-            check();
-            runner = Thread.currentThread();
-        }
+    <T extends @Nullable Object> T call(CallTracker calls, MachineCall call, Callable<T> code) throws Exception {
         try {
-            return code.call();
+            return calls.call(machine.type().name(), call, () -> {
+                begin(calls);
+                return code.call();
+            });
         } finally {
-            synchronized (this) {
-                runner = null;
-                Thread.interrupted();
-            }
             check(); // an interrupted scan may have returned a partial result
+        }
+    }
+
+    private synchronized void begin(CallTracker calls) {
+        check();
+        tracker = calls;
+        callNumber = calls.number();
+    }
+
+    /** Interrupts the application's code if it is running. */
+    synchronized void interrupt() {
+        if (tracker != null) {
+            tracker.interrupt(callNumber);
         }
     }
 
@@ -50,12 +61,8 @@ final class MachineUse {
     }
 
     void cancel() {
-        synchronized (this) {
-            isCancelled = true;
-            if (runner != null) {
-                runner.interrupt();
-            }
-        }
+        isCancelled = true;
+        interrupt();
         cancelled.complete(true);
     }
 }

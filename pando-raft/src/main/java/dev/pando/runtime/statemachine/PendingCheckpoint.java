@@ -2,6 +2,7 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.FileStateMachine;
 import dev.pando.NotDoneException;
+import dev.pando.internal.call.CallTracker;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.snapshot.Checkpoint;
 import dev.pando.storage.snapshot.FileSnapshotWriter;
@@ -18,10 +19,13 @@ final class PendingCheckpoint {
 
     final MachineUse use;
     private final Path directory;
+    private final CallTracker taskCalls;
     private @Nullable Callable<Set<Path>> task;
     private @Nullable Checkpoint checkpoint;
 
-    PendingCheckpoint(MachineUse use) {
+    /** @param taskCalls the tracker of the thread that runs the task */
+    PendingCheckpoint(MachineUse use, CallTracker taskCalls) {
+        this.taskCalls = taskCalls;
         this.use = use;
         this.directory = MachineDirectories.checkpointOf(Objects.requireNonNull(use.machine.directory()));
     }
@@ -30,7 +34,7 @@ final class PendingCheckpoint {
         try {
             LocalFiles.makeEmpty(directory);
             task = Objects.requireNonNull(
-                    ((FileStateMachine<?, ?>) use.machine.machine()).checkpoint(directory),
+                    use.machine.call(MachineCall.CHECKPOINT, () -> ((FileStateMachine<?, ?>) use.machine.machine()).checkpoint(directory)),
                     "checkpoint() returned null instead of a task.");
             checkpoint = new Checkpoint(use.machine.id(), use.machine.type().name(), directory);
         } catch (Exception e) {
@@ -61,7 +65,7 @@ final class PendingCheckpoint {
     private Set<Path> runTask() throws Exception {
         Callable<Set<Path>> once = task;
         task = null;
-        return once == null || use.isCancelled() ? Set.of() : use.call(once);
+        return once == null || use.isCancelled() ? Set.of() : use.call(taskCalls, MachineCall.CHECKPOINT_TASK, once);
     }
 
     private NotDoneException failed(Exception cause) {

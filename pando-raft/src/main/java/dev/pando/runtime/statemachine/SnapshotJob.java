@@ -4,6 +4,7 @@ import dev.pando.StateMachine;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.internal.Failures;
 import dev.pando.internal.command.CommandOutcome;
+import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.AppliedState;
@@ -30,7 +31,7 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
     final SnapshotPoint point;
     private final FileSnapshotStore store;
     private final HostedMachines machines;
-    private final Runnable stopCheck;
+    private final MemberLoops loops;
     private final SessionTable sessions;
     private final List<ResultCache.Result> results;
     private final StateMachine.View skips;
@@ -49,10 +50,10 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
     /** Taking a snapshot changes no state, so even an Error is only a failed attempt. */
     private @Nullable Throwable failure;
 
-    SnapshotJob(FileSnapshotStore store, HostedMachines machines, AppliedState state, Runnable stopCheck) {
+    SnapshotJob(FileSnapshotStore store, HostedMachines machines, AppliedState state, MemberLoops loops) {
         this.store = store;
         this.machines = machines;
-        this.stopCheck = stopCheck;
+        this.loops = loops;
         this.point = state.point();
         this.sessions = state.sessions().copy();
         this.results = machines.results().all();
@@ -76,19 +77,19 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
                 String name = machine.type().name();
                 Optional<StateMachine.View> view = withFiles.contains(machine)
                         ? Optional.of(out -> {})
-                        : Failures.callApplication(machine.machine()::view);
+                        : machine.call(MachineCall.VIEW, () -> Failures.callApplication(machine.machine()::view));
                 if (view.isPresent()) {
                     views.put(name, view.get());
                     MachineUse use = machines.lifecycle().begin(machine);
                     use.cancelled.thenRun(() -> cancelled = use);
                     uses.add(use);
                 } else {
-                    output().write(name, machine.machine()::snapshot);
+                    output().write(name, out -> machine.run(MachineCall.SNAPSHOT, () -> machine.machine().snapshot(out)));
                 }
             }
             for (MachineUse use : uses) {
                 if (withFiles.contains(use.machine)) {
-                    PendingCheckpoint checkpoint = new PendingCheckpoint(use);
+                    PendingCheckpoint checkpoint = new PendingCheckpoint(use, loops.snapshotCalls);
                     checkpoints.add(checkpoint);
                     checkpoint.begin();
                 }
@@ -106,7 +107,7 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
                     checkpoint.writeTo(writer(), this::checkNotAbandoned);
                 }
                 for (Map.Entry<String, StateMachine.View> view : views.entrySet()) {
-                    output().write(view.getKey(), view.getValue());
+                    writeView(view.getKey(), view.getValue());
                 }
                 output().flush();
             }
@@ -119,15 +120,19 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
         }
     }
 
+    private void writeView(String name, StateMachine.View view) throws IOException {
+        output().write(name, out -> loops.snapshotCalls.run(name, MachineCall.WRITE_VIEW, () -> view.writeTo(out)));
+    }
+
     /** Lets go of the state machines. Returns why the snapshot failed, or null if it can become current. */
     @Nullable Throwable release() {
-        views.forEach((name, view) -> machines.lifecycle().closeQuietly("A view of '" + name + "'", view::release));
+        views.forEach((name, view) -> machines.lifecycle().closeQuietly("A view of '" + name + "'", () -> loops.machineCalls.run(name, MachineCall.RELEASE_VIEW, view::release)));
         uses.forEach(machines.lifecycle()::finish);
         return failure;
     }
 
     private void checkNotAbandoned() {
-        stopCheck.run();
+        loops.checkNotStopped();
         MachineUse use = cancelled;
         if (use != null) {
             use.check();

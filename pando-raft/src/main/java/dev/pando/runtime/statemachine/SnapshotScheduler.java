@@ -342,7 +342,7 @@ public final class SnapshotScheduler {
     private boolean isDue(int divisor, Duration age) {
         CompactionPolicy.Situation situation =
                 new CompactionPolicy.Situation(logBytes / divisor, entries / divisor, store.copiedBytes(), age);
-        return Failures.callApplication(() -> policy.isDue(situation));
+        return loops.machineCalls.call(null, MachineCall.COMPACTION_POLICY, () -> Failures.callApplication(() -> policy.isDue(situation)));
     }
 
     private Duration age() {
@@ -407,7 +407,7 @@ public final class SnapshotScheduler {
             finished(unavailable());
             return;
         }
-        SnapshotJob started = new SnapshotJob(store, machines, state, loops::checkNotStopped);
+        SnapshotJob started = new SnapshotJob(store, machines, state, loops);
         job = started;
         startedIndex = state.index();
         long takenBytes = logBytes;
