@@ -63,4 +63,15 @@ public interface FileStateMachine<C, R> extends StateMachine<C, R> {
         throw new UnsupportedOperationException("The snapshot is a stream, not a checkpoint. Implement restore() in "
                 + getClass().getName() + " to import it.");
     }
+
+    /**
+     * Returns the store's metrics for {@link Member#storeMetrics}, or empty (the default). The thread that collects
+     * metrics calls this method, concurrently with all others and possibly after {@code close}. It must be fast.
+     * Whatever it throws counts as empty.
+     *
+     * @since 0.4
+     */
+    default Optional<StoreMetrics> storeMetrics() {
+        return Optional.empty();
+    }
 }

@@ -28,4 +28,12 @@ public interface MachineContext {
      * @since 0.4
      */
     default void reportCorruption(CorruptStoreException corruption) {}
+
+    /**
+     * Registers a resource that Pando closes if the factory throws. A base class that opens a store calls this method,
+     * because no instance exists to be closed if the constructor of its subclass fails.
+     *
+     * @since 0.4
+     */
+    default void closeIfFactoryFails(AutoCloseable resource) {}
 }

@@ -151,6 +151,16 @@ public interface Member extends AutoCloseable {
         return Map.of();
     }
 
+    /**
+     * Returns the {@linkplain FileStateMachine#storeMetrics metrics of each store} that reports them, by the name of its
+     * state machine.
+     *
+     * @since 0.4
+     */
+    default Map<String, StoreMetrics> storeMetrics() {
+        return Map.of();
+    }
+
     /** Returns the name of this member's group if it runs on a {@link Host}; otherwise empty. */
     default Optional<String> group() {
         return Optional.empty();

@@ -1,5 +1,6 @@
 package dev.pando;
 
+import dev.pando.internal.argument.DirectoryFactory;
 import java.util.Objects;
 import java.util.function.Supplier;
 
@@ -14,5 +15,14 @@ public record RegisteredMachine<C, R>(MachineType<C, R> type, Supplier<? extends
     public RegisteredMachine {
         Objects.requireNonNull(type, "type");
         Objects.requireNonNull(factory, "factory");
+    }
+
+    /**
+     * Returns whether the state machine was registered with {@link RaftOptions#machineInDirectory}.
+     *
+     * @since 0.4
+     */
+    public boolean hasDirectory() {
+        return factory instanceof DirectoryFactory;
     }
 }

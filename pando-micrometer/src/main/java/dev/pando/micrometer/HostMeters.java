@@ -5,6 +5,8 @@ import dev.pando.HostStatus;
 import dev.pando.HostStatus.Conditions;
 import dev.pando.HostStatus.Replicas;
 import dev.pando.HostStatus.Totals;
+import dev.pando.Member;
+import dev.pando.StoreMetrics;
 import dev.pando.Usage;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -40,6 +42,7 @@ final class HostMeters {
         entries();
         storage();
         quotas();
+        stores();
         network();
         recovery();
         FleetGauge.all(host.address()).forEach(this::fleet);
@@ -167,9 +170,42 @@ final class HostMeters {
     }
 
     private Stream<Usage> usages() {
-        return host.groups().stream()
-                .flatMap(group -> host.member(group.name()).stream())
-                .flatMap(member -> member.usage().values().stream());
+        return members().flatMap(member -> member.usage().values().stream());
+    }
+
+    private Stream<Member> members() {
+        return host.groups().stream().flatMap(group -> host.member(group.name()).stream());
+    }
+
+    private void stores() {
+        sumOfStores(
+                "store.size",
+                BYTES,
+                "Size of the data files of the running replicas' stores.",
+                StoreMetrics::diskBytes);
+        sumOfStores(
+                "store.memtables",
+                BYTES,
+                "Memory of those stores' unflushed writes.",
+                StoreMetrics::memtableBytes);
+        sumOfStores(
+                "store.compaction.pending",
+                BYTES,
+                "Estimated data that waits for compaction in those stores.",
+                StoreMetrics::pendingCompactionBytes);
+        sumOfStores(
+                "store.stalled",
+                null,
+                "Stores that delay or stop writes.",
+                store -> store.isStalled() ? 1 : 0);
+    }
+
+    private void sumOfStores(
+            String suffix, @Nullable String unit, String description, ToLongFunction<StoreMetrics> value) {
+        meters.gauge(name(suffix), unit, description, m -> (double) m.members()
+                .flatMap(member -> member.storeMetrics().values().stream())
+                .mapToLong(value)
+                .sum());
     }
 
     private void network() {

@@ -1,6 +1,7 @@
 package dev.pando.micrometer;
 
 import dev.pando.Member;
+import dev.pando.RegisteredMachine;
 import dev.pando.Status;
 import dev.pando.Usage;
 import dev.pando.Vitals;
@@ -66,8 +67,7 @@ public final class PandoMetrics implements MeterBinder {
         Binding binding = new Binding(new MeterSet<>(registry, member, tags));
         binding.consensus();
         binding.log();
-        member.options().ifPresent(options -> options.machines()
-                .forEach(machine -> binding.state(machine.type().name())));
+        member.options().ifPresent(options -> options.machines().forEach(binding::state));
         binding.latencies();
         binding.traffic();
         PeerMeters peers = new PeerMeters(registry, member, tags);
@@ -137,7 +137,11 @@ public final class PandoMetrics implements MeterBinder {
                     .repairs());
         }
 
-        void state(String machine) {
+        void state(RegisteredMachine<?, ?> registered) {
+            String machine = registered.type().name();
+            if (registered.hasDirectory()) {
+                new StoreMeters(meters, machine).register();
+            }
             usage(
                     "pando.state.size",
                     "Estimated heap size of the state machine given by the machine tag.",

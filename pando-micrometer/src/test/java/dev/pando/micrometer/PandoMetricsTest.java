@@ -273,7 +273,7 @@ final class PandoMetricsTest {
             awaitVoters(member, 2);
             registry.getMeters().forEach(meter -> rows.add(row(meter.getId())));
         }
-        try (Member member = UsageMetersTest.OPTIONS.ephemeral().start(":0")) {
+        try (Member member = StoreMetersTest.OPTIONS.ephemeral().start(":0")) {
             new PandoMetrics(member).bindTo(registry);
             registry.getMeters().forEach(meter -> rows.add(row(meter.getId())));
         }

@@ -2,6 +2,7 @@ package dev.pando.internal.argument;
 
 import dev.pando.MachineContext;
 import dev.pando.RaftOptions;
+import dev.pando.RegisteredMachine;
 import dev.pando.StateMachine;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -10,8 +11,14 @@ import java.util.function.Supplier;
 public record DirectoryFactory<C, R>(Function<MachineContext, ? extends StateMachine<C, R>> function)
         implements Supplier<StateMachine<C, R>> {
 
+    /** Returns the application's function, with support for {@link MachineContext#closeIfFactoryFails}. */
+    @Override
+    public Function<MachineContext, ? extends StateMachine<C, R>> function() {
+        return context -> new FactoryCall(context).run(function);
+    }
+
     public static boolean isUsedBy(RaftOptions options) {
-        return options.machines().stream().anyMatch(machine -> machine.factory() instanceof DirectoryFactory);
+        return options.machines().stream().anyMatch(RegisteredMachine::hasDirectory);
     }
 
     @Override

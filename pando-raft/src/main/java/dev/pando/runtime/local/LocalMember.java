@@ -15,6 +15,7 @@ import dev.pando.RaftOptions;
 import dev.pando.Readiness;
 import dev.pando.Roster;
 import dev.pando.Status;
+import dev.pando.StoreMetrics;
 import dev.pando.Sync;
 import dev.pando.Term;
 import dev.pando.Usage;
@@ -96,6 +97,11 @@ public final class LocalMember implements Member {
     @Override
     public Peer self() {
         return self;
+    }
+
+    @Override
+    public Map<String, StoreMetrics> storeMetrics() {
+        return components.machines == null ? Map.of() : components.machines.storeMetrics();
     }
 
     @Override

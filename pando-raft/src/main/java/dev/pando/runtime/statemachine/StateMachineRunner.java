@@ -5,6 +5,7 @@ import dev.pando.CompactedException;
 import dev.pando.MachinesStatus;
 import dev.pando.RaftException;
 import dev.pando.StateMachine;
+import dev.pando.StoreMetrics;
 import dev.pando.Usage;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.fleet.metadata.Progress;
@@ -281,6 +282,11 @@ public final class StateMachineRunner
             }
         }
         return deadlines;
+    }
+
+    /** Called by any thread. */
+    public Map<String, StoreMetrics> storeMetrics() {
+        return StoreMetricsReader.read(machines.all());
     }
 
     /** Called by any thread. */

@@ -1,0 +1,61 @@
+package dev.pando.internal.argument;
+
+import dev.pando.CorruptStoreException;
+import dev.pando.MachineContext;
+import java.nio.file.Path;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Function;
+
+/** The context of one call of a factory. It closes what the factory has opened if the call fails. Thread-safe. */
+final class FactoryCall implements MachineContext {
+    private final MachineContext context;
+    private final Deque<AutoCloseable> opened = new ConcurrentLinkedDeque<>();
+
+    FactoryCall(MachineContext context) {
+        this.context = context;
+    }
+
+    <T> T run(Function<MachineContext, T> factory) {
+        try {
+            return factory.apply(this);
+        } catch (Throwable failure) {
+            opened.forEach(resource -> close(resource, failure));
+            throw failure;
+        } finally {
+            opened.clear();
+        }
+    }
+
+    private static void close(AutoCloseable resource, Throwable failure) {
+        try {
+            resource.close();
+        } catch (Exception | Error another) {
+            if (!another.equals(failure)) {
+                failure.addSuppressed(another);
+            }
+        }
+    }
+
+    @Override
+    public void closeIfFactoryFails(AutoCloseable resource) {
+        opened.push(Objects.requireNonNull(resource, "resource"));
+    }
+
+    @Override
+    public Path directory() {
+        return context.directory();
+    }
+
+    @Override
+    public Optional<String> group() {
+        return context.group();
+    }
+
+    @Override
+    public void reportCorruption(CorruptStoreException corruption) {
+        context.reportCorruption(corruption);
+    }
+}
