@@ -54,12 +54,31 @@ public interface Recovery extends AutoCloseable {
     }
 
     /**
+     * Returns the names of the state machines whose results on this member have diverged from those of the other
+     * members, and whose state has not been replaced since. Prefer the data of a member that has none.
+     *
+     * @since 0.4
+     */
+    default List<String> divergedMachines() {
+        return List.of();
+    }
+
+    /**
+     * Allows {@link #run} to make the state of the {@link #divergedMachines} that of the new cluster. That state may
+     * contradict results that the old cluster has returned.
+     *
+     * @since 0.4
+     */
+    default void acceptDivergedState() {}
+
+    /**
      * Copies the data to a sibling directory, then makes this member the only member of a cluster with a new id. If the
      * data directory is a mount point or its parent is not writable, the copy is made inside it. If the call fails or
      * the host crashes, the data belongs either to the old cluster or to one that cannot elect a leader yet; run the
      * recovery again. Afterwards, start the member with {@link RaftOptions#resume}.
      *
      * @return the location of the copy and the new cluster's id
+     * @throws InvalidDataException if a state machine has diverged, unless that is accepted; nothing has changed
      * @throws StorageFailedException if the disk fails or has no space for the copy
      */
     Recovered run();

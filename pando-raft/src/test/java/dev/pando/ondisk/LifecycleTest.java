@@ -162,10 +162,11 @@ final class LifecycleTest extends OnDiskFixture {
     @Test
     void instanceThatTheFactoryHoldsStaysOpenForTheNextStart() {
         OnHeap only = new OnHeap();
-        add(restart(add(start(bare("a").machine(FileCounter.TYPE, () -> only)), 1)), 1)
-                .close();
+        Member member = add(start(bare("a").machine(FileCounter.TYPE, () -> only)), 1);
+        compact(member);
+        add(restart(member), 1).close();
 
-        assertThat(calls).containsExactly("open");
+        assertThat(calls).containsExactly("open", "blocking");
     }
 
     @Test

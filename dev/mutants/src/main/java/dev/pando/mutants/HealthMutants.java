@@ -46,8 +46,8 @@ final class HealthMutants {
                     "health-diverged-snapshot-is-served",
                     "A wrong state spreads through snapshots and backups.",
                     RAFT.edit(
-                            "runtime/statemachine/HaltController",
-                            "halts.stream().anyMatch(Halt::isStateWrong)",
+                            "runtime/node/PacketRouter",
+                            "components.machines.isSnapshotWrong()",
                             "false")),
             Mutant.of(
                     "health-skip-is-not-undone",

@@ -13,7 +13,7 @@ final class MachineMutants {
                     "s18-machines-begin-empty",
                     "State machines skip restoring their snapshot.",
                     RAFT.edit(
-                            "runtime/statemachine/HostedMachines",
+                            "runtime/statemachine/MachineLoader",
                             "machine.restore(content, reader.checkpoints().hasCheckpointOf(id));",
                             "content.skip(0);")),
             Mutant.of(

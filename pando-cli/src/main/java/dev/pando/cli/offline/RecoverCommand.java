@@ -12,6 +12,7 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Failures;
+import dev.pando.cli.support.TerminalText;
 import dev.pando.client.groups.HostAliases;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.runtime.bootstrap.HostRecovery;
@@ -39,14 +40,15 @@ import picocli.CommandLine.Option;
                     + " is not writable. Other surviving members cannot reuse their"
                     + " data: they must join as new members with empty directories.",
             "With --json: one object with member, cluster, lastIndex, lastTerm, commitIndex, givenUp (each with id"
-                    + " and address), displacedBy (a cluster to which this member gave way, or null), recovered"
+                    + " and address), displacedBy (a cluster to which this member gave way, or null), diverged"
+                    + " (names of state machines), recovered"
                     + " (true or false), newCluster and aside (the old data's path). The last two are null"
                     + " without --yes.",
             "Given a stopped host's directory and --lost, recovers every group that has no majority without those"
                     + " hosts, and prints the commands that follow. Running it again is harmless. With --json: one"
                     + " object with lost, next (the commands), failed (each with group and problem) and groups, each with"
                     + " group, action (keep, recover, done, shared, elsewhere, excepted or fenced), survivors, and the fields above"
-                    + " except member, givenUp and displacedBy."
+                    + " except member, givenUp, displacedBy and diverged."
         })
 public final class RecoverCommand implements Callable<Integer> {
     private final CliContext environment;
@@ -82,6 +84,11 @@ public final class RecoverCommand implements Callable<Integer> {
             description = "With --lost, leave these groups as they are.")
     private List<String> except = List.of();
 
+    @Option(
+            names = "--accept-diverged",
+            description = "Recover one member or group although its state has diverged from that of the other members.")
+    private boolean acceptsDiverged;
+
     @Option(names = "--dry-run", description = "Only print the plan, which is the default without --yes.")
     private boolean isDryRun;
 
@@ -111,6 +118,9 @@ public final class RecoverCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCode.USAGE,
                     "--except, --lost and --include-shared need the data directory of a host, and no --group");
+        }
+        if (isWholeHost && acceptsDiverged) {
+            throw new CommandException(ExitCode.USAGE, "--accept-diverged applies to one group; give --group NAME");
         }
         if (isWholeHost) {
             recoverHost();
@@ -189,6 +199,9 @@ public final class RecoverCommand implements Callable<Integer> {
             if (!json) {
                 printPlan(recovery);
             }
+            if (acceptsDiverged) {
+                recovery.acceptDivergedState();
+            }
             Recovered done = isConfirmed ? recovery.run() : null;
             if (json) {
                 environment.println(Json.line(json(recovery, done)));
@@ -210,6 +223,7 @@ public final class RecoverCommand implements Callable<Integer> {
             givenUp.addObject().put("id", peer.id().toString()).put("address", peer.address());
         }
         node.put("displacedBy", recovery.displacedBy().map(ClusterId::toString).orElse(null));
+        recovery.divergedMachines().forEach(node.putArray("diverged")::add);
         node.put("recovered", done != null);
         node.put("newCluster", done == null ? null : done.cluster().toString());
         node.put("aside", done == null ? null : done.aside().toString());
@@ -220,6 +234,10 @@ public final class RecoverCommand implements Callable<Integer> {
         if (recovery instanceof LocalRecovery local && local.isAlreadyRecovered()) {
             environment.println("this directory was already recovered, and is its cluster's only member;"
                     + " another recovery creates yet another cluster");
+        }
+        for (String machine : recovery.divergedMachines()) {
+            environment.println("the state of " + TerminalText.escape(machine) + " has diverged on this member;"
+                    + " use another member's data, or give --accept-diverged if none is left");
         }
         long last = recovery.lastIndex();
         environment.println("member " + recovery.member() + " of cluster " + recovery.cluster() + " has entries up to "

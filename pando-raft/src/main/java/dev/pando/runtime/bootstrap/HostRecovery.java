@@ -137,6 +137,9 @@ public final class HostRecovery {
 
     private Outcome process(Action action, LocalRecovery recovery) {
         Configuration members = configuration(recovery, action == Action.DONE ? 1 : 0);
+        if (action == Action.RECOVER) {
+            recovery.checkStateIsAccepted(); // so that the plan shows it
+        }
         Recovered recovered = null;
         if (action == Action.RECOVER && isConfirmed) {
             recovered = recovery.run(lost.spelledAsIn(members));

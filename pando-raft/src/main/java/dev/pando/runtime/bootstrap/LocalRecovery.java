@@ -39,6 +39,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,7 @@ public final class LocalRecovery implements Recovery {
     private final long lastTerm;
     private final long commitIndex;
     private final List<Configuration> configurations;
+    private final List<String> divergedMachines;
 
     /** For a host's replica, changes stay in memory until {@link #run} replays the host's journal on disk. */
     private Opened opened;
@@ -70,6 +72,7 @@ public final class LocalRecovery implements Recovery {
     /** Null until {@link #run} has copied the data, because opening a store cleans up after a crash. */
     private @Nullable LogStore store;
 
+    private boolean acceptsDivergedState;
     private boolean isClosed;
 
     private interface Opener {
@@ -110,6 +113,7 @@ public final class LocalRecovery implements Recovery {
         this.lastIndex = preview.lastIndex();
         this.lastTerm =
                 runs.isEmpty() ? log.baseTerm() : runs.get(runs.size() - 1).term();
+        this.divergedMachines = DivergedData.machines(identity, preview);
         this.commitIndex = log.commitIndex();
         this.configurations = log.configurations().stream()
                 .map(StoredLog.ConfigurationAt::configuration)
@@ -275,6 +279,22 @@ public final class LocalRecovery implements Recovery {
                 .toList();
     }
 
+    @Override
+    public List<String> divergedMachines() {
+        return divergedMachines;
+    }
+
+    @Override
+    public void acceptDivergedState() {
+        acceptsDivergedState = true;
+    }
+
+    void checkStateIsAccepted() {
+        if (!divergedMachines.isEmpty() && !acceptsDivergedState) {
+            throw new InvalidDataException(DivergedData.describe(divergedMachines, opened.directory().path()));
+        }
+    }
+
     /** Returns whether an earlier recovery has completed, and the cluster has no other member. */
     public boolean isAlreadyRecovered() {
         return ancestry().isRecovered() && servers().size() == 1;
@@ -305,6 +325,7 @@ public final class LocalRecovery implements Recovery {
         if (isClosed) {
             throw new ClosedException("The recovery is closed, and nothing was changed. Open it again.");
         }
+        checkStateIsAccepted();
         Interrupts.check("the recovery began");
         try {
             if (opened.replayed().isInMemory()) {
@@ -334,6 +355,7 @@ public final class LocalRecovery implements Recovery {
         return identity.withCluster(cluster)
                 .withState(Identity.State.ESTABLISHED)
                 .withAdmission(Admission.NONE)
+                .withWrongSnapshots(Map.of())
                 .withAncestry(identity.ancestry().afterRecoveryOf(identity.cluster(), recovered, lostAddresses));
     }
 

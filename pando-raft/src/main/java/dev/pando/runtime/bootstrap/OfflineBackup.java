@@ -14,6 +14,7 @@ import dev.pando.storage.snapshot.FileSnapshotReader;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 
 /**
  * Writes a backup from a stopped member's files. Like a recovery, it keeps the whole log, because the stored commit
@@ -30,6 +31,10 @@ public final class OfflineBackup {
             LogStore store = data.openGroup(NodeConfig.GROUP);
             if (store.lastIndex() == 0) {
                 throw new StorageException("The log in " + directory.path() + " is empty. Use another member's data.");
+            }
+            List<String> diverged = DivergedData.machines(data.identity().orElseThrow(), store);
+            if (!diverged.isEmpty()) {
+                throw new StorageException(DivergedData.describe(diverged, directory.path()));
             }
             BackupWriter writer = begin(store, cluster, out);
             long snapshotIndex = writer.lastIndex();

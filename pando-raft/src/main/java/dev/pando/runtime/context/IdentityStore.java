@@ -10,6 +10,7 @@ import dev.pando.storage.ancestry.Ancestry;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import java.io.IOException;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.event.Level;
 
@@ -92,12 +93,21 @@ public final class IdentityStore {
         return index <= identity.wrongSnapshots().getOrDefault(machine, -1L);
     }
 
-    /** Records that, so that a restart does not end the halt. If the disk is full, it retries every second. */
-    public void snapshotIsWrong(int machine, long index) {
-        save(
-                identity.withWrongSnapshot(machine, index),
-                () -> {},
-                full -> loops.node.schedule(1_000_000_000L, () -> snapshotIsWrong(machine, index)));
+    /** Returns, by state machine id, the index up to which this member's snapshots may hold a diverged state. */
+    public Map<Integer, Long> wrongSnapshots() {
+        return identity.wrongSnapshots();
+    }
+
+    /**
+     * Records a divergence, so that a restart does not end the halt. Runs {@code then} on the node's loop once the
+     * record is durable. If the disk is full, it runs {@code then} anyway, and retries every second.
+     */
+    public void snapshotIsWrong(int machine, long index, Runnable then) {
+        long highest = Math.max(index, wrongSnapshots().getOrDefault(machine, 0L));
+        save(identity.withWrongSnapshot(machine, highest), then, full -> {
+            loops.node.schedule(1_000_000_000L, () -> snapshotIsWrong(machine, index, () -> {}));
+            then.run();
+        });
     }
 
     /** Records that the log has a durable entry, provided that the member belongs to the configuration. */

@@ -42,7 +42,7 @@ record Divergence(String machine, Mismatch mismatch, List<MemberId> agreeing, Li
     static String describeOwn(String machine, Mismatch mismatch) {
         return "State machine " + machine + " has diverged, and is halted on this member: " + mismatch.describe()
                 + " differs from that of the other voters. Make the state machine deterministic and its snapshot"
-                + " complete, then replace this member. If only the encoding of equal results differs, override"
+                + " complete. If only the encoding of equal results differs, override"
                 + " Codec.resultChecksum.";
     }
 

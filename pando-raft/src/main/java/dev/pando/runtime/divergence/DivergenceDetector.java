@@ -51,6 +51,7 @@ public final class DivergenceDetector {
     private final Set<MemberId> reconnected = new TreeSet<>();
     private long roundStartNanos;
     private boolean isRoundRunning;
+    private Set<MemberId> contradicting = Set.of();
 
     /** Whether a voter has confirmed the results of this member's catch-up, or none could in time. */
     private boolean isConfirmed;
@@ -79,8 +80,8 @@ public final class DivergenceDetector {
         /** Returns the checksums of the current instances. */
         List<ResultChecksums> checksums();
 
-        /** Halts an instance whose results are wrong from an index on. May be called again in each round. */
-        void diverged(ResultChecksums instance, long fromIndex, String message);
+        /** Halts an instance whose results are wrong. May be called again in each round. */
+        void diverged(ResultChecksums instance, String message);
     }
 
     /** A packet with its sender or recipient. */
@@ -96,6 +97,7 @@ public final class DivergenceDetector {
     private record RoundOutput(
             List<Addressed> toSend,
             List<Divergence> divergences,
+            Set<MemberId> contradicting,
             long divergedMachines,
             boolean hasUnreported,
             boolean isConfirmed) {}
@@ -135,6 +137,11 @@ public final class DivergenceDetector {
                 && configuration.level() >= FeatureLevel.DIVERGENCE_CHECKS
                 && (!configuration.isVoter(node.self())
                         || node.config().options().priority() > 0);
+    }
+
+    /** Returns the members whose results differ from this member's without a majority against them. */
+    public Set<MemberId> contradicting() {
+        return contradicting;
     }
 
     /** Starts a round now or at the next tick, because a promotion may be waiting for it. */
@@ -231,6 +238,7 @@ public final class DivergenceDetector {
 
     private void finish(RoundOutput output, long appliedIndex) {
         isRoundRunning = false;
+        contradicting = output.contradicting();
         isConfirmed |= output.isConfirmed();
         settledIndex = output.toSend().isEmpty() && !output.hasUnreported() ? appliedIndex : -1;
         if (node.isStopped()) {
@@ -255,25 +263,29 @@ public final class DivergenceDetector {
                 machine.receive(next.member(), next.packet());
             }
         }
+        for (MachineComparison machine : machines.values()) {
+            machine.retain(input.configuration());
+            input.reconnected().forEach(machine::resendTo);
+        }
+        List<Addressed> toSend = takeUnsent(input.ready()); // before a halt, so that the others report it too
+        Set<MemberId> unresolved = new TreeSet<>();
         List<Divergence> divergences = new ArrayList<>();
         long diverged = 0;
         boolean hasUnreported = false;
         boolean areAllConfirmed = true;
         for (MachineComparison machine : machines.values()) {
-            machine.retain(input.configuration());
-            for (MemberId member : input.reconnected()) {
-                machine.resendTo(member);
-            }
             Divergence divergence = machine.compare(node.self());
             if (divergence != null) {
                 divergences.add(divergence);
             }
             diverged += machine.hasDiverged() ? 1 : 0;
             hasUnreported |= machine.hasUnreported();
+            machine.markOutvotedPeers(input.configuration(), node.self());
+            machine.addContradicting(unresolved);
             areAllConfirmed &= judge(machine, input);
         }
         return new RoundOutput(
-                takeUnsent(input.ready()), divergences, diverged, hasUnreported, areAllConfirmed || input.isOverdue());
+                toSend, divergences, Set.copyOf(unresolved), diverged, hasUnreported, areAllConfirmed || input.isOverdue());
     }
 
     /** Halts a state machine whose results are wrong. Returns whether a voter has confirmed them. */
@@ -283,10 +295,7 @@ public final class DivergenceDetector {
         Mismatch wrong = machine.outvoted(
                 configuration, input.isOverdue() && !hasSupport && !configuration.isVoter(node.self()));
         if (wrong != null) {
-            instances.diverged(
-                    machine.own(),
-                    wrong.fromIndex(),
-                    Divergence.describeOwn(machine.own().machine(), wrong));
+            instances.diverged(machine.own(), Divergence.describeOwn(machine.own().machine(), wrong));
         }
         return hasSupport;
     }

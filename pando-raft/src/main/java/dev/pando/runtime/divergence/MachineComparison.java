@@ -98,7 +98,7 @@ final class MachineComparison {
     }
 
     boolean hasUnsent(MemberId member) {
-        return sentIndex(member) < own.lastIndex();
+        return !own.isWrong() && sentIndex(member) < own.lastIndex();
     }
 
     /** Returns the checkpoints that a member has not been sent yet, and counts them as sent. */
@@ -165,7 +165,7 @@ final class MachineComparison {
         for (Server voter : configuration.voters()) {
             PeerComparison peer = peers.get(voter.id());
             if (peer != null
-                    && peer.firstMismatch() != null
+                    && peer.isContradicting()
                     && (isOneEnough || Quorum.isQuorum(configuration, id -> sidesWith(id, peer)))) {
                 return peer.firstMismatch();
             }
@@ -173,9 +173,36 @@ final class MachineComparison {
         return null;
     }
 
+    /**
+     * Marks the peers that a majority of the voters contradicts. Otherwise such a peer could outvote this member later,
+     * together with a voter that replays the log with the same defect.
+     */
+    void markOutvotedPeers(Configuration configuration, MemberId self) {
+        for (PeerComparison peer : peers.values()) {
+            Mismatch range = peer.firstMismatch();
+            if (range != null && Quorum.isQuorum(configuration, id -> id.equals(self) || agreesOn(id, range))) {
+                peer.markOutvoted();
+            }
+        }
+    }
+
+    private boolean agreesOn(MemberId member, Mismatch range) {
+        PeerComparison peer = peers.get(member);
+        return peer != null && peer.agreesOn(range);
+    }
+
+    /** Adds the members that contradict this one without a majority against them. */
+    void addContradicting(Set<MemberId> members) {
+        peers.forEach((member, peer) -> {
+            if (peer.isContradicting()) {
+                members.add(member);
+            }
+        });
+    }
+
     private boolean sidesWith(MemberId member, PeerComparison other) {
         PeerComparison peer = peers.get(member);
-        return peer != null && peer.sidesWith(other);
+        return peer != null && peer.isContradicting() && peer.sidesWith(other);
     }
 
     /** Returns whether a mismatch waits for a later round to report it. */

@@ -47,6 +47,9 @@ final class PeerComparison {
     /** The latest differences in single results. */
     private final Set<Long> resultDifferences = new LinkedHashSet<>();
 
+    /** Whether a majority of the voters has contradicted the peer's instance. */
+    private boolean isOutvoted;
+
     PeerComparison(long peerInstance) {
         this.peerInstance = peerInstance;
     }
@@ -113,6 +116,15 @@ final class PeerComparison {
         if (difference != 0 && differences.add(difference) && differences.size() > MAX_DIFFERENCES) {
             differences.remove(differences.iterator().next());
         }
+    }
+
+    void markOutvoted() {
+        isOutvoted = true;
+    }
+
+    /** Returns whether the peer's results differ from this member's, and are not known to be wrong. */
+    boolean isContradicting() {
+        return firstMismatch != null && !isOutvoted;
     }
 
     @Nullable Mismatch firstMismatch() {

@@ -47,6 +47,7 @@ public final class ResultChecksums {
     private @Nullable Checkpoint first;
     private long lastIndex;
     private long sum;
+    private boolean isWrong;
 
     public ResultChecksums(String machine) {
         this.machine = machine;
@@ -79,6 +80,15 @@ public final class ResultChecksums {
         if (levels[0].size() > 3 * FEW_COMMANDS) {
             levels[0].keepNewest(FEW_COMMANDS);
         }
+    }
+
+    /** Notes that the instance has diverged, so that its results must not count against another member's. */
+    public void markWrong() {
+        isWrong = true;
+    }
+
+    public boolean isWrong() {
+        return isWrong;
     }
 
     /** The state machine's name. */

@@ -27,6 +27,9 @@ public interface MachineHealth {
     /** Returns why a state machine is halted, or null if none is. Called by any thread. */
     @Nullable String haltMessage(boolean ignoringRawEntries);
 
+    /** Returns the lowest index of a snapshot that repairs this member's wrong state; 0 if no repair is due. */
+    long neededSnapshotIndex();
+
     /** Whether a halt has prevented snapshots for so long that the log must not grow further. */
     boolean isLogAtLimit();
 

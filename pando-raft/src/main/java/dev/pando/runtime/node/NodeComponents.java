@@ -40,6 +40,7 @@ import dev.pando.runtime.quiescence.Quiescence;
 import dev.pando.runtime.recovery.RecoveryGuard;
 import dev.pando.runtime.repair.HaltedCompaction;
 import dev.pando.runtime.repair.RepairCoordinator;
+import dev.pando.runtime.repair.StateRepair;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.CompactionRequests;
 import dev.pando.runtime.snapshot.ExportServer;
@@ -124,6 +125,7 @@ public final class NodeComponents {
     final VoterChecks voterChecks;
     final HaltedCompaction haltedCompaction;
     final ReadinessCheck readiness;
+    final @Nullable StateRepair stateRepair;
     final PacketRouter packetRouter;
     final StateChangeNotifier stateChanges;
 
@@ -224,6 +226,7 @@ public final class NodeComponents {
         divergence = machines == null
                 ? null
                 : new DivergenceDetector(node, resources, peers, monitor, machines, readiness::hasCaughtUpOnce);
+        stateRepair = machines == null || divergence == null ? null : new StateRepair(node, poller, machines, divergence);
         skips = new SkipHandler(node, machines, requests, memberSession);
 
         quiescence = resources.environment().quiesces()
@@ -254,7 +257,13 @@ public final class NodeComponents {
     }
 
     private void copySnapshot(long minIndex) {
-        haltedCompaction.copy(minIndex, Objects.requireNonNull(machines));
+        StateMachineRunner runner = Objects.requireNonNull(machines);
+        if (runner.isSnapshotWrong()) {
+            snapshots.endServedTransfers(); // they would continue with the wrong snapshot after the repair
+        }
+        if (Objects.requireNonNull(stateRepair).mayCopy()) {
+            haltedCompaction.copy(minIndex, runner);
+        }
     }
 
     private void reconnected(MemberId member) {
@@ -280,6 +289,9 @@ public final class NodeComponents {
         if (poller.received(from, packet)) {
             voterChecks.update();
             configChanges.retry();
+            if (stateRepair != null) {
+                stateRepair.onStatusOf(from);
+            }
         } else {
             packetRouter.onResponse(from, packet);
         }

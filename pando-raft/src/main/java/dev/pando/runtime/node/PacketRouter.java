@@ -173,23 +173,21 @@ final class PacketRouter {
         }
     }
 
-    /**
-     * Keeps a wrong state from spreading to other members and into backups. A leader still serves a snapshot from
-     * before its first wrong result, because it leads only while no healthy voter can.
-     */
+    /** Keeps a wrong state from spreading to other members and into backups, also by transfers in flight. */
     private boolean rejectsSnapshotRequest(Packet packet, Consumer<Packet> reply) {
         long requestId;
         if (packet instanceof Packet.SnapshotQuery query) {
             requestId = query.requestId();
         } else if (packet instanceof Packet.ExportOpen open) {
             requestId = open.requestId();
+        } else if (packet instanceof Packet.SnapshotRead read) {
+            requestId = read.requestId();
+        } else if (packet instanceof Packet.ExportRead read) {
+            requestId = read.requestId();
         } else {
             return false;
         }
-        boolean isWrong = components.machines != null
-                && (node.isLeader()
-                        ? components.machines.isSnapshotWrong()
-                        : components.machines.halts().isAnyStateWrong());
+        boolean isWrong = components.machines != null && components.machines.isSnapshotWrong();
         if (isWrong) {
             reply.accept(Rejections.response(
                     requestId, Packet.Refusal.Code.HALTED, "This member's state has diverged. Use another member."));

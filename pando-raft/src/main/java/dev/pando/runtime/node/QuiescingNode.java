@@ -59,7 +59,7 @@ final class QuiescingNode implements Replica {
 
     private boolean areStateMachinesIdle() {
         StateMachineRunner machines = components.machines;
-        return machines == null || (machines.appliedIndex() == node.commitIndex() && !machines.isRestoring());
+        return machines == null || (machines.appliedIndex() == node.commitIndex() && !machines.isRestoring() && machines.neededSnapshotIndex() == 0);
     }
 
     /** A leader wakes an election timeout before it would remove a member, so that a live one can still respond. */

@@ -20,7 +20,9 @@ import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -276,11 +278,19 @@ public final class StatusPublisher {
                 requestId,
                 status(requestId != StatusPoller.PING_ID, node.committedLevel()), // clients gate commands by it
                 leader != null && components.peers.isOutboundBusy(leader),
-                components.health.metrics(
+                healthMetrics());
+    }
+
+    private Map<String, Long> healthMetrics() {
+        Map<String, Long> metrics = new TreeMap<>(components.health.metrics(
                         isComparing(),
                         components.validator.haltLimit().isReached(),
                         Quorum.isQuorum(
                                 node.configuration(), id -> id.equals(node.self()) || components.peers.isOpen(id))));
+        if (components.stateRepair != null) {
+            components.stateRepair.addMetrics(metrics);
+        }
+        return metrics;
     }
 
     boolean isComparing() {

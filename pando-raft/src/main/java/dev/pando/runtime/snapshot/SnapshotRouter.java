@@ -80,6 +80,10 @@ public final class SnapshotRouter {
         return fetcher.isIdle() && server.isIdle();
     }
 
+    public void endServedTransfers() {
+        server.close();
+    }
+
     public void close() {
         fetcher.end();
         server.close();

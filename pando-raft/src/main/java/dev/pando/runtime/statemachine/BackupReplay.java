@@ -53,6 +53,7 @@ public final class BackupReplay {
     private final boolean ignoresRawEntries;
     private final Map<Integer, CatalogEntry> catalog = new TreeMap<>();
     private final Map<Integer, HostedMachine<?, ?>> machines = new TreeMap<>();
+    private final InstanceRecord.Owner owner = new InstanceRecord.Owner();
     private final SkipRegistry skips = new SkipRegistry();
     private final Set<Long> skipRequests = new HashSet<>();
     private AppliedState state = AppliedState.beginning();
@@ -119,6 +120,7 @@ public final class BackupReplay {
                 LoggerFactory.getLogger(BackupReplay.class).warn("State {} could not be closed.", machine.type(), e);
             }
         }
+        owner.release();
         directories.deleteAll();
     }
 
@@ -193,6 +195,7 @@ public final class BackupReplay {
                 } catch (Exception | Error e) {
                     throw machineFailed(machine, "restore the snapshot up to index " + index, e);
                 }
+                checkIsReset(machine);
             }
             content.transferTo(OutputStream.nullOutputStream());
         }
@@ -211,6 +214,7 @@ public final class BackupReplay {
             HostedMachine<?, ?> machine = machines.get(id);
             if (machine == null) {
                 machine = create(id, "with id " + id);
+                checkIsReset(machine);
             }
             applyTo(machine, entry);
         } else if (id != 0) { // keeps the session's results consecutive
@@ -276,11 +280,25 @@ public final class BackupReplay {
                                     entry.kind(), spec.type().kind()));
             if (spec.type().id() == id && fits) {
                 HostedMachine<?, ?> machine = HostedMachine.create(spec, contexts.get(id), calls);
+                boolean isAcquired = machine.record().acquire(owner, id);
+                if (!isAcquired) {
+                    throw unusable(machine, InstanceRecord.SHARED);
+                }
                 machines.put(id, machine);
                 return machine;
             }
         }
         return null;
+    }
+
+    private void checkIsReset(HostedMachine<?, ?> machine) {
+        if (machine.needsReset()) {
+            throw unusable(machine, InstanceRecord.USED);
+        }
+    }
+
+    private InvalidDataException unusable(HostedMachine<?, ?> machine, String reason) {
+        return failure("state machine " + machine.type().name() + " cannot run: " + reason + ".");
     }
 
     private InvalidDataException machineFailed(HostedMachine<?, ?> machine, String task, Throwable cause) {
@@ -308,6 +326,8 @@ public final class BackupReplay {
             HostedMachine<?, ?> machine =
                     machines.containsKey(id) || isRetired(id) ? machines.get(id) : createIfRegistered(id);
             if (machine != null) {
+                checkIsReset(machine);
+                machine.record().markUsed();
                 try {
                     machine.run(MachineCall.ON_INDEX_ADVANCED, () -> machine.machine().onIndexAdvanced(index));
                     machine.run(MachineCall.END_BATCH, machine.machine()::endBatch);

@@ -152,7 +152,7 @@ final class EntryApplier {
         machines.used().add(id);
         HostedMachine<?, ?> machine = machines.get(id);
         Halt halt = halts.of(id);
-        long end = halt == null ? run.size() : Math.min(run.size(), halt.index() - first.index());
+        long end = halt == null ? run.size() : Math.min(run.size(), halt.stopIndex() - first.index());
         int count = 0;
         try {
             for (int position = 0; count < end && !machines.isStopped(); count++) {
@@ -249,7 +249,7 @@ final class EntryApplier {
     /** Halts a state machine at a raw entry, so that no snapshot compacts entries that the application may need. */
     private void haltAtRawEntry(int id, EntryRun run) {
         Halt earlier = halts.of(id);
-        long end = Math.min(run.first().index() + run.size(), earlier == null ? Long.MAX_VALUE : earlier.index());
+        long end = Math.min(run.first().index() + run.size(), earlier == null ? Long.MAX_VALUE : earlier.stopIndex());
         for (long index = run.first().index(); index < end && !ignoresRawEntries(); index++) {
             if (!machines.skips().isSkipped(index)) {
                 String message = "Entry " + index + " is a raw entry, but this member has state machines. If the"

@@ -2,6 +2,7 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.MachineHaltedException;
 import dev.pando.internal.command.CommandOutcome;
+import dev.pando.internal.format.RejectionMarks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,10 @@ record Halt(
     /** The part of the message that is cached with each command that waits for the halt to end. */
     private static final int MAX_CACHED_CHARS = 500;
 
+    /** Ends the message of a divergence. A leader of an older version takes no snapshot on request. */
+    static final String REPAIR = "The member repairs itself with a snapshot from a healthy leader. If it stays halted, "
+            + RejectionMarks.WRONG_SNAPSHOT + " after a further command, or replace the member.";
+
     enum Reason {
         /** The state machine could not apply the entry, or is not registered. */
         ENTRY,
@@ -31,8 +36,6 @@ record Halt(
         NO_STATE,
         /** The state machine's results differ from those of the voters. */
         DIVERGED,
-        /** The snapshot was taken after the state machine had diverged. */
-        WRONG_SNAPSHOT,
         /** The entry is a request to skip a command whose effect is already in this member's snapshot. */
         LATE_SKIP
     }
@@ -51,16 +54,22 @@ record Halt(
 
     /** Returns whether the state machine can serve a read that must see this index. */
     boolean allowsReadAt(long readIndex) {
-        return reason != Reason.NO_STATE && !isStateWrong() && readIndex < index;
+        return readIndex < stopIndex();
     }
 
-    boolean isStateWrong() {
-        return reason == Reason.DIVERGED || awaitsSnapshot();
+    /** Returns the first index that the state machine must not apply; 0 if it has no usable state. */
+    long stopIndex() {
+        return reason == Reason.NO_STATE || awaitsSnapshot() ? 0 : index;
     }
 
-    /** Returns whether a copy of another member's snapshot ends the halt. */
+    /** Returns the lowest index of a snapshot that ends the halt. A diverged member may have its own at the halt. */
+    long minSnapshotIndex() {
+        return reason == Reason.DIVERGED ? index + 1 : index;
+    }
+
+    /** Returns whether the state is wrong, so that a copy of another member's snapshot must replace it. */
     boolean awaitsSnapshot() {
-        return reason == Reason.LATE_SKIP || reason == Reason.WRONG_SNAPSHOT;
+        return reason == Reason.LATE_SKIP || reason == Reason.DIVERGED;
     }
 
     boolean isSkippable() {

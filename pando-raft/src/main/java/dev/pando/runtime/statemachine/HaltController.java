@@ -22,9 +22,18 @@ public final class HaltController {
     /** At most one halt per state machine, sorted by index. Replaced on each change. */
     private volatile List<Halt> halts = List.of();
 
+    /** The divergences that become halts once they are on disk. Used on the state machine loop. */
+    private int recordings;
+
+    private final RepairBackoff backoff = new RepairBackoff();
+
+    /** The time from which a wrong state may be replaced. */
+    private volatile long repairAtNanos;
+
     HaltController(NodeContext node, NodeMonitor monitor) {
         this.node = node;
         this.monitor = monitor;
+        this.repairAtNanos = node.loop().nanoTime();
     }
 
     List<Halt> all() {
@@ -46,8 +55,12 @@ public final class HaltController {
         return null;
     }
 
-    /** Records and reports a halt. It replaces an earlier halt of the same state machine. */
+    /** Records and reports a halt. It replaces an earlier halt of the same state machine, except a divergence. */
     void add(Halt halt) {
+        Halt earlier = of(halt.machine());
+        if (earlier != null && earlier.reason() == Halt.Reason.DIVERGED) {
+            return;
+        }
         halts = Stream.concat(halts.stream().filter(other -> other.machine() != halt.machine()), Stream.of(halt))
                 .sorted(Comparator.comparingLong(Halt::index))
                 .toList();
@@ -63,8 +76,38 @@ public final class HaltController {
     }
 
     /** Returns whether the state of a state machine, and so perhaps the snapshot, is known to be wrong. */
-    public boolean isAnyStateWrong() {
-        return halts.stream().anyMatch(Halt::isStateWrong);
+    boolean isAnyStateWrong() {
+        return halts.stream().anyMatch(Halt::awaitsSnapshot);
+    }
+
+    void delayRepair() {
+        long now = node.loop().nanoTime();
+        repairAtNanos = now + backoff.nextDelayNanos(now);
+    }
+
+    /** Returns the lowest index of a snapshot that repairs every wrong state; 0 if no repair is due. */
+    long neededSnapshotIndex() {
+        if (halts.isEmpty() || node.loop().nanoTime() - repairAtNanos < 0) {
+            return 0;
+        }
+        return halts.stream()
+                .filter(Halt::awaitsSnapshot)
+                .mapToLong(Halt::minSnapshotIndex)
+                .max()
+                .orElse(0);
+    }
+
+    void beginRecording() {
+        recordings++;
+    }
+
+    void endRecording() {
+        recordings--;
+    }
+
+    /** Returns whether a divergence is being written to disk. Commands, reads and snapshots wait meanwhile. */
+    boolean isRecording() {
+        return recordings > 0;
     }
 
     /** Ends the halts that match, and returns them. */

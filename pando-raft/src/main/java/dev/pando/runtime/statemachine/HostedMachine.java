@@ -41,7 +41,11 @@ final class HostedMachine<C, R> {
     private final @Nullable Path directory;
     private final CallTracker calls;
     private final Context context = new Context();
+    private final InstanceRecord record;
     private ResultChecksums checksums;
+
+    /** Whether the instance has state from an earlier use, which {@link #restore} has not replaced yet. */
+    private boolean needsReset;
 
     /** The outcome of the last command. It is reused when consecutive commands return the same object. */
     private @Nullable CommandOutcome<R> last;
@@ -71,6 +75,8 @@ final class HostedMachine<C, R> {
         this.type = type;
         this.id = type.id();
         this.machine = machine;
+        this.record = InstanceRecord.of(machine);
+        this.needsReset = record.isUsed();
         this.checksums = new ResultChecksums(type.name());
     }
 
@@ -89,7 +95,9 @@ final class HostedMachine<C, R> {
                         "State " + spec.type()
                                 + " is a FileStateMachine. Register it with machineInDirectory(), and keep its files in the directory that the factory receives.");
             }
-            hosted.refreshDeadline();
+            if (!hosted.needsReset) {
+                hosted.refreshDeadline();
+            }
             return hosted;
         } catch (RuntimeException | Error e) {
             try {
@@ -123,6 +131,14 @@ final class HostedMachine<C, R> {
     /** Returns the call that has just thrown. */
     MachineCall lastCall() {
         return (MachineCall) calls.lastCall();
+    }
+
+    InstanceRecord record() {
+        return record;
+    }
+
+    boolean needsReset() {
+        return needsReset;
     }
 
     @Nullable Path directory() {
@@ -249,6 +265,7 @@ final class HostedMachine<C, R> {
             calls.moveTo(MachineCall.END_BATCH);
             throw new IllegalStateException("endBatch() has failed: " + batchFailure, batchFailure);
         }
+        record.markUsed();
         hasState = true;
         changes++;
         if (deadlineMs <= context.timeMs) {
@@ -273,6 +290,11 @@ final class HostedMachine<C, R> {
 
     /** @param isCheckpoint whether the state is in files, which the factory has already opened, and not in the stream */
     void restore(InputStream in, boolean isCheckpoint) throws IOException {
+        if (needsReset && directory != null) {
+            return; // the instance was closed, and its files are gone
+        }
+        record.markUsed();
+        needsReset = false;
         hasState = true;
         if (!isCheckpoint) {
             run(MachineCall.RESTORE, () -> machine.restore(in));

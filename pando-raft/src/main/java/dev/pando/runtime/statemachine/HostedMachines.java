@@ -96,7 +96,7 @@ final class HostedMachines {
                 .toList()
                 .forEach(this::discard);
         halts.all().stream()
-                .filter(halt -> halt.awaitsSnapshot() && halt.index() <= covered)
+                .filter(halt -> halt.awaitsSnapshot() && halt.minSnapshotIndex() <= covered)
                 .forEach(halt -> discard(halt.machine()));
         discardIfFilesWereRepaired();
         if (state != null && covered <= state.index() && discarded.isEmpty()) {
@@ -208,6 +208,7 @@ final class HostedMachines {
         replayFrom.clear();
 
         configuration = point.configuration().configuration();
+        loader.haltDiverged(point.index());
         create(id -> true, reader);
         AppliedState loaded = AppliedState.beginning();
         results = memory.newResultCache();
@@ -217,12 +218,14 @@ final class HostedMachines {
             results = loader.readResults(in, point);
             loader.restore(in, reader, id -> halts.of(id) == null);
         }
+        haltUsedInstances(point.index());
+        withholdWrongResults();
         state = loaded;
         isLoaded = true;
     }
 
     private void rebuildDiscarded(@Nullable FileSnapshotReader reader, SnapshotPoint point) throws IOException {
-        halts.end(halt -> discarded.contains(halt.machine()) && halt.index() <= point.index());
+        halts.end(halt -> discarded.contains(halt.machine()) && halt.minSnapshotIndex() <= point.index());
         for (int id : List.copyOf(discarded)) {
             recreate(id, reader);
         }
@@ -235,8 +238,38 @@ final class HostedMachines {
                     .forEach(result -> results.replace(result.session(), result.sequence(), result.encoded()));
             loader.restore(in, reader, id -> discarded.contains(id) || id == OperatorEntries.MACHINE);
         }
+        haltUsedInstances(point.index());
+        withholdWrongResults();
         discarded.forEach(id -> replay(id, point.index() + 1));
         discarded.clear();
+    }
+
+    private void adopt(HostedMachine<?, ?> machine) {
+        boolean isAcquired = lifecycle.acquire(machine);
+        if (isAcquired) {
+            byId.put(machine.id(), machine);
+        } else {
+            loader.haltAsUnusable(machine, resources.snapshotIndex(), InstanceRecord.SHARED);
+        }
+    }
+
+    /** Halts the state machines that the snapshot has not reset, because a replay would apply their entries twice. */
+    private void haltUsedInstances(long snapshotIndex) {
+        for (HostedMachine<?, ?> machine : sorted) {
+            if (machine.needsReset()) {
+                loader.haltAsUnusable(machine, snapshotIndex, InstanceRecord.USED);
+                remove(machine.id());
+            }
+        }
+        publishInstances();
+    }
+
+    /** Sends retries to another member while a state is wrong. The cache does not know which results came from it. */
+    void withholdWrongResults() {
+        halts.all().stream().filter(Halt::awaitsSnapshot).findFirst().ifPresent(halt -> {
+            byte[] outcome = halt.encodedOutcome();
+            results.all().forEach(result -> results.replace(result.session(), result.sequence(), outcome));
+        });
     }
 
     /** Creates a discarded state machine again. If its factory fails, it stays halted and the others continue. */
@@ -266,7 +299,7 @@ final class HostedMachines {
                 if (which.test(spec.type().id()) && !isExcluded(spec.type())) {
                     HostedMachine<?, ?> machine = loader.create(spec, reader);
                     if (machine != null) {
-                        byId.put(machine.id(), machine);
+                        adopt(machine);
                     }
                 }
             }
@@ -318,7 +351,7 @@ final class HostedMachines {
         publishInstances();
         for (RegisteredMachine<?, ?> spec : resources.config().options().machines()) {
             int id = spec.type().id();
-            if (byId.get(id) == null && !used.contains(id) && !isExcluded(spec.type())) {
+            if (byId.get(id) == null && halts.of(id) == null && !used.contains(id) && !isExcluded(spec.type())) {
                 discard(id);
             }
         }
@@ -350,7 +383,7 @@ final class HostedMachines {
     /** Makes a state machine catch up from an index, or records how far it has come. Ends at its halt, if it has one. */
     void replay(int id, long fromIndex) {
         Halt halt = halts.of(id);
-        if (state != null && fromIndex <= state.index() && (halt == null || fromIndex < halt.index())) {
+        if (state != null && fromIndex <= state.index() && (halt == null || fromIndex < halt.stopIndex())) {
             replayFrom.put(id, fromIndex);
         } else {
             replayFrom.remove(id);
@@ -374,7 +407,7 @@ final class HostedMachines {
 
     /** Returns whether every state machine is at the applied index or at its halt. */
     boolean isCaughtUp() {
-        return state != null && discarded.isEmpty() && replayFrom.isEmpty();
+        return state != null && discarded.isEmpty() && replayFrom.isEmpty() && !halts.isRecording();
     }
 
     /** Returns the instance with this id, or null if there is none. */

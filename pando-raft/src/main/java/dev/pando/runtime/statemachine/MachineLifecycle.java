@@ -30,6 +30,7 @@ final class MachineLifecycle {
     private final NodeResources resources;
     private final MachineDirectories directories;
     private final BooleanSupplier hasAllSuccessors;
+    private final InstanceRecord.Owner owner = new InstanceRecord.Owner();
     private final Set<MachineUse> uses = new LinkedHashSet<>();
 
     /** The instances that are out of service and not closed yet, by id. */
@@ -86,11 +87,17 @@ final class MachineLifecycle {
             close(id); // it may hold a lock that the factory needs
             return HostedMachine.create(spec, null, resources.loops().machineCalls);
         }
-        if ((previous != null && previous.machine() == next.machine()) || holds(spec.factory(), next)) {
+        boolean isPrevious = previous != null && previous.machine() == next.machine();
+        if (isPrevious || next.needsReset() || holds(spec.factory(), next)) {
             reused.add(id);
         }
         close(id);
         return next;
+    }
+
+    /** Reserves an instance until this member stops. Returns false if it is in use elsewhere. */
+    boolean acquire(HostedMachine<?, ?> machine) {
+        return machine.record().acquire(owner, machine.id());
     }
 
     /** Recognizes {@code () -> instance} without a second call, which the application could notice too. */
@@ -182,6 +189,7 @@ final class MachineLifecycle {
         whenUnused(() -> {
             List.copyOf(ending.keySet()).forEach(this::close);
             closeQuietly("The state machines' directory", directories::deleteAll);
+            owner.release();
             then.run();
         });
     }

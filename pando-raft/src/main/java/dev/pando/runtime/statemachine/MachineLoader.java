@@ -3,10 +3,10 @@ package dev.pando.runtime.statemachine;
 import dev.pando.InvalidDataException;
 import dev.pando.RegisteredMachine;
 import dev.pando.core.SnapshotPoint;
+import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
-import dev.pando.internal.format.RejectionMarks;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.snapshot.SnapshotCodec;
@@ -49,6 +49,34 @@ final class MachineLoader {
         }
     }
 
+    /** Halts a state machine whose instance cannot be used. The message keeps the failure that caused the rebuild. */
+    void haltAsUnusable(HostedMachine<?, ?> machine, long snapshotIndex, String reason) {
+        String name = machine.type().name();
+        String remedy = reason + ", and restart the member. No command is lost.";
+        Halt earlier = halts.of(machine.id());
+        if (earlier == null) {
+            String message = "State machine " + name + " is halted on this member, because " + remedy;
+            halts.add(new Halt(machine.id(), name, snapshotIndex + 1, Halt.Reason.NO_STATE, message, null));
+        } else if (earlier.reason() != Halt.Reason.NO_STATE) {
+            String message = Failures.sentence(earlier.message()) + " It cannot be rebuilt, because " + remedy;
+            halts.add(new Halt(machine.id(), name, earlier.index(), Halt.Reason.NO_STATE, message, earlier.cause()));
+        }
+    }
+
+    /** Halts the state machines that have diverged, unless the snapshot is a later copy from another member. */
+    void haltDiverged(long snapshotIndex) {
+        for (RegisteredMachine<?, ?> spec : resources.config().options().machines()) {
+            int id = spec.type().id();
+            Long index = resources.identity().wrongSnapshots().get(id);
+            if (index != null && snapshotIndex <= index && !machines.isRetired(id)) {
+                String name = spec.type().name();
+                String message = "State machine " + name + " is halted on this member, because it had diverged by entry "
+                        + index + ". " + Halt.REPAIR;
+                halts.add(new Halt(id, name, index, Halt.Reason.DIVERGED, message, null));
+            }
+        }
+    }
+
     ResultCache readResults(SnapshotCodec.Input in, SnapshotPoint point) throws IOException {
         if (!in.hasStateMachines()) {
             throw new InvalidDataException("The snapshot up to index " + point.index()
@@ -76,18 +104,16 @@ final class MachineLoader {
     private void restore(int id, String name, InputStream content, FileSnapshotReader reader) throws IOException {
         long index = reader.snapshot().point().index();
         HostedMachine<?, ?> machine = machines.get(id);
+        if (machine == null && halts.of(id) != null) {
+            return; // the halt says why there is no instance
+        }
         if (machine == null || !machine.type().name().equals(name)) {
             String message = "The snapshot up to index " + index + " contains " + machines.describeMissing(id, name);
             halts.add(new Halt(id, name, index, Halt.Reason.NO_STATE, message, null));
             return;
         }
         if (resources.identity().isSnapshotWrong(id, index)) {
-            String message = "State machine " + name + " is halted on this member, because it had diverged before the"
-                    + " member's snapshot was taken. Replace the member with an empty data directory, or "
-                    + RejectionMarks.WRONG_SNAPSHOT + " after entry " + index
-                    + ", so that the member can copy that snapshot.";
-            halts.add(new Halt(id, name, index + 1, Halt.Reason.WRONG_SNAPSHOT, message, null));
-            return;
+            return; // the state machine is halted as diverged
         }
         try {
             machine.restore(content, reader.checkpoints().hasCheckpointOf(id));

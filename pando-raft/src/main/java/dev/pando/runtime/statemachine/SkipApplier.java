@@ -42,7 +42,7 @@ final class SkipApplier {
     boolean canSkip(long target) {
         isWaiting = target > durableIndex
                 && halts.all().stream()
-                        .noneMatch(halt -> halt.index() == target && halt.isSkippable() && !halt.isStateWrong());
+                        .noneMatch(halt -> halt.index() == target && halt.isSkippable() && !halt.awaitsSnapshot());
         return !isWaiting;
     }
 
@@ -65,7 +65,7 @@ final class SkipApplier {
             rebuildFrom(target, requestIndex);
             return;
         }
-        if (!ended.isEmpty() && ended.stream().noneMatch(Halt::isStateWrong)) {
+        if (!ended.isEmpty() && ended.stream().noneMatch(Halt::awaitsSnapshot)) {
             ended.forEach(halt -> machines.resume(halt.machine(), target));
             return;
         }
@@ -87,9 +87,7 @@ final class SkipApplier {
         for (HostedMachine<?, ?> machine : machines.all()) {
             int id = machine.id();
             Halt halt = halts.of(id);
-            boolean hasPassed = halt == null
-                    || (halt.index() >= index
-                            && (halt.reason() == Halt.Reason.ENTRY || halt.reason() == Halt.Reason.DIVERGED));
+            boolean hasPassed = halt == null || (halt.index() >= index && halt.reason() == Halt.Reason.ENTRY);
             if (!hasPassed || (entry != null && entry.machine() != id)) {
                 continue;
             }
@@ -99,6 +97,7 @@ final class SkipApplier {
                                 + " and taken a snapshot. It resumes once it has copied the snapshot of a healthy leader. If all"
                                 + " members halt here, none of them skipped it: skip entry " + requestIndex + ".";
                 halts.add(new Halt(id, machine.type().name(), requestIndex, Halt.Reason.LATE_SKIP, message, null));
+                machines.withholdWrongResults();
             } else {
                 halts.end(later -> later.machine() == id); // the entry may have caused it
                 machines.discard(id);

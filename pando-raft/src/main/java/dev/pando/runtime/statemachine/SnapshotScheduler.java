@@ -144,7 +144,7 @@ public final class SnapshotScheduler {
 
     /** Checks periodically, because a snapshot can become due by age while nothing is applied. */
     void scheduleCheck() {
-        long intervalNanos = Math.max(CHECK_INTERVAL_NANOS, quiesces ? idleNanos / IDLE_CHECK_DIVISOR : 0);
+        long intervalNanos = Math.max(CHECK_INTERVAL_NANOS, quiesces && !halts.isAnyStateWrong() ? idleNanos / IDLE_CHECK_DIVISOR : 0);
         EventLoop.Timer timer = loop.schedule(intervalNanos, () -> {
             if (!machines.isStopped()) {
                 idleNanos += intervalNanos;
@@ -165,12 +165,12 @@ public final class SnapshotScheduler {
     private boolean canFallDue() {
         return requestedIndex >= 0
                 || skipIndex > coveredIndex()
-                || isCopyAwaited()
+                || halts.isAnyStateWrong()
                 || (policy instanceof SizePolicy size ? logBytes >= size.minBytes() : entries > 0);
     }
 
     /** Returns to one check per second. */
-    private void resumeChecks() {
+    void resumeChecks() {
         idleNanos = 0;
         if (slowCheck != null) {
             slowCheck.cancel();
@@ -319,15 +319,11 @@ public final class SnapshotScheduler {
     /** A halted member cannot take a snapshot, so it compacts its log with the leader's. */
     private void copyIfDue() {
         List<Halt> current = halts.all();
-
-        if (!current.isEmpty() && (isCopyAwaited() || (entries > 0 && isDueDespiteHalt(1, age())))) {
-            long minIndex = Math.max(coveredIndex() + 1, current.get(0).index());
+        long neededIndex = halts.neededSnapshotIndex();
+        if (!current.isEmpty() && (neededIndex != 0 || (entries > 0 && isDueDespiteHalt(1, age())))) {
+            long minIndex = Math.max(coveredIndex() + 1, Math.max(neededIndex, current.get(0).index()));
             node.loop().execute(() -> copier.accept(minIndex));
         }
-    }
-
-    private boolean isCopyAwaited() {
-        return halts.all().stream().anyMatch(Halt::awaitsSnapshot);
     }
 
     private boolean isDueDespiteHalt(int divisor, Duration age) {

@@ -11,13 +11,11 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.fleet.metadata.Progress;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
-import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.append.CommandResultSource;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.catalog.MachineProgress;
 import dev.pando.runtime.context.CorruptionListener;
-import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.divergence.DivergenceDetector;
@@ -60,7 +58,7 @@ public final class StateMachineRunner
                 PressureCompaction.Machines {
     private final NodeContext node;
     private final NodeResources resources;
-    private final IdentityStore identity;
+    private final DivergenceHalts divergences;
     private final CorruptionListener corruption;
     private final EventLoop loop;
     private final HostedMachines machines;
@@ -98,7 +96,6 @@ public final class StateMachineRunner
         this.replayIndex = resources.store().lastIndex();
         this.node = node;
         this.resources = resources;
-        this.identity = resources.identity();
         this.corruption = corruption;
         this.loop = resources.loops().machines;
         this.halts = new HaltController(node, monitor);
@@ -110,6 +107,7 @@ public final class StateMachineRunner
         this.reader = new MachineReader(resources, machines, halts, indexWaiters);
         this.snapshots = new SnapshotScheduler(
                 node, resources, compactor, machines, halts, indexWaiters, snapshotCopier, this::isReplaying);
+        this.divergences = new DivergenceHalts(resources, machines, halts, snapshots, this::recover);
         this.skips = new SkipApplier(resources, machines, halts, snapshots);
         this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots);
         this.dispatcher = new EntryDispatcher(
@@ -251,11 +249,14 @@ public final class StateMachineRunner
         return null;
     }
 
-    /** Returns whether the current snapshot is known to hold a wrong state. */
+    /** Returns whether the current snapshot may hold a state that is known to be wrong. */
     public boolean isSnapshotWrong() {
-        return halts.all().stream()
-                .anyMatch(halt ->
-                        halt.awaitsSnapshot() || identity.isSnapshotWrong(halt.machine(), snapshots.coveredIndex()));
+        return divergences.isSnapshotWrong();
+    }
+
+    @Override
+    public long neededSnapshotIndex() {
+        return halts.neededSnapshotIndex();
     }
 
     @Override
@@ -303,23 +304,8 @@ public final class StateMachineRunner
     }
 
     @Override
-    public void diverged(ResultChecksums instance, long fromIndex, String message) {
-        int id = MachineIds.of(instance.machine());
-        HostedMachine<?, ?> machine = machines.get(id);
-        Halt halt = halts.of(id);
-        AppliedState state = machines.state();
-        if (machine != null
-                && machine.checksums() == instance
-                && state != null
-                && machines.isCaughtUp()
-                && (halt == null || !halt.isStateWrong())) {
-            long snapshotIndex = snapshots.latestIndex();
-            if (snapshotIndex >= fromIndex) {
-                node.loop().execute(() -> identity.snapshotIsWrong(id, snapshotIndex));
-            }
-            halts.add(new Halt(id, instance.machine(), state.index(), Halt.Reason.DIVERGED, message, null));
-            progressed(state);
-        }
+    public void diverged(ResultChecksums instance, String message) {
+        divergences.halt(instance, message);
     }
 
     @Override
@@ -409,6 +395,9 @@ public final class StateMachineRunner
         isRestoring = true;
         reader.onRestore();
         closeFeed();
+        if (halts.isRecording()) {
+            return; // called again when the record is on disk
+        }
         try {
             if (machines.recover()) {
                 snapshots.reset();

@@ -285,6 +285,15 @@ public record Identity(
     public Identity withWrongSnapshot(int machine, long index) {
         Map<Integer, Long> wrong = new TreeMap<>(wrongSnapshots);
         wrong.put(machine, index);
+        return withWrongSnapshots(wrong);
+    }
+
+    /**
+     * Returns a copy with other {@link #wrongSnapshots}.
+     *
+     * @since 0.4
+     */
+    public Identity withWrongSnapshots(Map<Integer, Long> wrong) {
         return new Identity(
                 member,
                 cluster,

@@ -69,7 +69,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"THROWS", "DIVERGES", "CANNOT_RESTORE"})
+    @EnumSource(names = {"THROWS", "CANNOT_RESTORE"})
     void unhealthyMemberWinsTheElectionIfItMustAndThenTransfersOnce(Build build) {
         deploy(third, options -> build.apply(options).priority(9));
         long before = term();
@@ -176,6 +176,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
     @Test
     void divergedMemberServesNeitherItsSnapshotNorABackup() {
         deploy(third, Build.DIVERGES);
+        third.stallSnapshotsFor(60_000_000_000L); // delays the repair
         Requester backup = Requester.sendFrom(cluster.machine(), third, new Packet.ExportOpen(1, true));
         second.kill();
         cluster.runFor(2_000);

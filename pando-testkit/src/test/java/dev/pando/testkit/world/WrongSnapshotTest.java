@@ -4,11 +4,16 @@ import static dev.pando.testkit.world.JournalMachine.A;
 import static dev.pando.testkit.world.JournalMachine.B;
 import static dev.pando.testkit.world.JournalMachine.read;
 import static dev.pando.testkit.world.JournalMachine.states;
+import static dev.pando.testkit.world.JournalMachine.status;
 import static dev.pando.testkit.world.JournalMachine.submit;
 import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.ClientSession;
+import dev.pando.Consistency;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.transport.Packet;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -37,23 +42,83 @@ final class WrongSnapshotTest extends BuildsScenario {
                 .isIn("1", "failed");
     }
 
-    @Test
-    void restartDoesNotMakeADivergedMemberServeItsState() {
+    /** Makes the third member diverge, and returns as soon as it reports its halt. */
+    private void diverge() {
         cluster.restart(third, Build.DIVERGES);
         cluster.runFor(3_000);
-        cluster.await(submit(third, A, "1"));
-        cluster.await(member(third).compactAsync());
-        cluster.runFor(30_000);
-        assertThat(states(third)).contains("a halted");
+        cluster.await(submit(first, A, "1"));
+        awaitHalt();
+    }
 
-        cluster.restart(third, Build.USUAL);
-        cluster.runFor(30_000);
+    private void awaitHalt() {
+        cluster.runUntil(() -> status(third).haltedIndex() != 0, 5_000, "the halt");
+    }
 
-        assertThat(cluster.failureOf(read(third, A))).hasMessageContaining("had diverged");
+    private void awaitRepair(long timeoutMs) {
+        cluster.runUntil(() -> status(third).haltedIndex() == 0, timeoutMs, "the repair");
+    }
 
-        cluster.await(submit(first, B, "x"));
-        cluster.await(member(first).compactAsync());
+    @Test
+    void crashAtTheHaltDoesNotMakeADivergedMemberServeItsState() {
+        diverge();
+        all.forEach(SimulatedMachine::kill);
+
+        cluster.restart(third, Build.DIVERGES);
         cluster.runFor(3_000);
+        Requester backup = Requester.sendFrom(cluster.machine(), third, new Packet.ExportOpen(1, true));
+        cluster.runFor(1_000);
+
+        assertThat(cluster.failureOf(member(third).machine(A).readAsync("", Consistency.LOCAL)))
+                .hasMessageContaining("had diverged");
+        assertThat(backup.responses().toString()).contains("has diverged");
+        cluster.restart(first, Build.USUAL);
+        awaitRepair(20_000);
+        assertThat(cluster.await(read(third, A))).isEqualTo("1");
+    }
+
+    @Test
+    void idleClusterRepairsAMemberAndWaitsLongerTheNextTime() {
+        diverge();
+        awaitRepair(10_000);
+        assertThat(cluster.await(read(third, A))).isEqualTo("1");
+
+        cluster.await(submit(first, A, "1"));
+        awaitHalt();
+        cluster.runFor(15_000);
+
+        assertThat(states(third)).containsExactly("a halted", "b running");
+        awaitRepair(10_000);
+        cluster.restart(third, Build.USUAL);
+        assertThat(cluster.await(read(third, A))).isEqualTo("2");
+    }
+
+    @Test
+    void retryGetsNoCachedResultOfTheWrongState() {
+        cluster.restart(third, Build.DIVERGES);
+        cluster.runFor(3_000);
+        ClientSession session = cluster.await(member(first).openClientSession(Duration.ofMinutes(10)));
+        cluster.await(session.machine(A, 1).submitAsync("1"));
+        awaitHalt();
+        ClientSession onThird = member(third).clientSession(session.id());
+
+        assertThat(outcome(onThird.machine(A, 1).submitAsync("1"))).isIn("failed", "1");
+        awaitRepair(10_000);
+        assertThat(outcome(onThird.machine(A, 1).submitAsync("1"))).isEqualTo("1");
+    }
+
+    @Test
+    void divergedMemberNeitherOutvotesACorrectOneNorCopiesADisputedLeader() {
+        diverge();
+
+        cluster.restart(second, Build.DIVERGES);
+        cluster.runFor(2_000);
+        cluster.await(member(second).transferLeadershipAsync(id(second)));
+        cluster.runFor(30_000);
+
+        assertThat(cluster.await(read(first, A))).isEqualTo("1");
+        assertThat(states(third)).contains("a halted");
+        cluster.restart(second, Build.USUAL);
+        awaitRepair(20_000);
         assertThat(cluster.await(read(third, A))).isEqualTo("1");
     }
 }

@@ -1,0 +1,86 @@
+package dev.pando.runtime.repair;
+
+import dev.pando.core.entry.Proposal;
+import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.divergence.DivergenceDetector;
+import dev.pando.runtime.metrics.StatusPoller;
+import dev.pando.runtime.repair.HaltedCompaction;
+import dev.pando.runtime.statemachine.StateMachineRunner;
+import dev.pando.transport.Packet;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets a member whose state is wrong a snapshot to copy. The member states in its status which index it needs, a healthy
+ * leader takes that snapshot, and {@link HaltedCompaction} copies it. No state is copied from a leader that a voter
+ * contradicts, because the copy would decide the dispute. Runs on the node's event loop.
+ */
+public final class StateRepair {
+    private static final String NEEDED_SNAPSHOT = "health.neededSnapshot";
+    private static final String WRONG_STATE = "health.wrongState";
+    private static final String DISPUTED = "health.disputed";
+
+    /** Limits the attempts of a leader whose snapshots fail. */
+    private static final long RETRY_NANOS = 5_000_000_000L;
+
+    private final NodeContext node;
+    private final StatusPoller poller;
+    private final StateMachineRunner machines;
+    private final DivergenceDetector divergence;
+
+    private long retryAtNanos;
+
+    public StateRepair(
+            NodeContext node, StatusPoller poller, StateMachineRunner machines, DivergenceDetector divergence) {
+        this.node = node;
+        this.poller = poller;
+        this.machines = machines;
+        this.divergence = divergence;
+        this.retryAtNanos = node.loop().nanoTime();
+    }
+
+    /** Adds this member's part in a repair to the metrics of its status. */
+    public void addMetrics(Map<String, Long> metrics) {
+        long neededIndex = machines.neededSnapshotIndex();
+        if (neededIndex != 0) {
+            metrics.put(NEEDED_SNAPSHOT, neededIndex);
+        }
+        if (machines.isSnapshotWrong()) {
+            metrics.put(WRONG_STATE, 1L);
+        }
+        if (node.isLeader() && isDisputed()) {
+            metrics.put(DISPUTED, 1L);
+        }
+    }
+
+    /** Takes the snapshot that a follower's new status asks for. */
+    public void onStatusOf(MemberId follower) {
+        long neededIndex = metric(poller.of(follower), NEEDED_SNAPSHOT);
+        long now = node.loop().nanoTime();
+        if (neededIndex == 0 || !node.isLeader() || now - retryAtNanos < 0 || !machines.canSnapshot() || isDisputed()) {
+            return;
+        }
+        if (node.core().lastIndex() + 1 == neededIndex) {
+            node.propose(Proposal.noop()); // an idle log would never reach the index
+        }
+        boolean isRequested = machines.snapshots().request(neededIndex);
+        if (isRequested) {
+            retryAtNanos = now + RETRY_NANOS;
+        }
+    }
+
+    /** Returns whether this member may copy the leader's snapshot. */
+    public boolean mayCopy() {
+        return !machines.isSnapshotWrong() || metric(poller.ofLeader(), DISPUTED) == 0;
+    }
+
+    private boolean isDisputed() {
+        return divergence.contradicting().stream()
+                .anyMatch(member -> node.configuration().isVoter(member) && metric(poller.of(member), WRONG_STATE) == 0);
+    }
+
+    private static long metric(Packet.@Nullable StatusReply status, String name) {
+        return status == null ? 0 : status.vitals().figures().getOrDefault(name, 0L);
+    }
+}

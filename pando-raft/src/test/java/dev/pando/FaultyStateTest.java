@@ -1,0 +1,165 @@
+package dev.pando;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.runtime.bootstrap.LocalRecovery;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Instances that a factory returns again, and diverged data, on real sockets and files. */
+@Tag("real-clock")
+@Tag("slow")
+final class FaultyStateTest {
+    private static final MachineType<Long, Long> SUM = new MachineType<>("sum", Codec.longs(), Codec.longs());
+    private static final String ANY = "127.0.0.1:0";
+
+    private final Sum bean = new Sum(0);
+
+    @TempDir
+    private Path dir;
+
+    /** Throws after it has added a negative number. */
+    private static final class Sum implements StateMachine<Long, Long> {
+        private long sum;
+
+        Sum(long initial) {
+            sum = initial;
+        }
+
+        @Override
+        public Long apply(CommandContext context, Long number) {
+            sum += number;
+            if (number < 0) {
+                throw new IllegalStateException("a bug");
+            }
+            return sum;
+        }
+
+        @Override
+        public Long query(Long unused) {
+            return sum;
+        }
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            new DataOutputStream(out).writeLong(sum);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            sum = new DataInputStream(in).readLong();
+        }
+    }
+
+    private RaftOptions bare(String name) {
+        return TestOptions.realClock().segmentBytes(64 << 10).dataDir(dir.resolve(name));
+    }
+
+    private RaftOptions held(String name) {
+        return bare(name).machine(SUM, () -> bean);
+    }
+
+    private RaftOptions fresh(String name, long initial) {
+        return bare(name).machine(SUM, () -> new Sum(initial));
+    }
+
+    private static long poison(Member member) {
+        assertThatThrownBy(() -> member.machine(SUM).submit(-1L)).isInstanceOf(MachineHaltedException.class);
+        return member.status().machines().orElseThrow().haltedIndex();
+    }
+
+    private static void assertHalted(Member member, String... reasons) {
+        assertThatThrownBy(() -> member.machine(SUM).read(0L, Consistency.LOCAL))
+                .isInstanceOf(MachineHaltedException.class)
+                .hasMessageContainingAll(reasons);
+    }
+
+    @Test
+    void usedInstanceWithoutASnapshotStaysHaltedAndSaysWhy() {
+        try (Member member = held("a").start(ANY)) {
+            member.machine(SUM).submit(100L);
+            long index = poison(member);
+
+            assertHalted(member, "a bug", "already applied entries");
+            assertThatThrownBy(() -> member.skip(index)).isInstanceOf(IllegalArgumentException.class);
+            assertThat(bean.sum).isEqualTo(99);
+        }
+    }
+
+    @Test
+    void snapshotResetsAUsedInstanceAfterAHaltAndARestart() {
+        try (Member member = held("a").start(ANY)) {
+            member.machine(SUM).submit(100L);
+            member.compactAsync().join();
+            member.machine(SUM).submit(100L);
+            member.skip(poison(member));
+            assertThat(member.machine(SUM).submit(1L)).isEqualTo(201);
+        }
+        try (Member member = held("a").resume(ANY)) {
+            assertThat(member.machine(SUM).read(0L)).isEqualTo(201);
+        }
+    }
+
+    @Test
+    void snapshotThatLacksTheStateMachineDoesNotResetItForAResumedMember() {
+        MachineType<Long, Long> other = new MachineType<>("other", Codec.longs(), Codec.longs());
+        RaftOptions options = held("a").machine(other, () -> new Sum(0));
+        try (Member member = options.start(ANY)) {
+            member.machine(other).submit(1L);
+            member.compactAsync().join();
+            member.machine(SUM).submit(100L);
+        }
+        try (Member member = options.resume(ANY)) {
+            assertThat(member.machine(other).read(0L)).isOne();
+            assertHalted(member, "already applied entries");
+            assertThat(bean.sum).isEqualTo(100);
+        }
+    }
+
+    @Test
+    void instanceThatTwoGroupsShareServesOnlyTheFirst() {
+        try (Host host = bare("host").host(ANY, name -> TestOptions.realClock().machine(SUM, () -> bean))) {
+            Member first = host.start("first");
+            first.machine(SUM).submit(100L);
+            Member second = host.start("second");
+
+            assertThatThrownBy(() -> second.machine(SUM).submit(1L)).hasMessageContaining("another member, group");
+            assertThat(first.machine(SUM).read(0L)).isEqualTo(100);
+        }
+    }
+
+    @Test
+    void divergedDataIsRecoveredOnlyIfTheOperatorAcceptsIt() {
+        try (Member first = fresh("a", 0).start(ANY);
+                Member second = fresh("b", 0).join(ANY, first.self().address());
+                Member odd = fresh("c", 7).join(ANY, first.self().address())) {
+            CompletableFuture<Void> halted = new CompletableFuture<>();
+            odd.onEvent(event -> {
+                if (event.kind() == MemberEvent.Kind.FAILURE) {
+                    halted.complete(null);
+                }
+            });
+            second.machine(SUM).submit(100L);
+            halted.join();
+        }
+
+        try (Recovery recovery = LocalRecovery.open(bare("c"))) {
+            assertThat(recovery.divergedMachines()).containsExactly("sum");
+            assertThatThrownBy(recovery::run).hasMessageContaining("has diverged");
+            recovery.acceptDivergedState();
+            recovery.run();
+        }
+        try (Member recovered = fresh("c", 7).resume(ANY)) {
+            assertThat(recovered.machine(SUM).read(0L)).isEqualTo(107);
+        }
+    }
+}
