@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pando.internal.format.Checksums;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.Objects;
+import java.util.function.ToIntFunction;
 
 /**
  * Converts values to and from bytes. Encoded values are stored in the log and in snapshots, so every later version of
@@ -64,6 +66,25 @@ public interface Codec<T> {
      */
     default int requiredProtocolLevel(T command) {
         return 1;
+    }
+
+    /**
+     * Returns the state machine's {@linkplain MachineType#withVersion version} that introduced a command; 0 by default.
+     * Until that version is active, submitting the command fails with {@link NotDoneException}.
+     *
+     * @since 0.4
+     */
+    default int requiredVersion(T command) {
+        return 0;
+    }
+
+    /**
+     * Returns a codec for commands that is like this one, but takes {@link #requiredVersion} from a function.
+     *
+     * @since 0.4
+     */
+    default Codec<T> withRequiredVersion(ToIntFunction<? super T> versionOf) {
+        return new VersionedCodec<>(this, Objects.requireNonNull(versionOf, "versionOf"));
     }
 
     /**

@@ -31,8 +31,21 @@ public interface CommandContext {
     /**
      * Returns a random generator for this command. Anyone who knows the log can predict its output, so do not use it
      * for secrets.
+     *
+     * <p>From protocol level 4 on, each command, deadline, state machine and cluster has an independent sequence, which
+     * is the same on every JDK. Below that level the sequences overlap, so they are unfit for ids.
      */
     RandomGenerator random();
+
+    /**
+     * Returns the state machine's {@linkplain MachineType#withVersion version} that is active at this entry, also when
+     * the entry is replayed. It never decreases along the log, may skip numbers, and never exceeds the declared version.
+     *
+     * @since 0.4
+     */
+    default int version() {
+        return 0;
+    }
 
     /**
      * Returns a number that identifies the client or the run of a member that submitted the command, for as long as its

@@ -13,10 +13,11 @@ import java.util.Objects;
  * @param kind what sort of state machine this is, such as {@code "ledger"}; up to 100 characters, or empty to state
  *     none. The cluster records it with the name, and rejects members and calls that state another kind for that name.
  *     Kinds that start with {@code pando/} belong to Pando's recipes
+ * @param version the highest version of the state machine that this code implements; see {@link #withVersion}
  * @apiNote Application API.
  * @since 0.1
  */
-public record MachineType<C, R>(String name, Codec<C> commands, Codec<R> results, String kind) {
+public record MachineType<C, R>(String name, Codec<C> commands, Codec<R> results, String kind, int version) {
     private static final int MAX_NAME = 100;
 
     public MachineType {
@@ -32,11 +33,32 @@ public record MachineType<C, R>(String name, Codec<C> commands, Codec<R> results
             throw new IllegalArgumentException(
                     "A state machine kind must have at most " + MAX_NAME + " characters, but was '" + kind + "'.");
         }
+        if (version < 0) {
+            throw new IllegalArgumentException("A state machine version must be 0 or more, but was " + version + ".");
+        }
+    }
+
+    /** Creates a type at version 0. */
+    public MachineType(String name, Codec<C> commands, Codec<R> results, String kind) {
+        this(name, commands, results, kind, 0);
     }
 
     /** Creates a type that states no kind. */
     public MachineType(String name, Codec<C> commands, Codec<R> results) {
         this(name, commands, results, "");
+    }
+
+    /**
+     * Returns a copy that declares the highest version of the state machine that this code implements; 0 by default.
+     * Raise it in each release that adds a command or changes what a command does.
+     *
+     * <p>Once every member supports a version, the cluster activates it at one log index, and rejects older code from
+     * then on. The code must still apply earlier entries as it did before: see {@link CommandContext#version}.
+     *
+     * @since 0.4
+     */
+    public MachineType<C, R> withVersion(int version) {
+        return new MachineType<>(name, commands, results, kind, version);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.pando;
 
+import dev.pando.core.membership.MemberId;
 import java.util.List;
 
 /**
@@ -38,7 +39,31 @@ public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble
      *     {@code retired}
      * @param haltedIndex the index of the entry that it could not apply, or 0 if it is not halted
      * @param trouble the reason for the halt, or empty if it is not halted
+     * @param versions its supported and active versions
      * @since 0.2
      */
-    public record MachineStatus(String name, String kind, String state, long haltedIndex, String trouble) {}
+    public record MachineStatus(String name, String kind, String state, long haltedIndex, String trouble, Versions versions) {
+        /** Creates the status of a state machine that declares no version. */
+        public MachineStatus(String name, String kind, String state, long haltedIndex, String trouble) {
+            this(name, kind, state, haltedIndex, trouble, Versions.NONE);
+        }
+    }
+
+    /**
+     * The {@linkplain MachineType#withVersion versions} of one state machine, as one member knows them.
+     *
+     * @param supported the version that the member's code declares
+     * @param active the version that the cluster has committed
+     * @param awaited the members that keep the supported version from becoming active: they run older code, are
+     *     unreachable, or are held below protocol level 4
+     * @since 0.4
+     */
+    public record Versions(int supported, int active, List<MemberId> awaited) {
+        /** The versions of a state machine that declares none. */
+        public static final Versions NONE = new Versions(0, 0, List.of());
+
+        public Versions {
+            awaited = List.copyOf(awaited);
+        }
+    }
 }

@@ -469,11 +469,12 @@ public final class RaftOptions {
 
     /**
      * Caps the cluster's protocol level so that members can still be downgraded: at least 1, no cap by default. The
-     * level rises irreversibly once all members support it, beyond 2 only for a command that needs it; a capped member
+     * level rises irreversibly once all members support it, beyond 2 only if a command or state machine needs it;
+     * a capped member
      * reports no support above {@code level}. One capped member holds back the whole cluster for as long as it is a
      * member. Set the option when upgrading that member, before the last member is upgraded, and resume the member
-     * without it to lift the cap. A new cluster starts at level 2, so cap its first member if
-     * version 0.1 must join. {@link Status#protocolLevel} reports the current level.
+     * without it to lift the cap. A new cluster starts at level 2, or at 4 if it has a state machine other than a
+     * recipe, so cap its first member if an older version of Pando must join. {@link Status#protocolLevel} reports the current level.
      */
     public RaftOptions maxProtocolLevel(int level) {
         require(level >= ProtocolLevel.LOWEST, "The maximum protocol level must be at least 1, but was " + level + ".");

@@ -120,7 +120,7 @@ final class ClientEngine implements FailoverConnection.Owner {
                 completer,
                 sessionTtlMs,
                 !addresses.isOfGroup(),
-                requests::committedLevel);
+                requests::committedStatus);
         this.affinity =
                 addresses.isOfGroup() ? new LeaderAffinity(loop, transport, connection, appender, requests) : null;
         addresses.onLookupFailure(this::abandonCalls);

@@ -98,10 +98,12 @@ public final class StatusPackets {
 
     private static Packet.MachineStatus packet(MachinesStatus.MachineStatus status) {
         return new Packet.MachineStatus(
-                new Packet.MachineRef(status.name(), status.kind()),
+                new Packet.MachineRef(status.name(), status.kind(), status.versions().supported()),
                 status.state(),
                 status.haltedIndex(),
-                status.trouble());
+                status.trouble(),
+                status.versions().active(),
+                status.versions().awaited());
     }
 
     private static Packet.MemberEvent packet(MemberEvent event) {
@@ -199,7 +201,8 @@ public final class StatusPackets {
                 status.machine().kind(),
                 status.state(),
                 status.haltedIndex(),
-                status.trouble());
+                status.trouble(),
+                new MachinesStatus.Versions(status.machine().version(), status.activeVersion(), status.awaited()));
     }
 
     /** Converts the events, dropping kinds that this version does not know. */

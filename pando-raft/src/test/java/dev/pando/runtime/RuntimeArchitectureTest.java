@@ -38,7 +38,7 @@ final class RuntimeArchitectureTest {
         usesBaseAnd("peer");
         usesBaseAnd("log");
         usesBaseAnd("session");
-        usesBaseAnd("catalog");
+        usesBaseAnd("catalog", "peer");
         usesBaseAnd("append", "peer", "session", "catalog");
         usesBaseAnd("snapshot", "log", "session");
         usesBaseAnd("divergence", "peer");

@@ -57,13 +57,19 @@ public sealed interface Packet {
      * A state machine's name and kind, as a member has registered it or a client means it.
      *
      * @param kind empty if the state machine's type states none
+     * @param version the highest version that the member supports; 0 in a client's call. Needs protocol level 4 unless 0
      */
-    record MachineRef(String name, String kind) {
+    record MachineRef(String name, String kind, int version) {
         /** The target of a raw append whose sender understands a {@link CommandResults} that rejects it. */
         public static final MachineRef RAW = new MachineRef("", "");
 
         /** The most state machines in one packet. Their ids are distinct and have 16 bits. */
         public static final int MAX_MACHINES = 0xffff;
+
+        /** Creates a reference at version 0. */
+        public MachineRef(String name, String kind) {
+            this(name, kind, 0);
+        }
     }
 
     /**
@@ -443,6 +449,11 @@ public sealed interface Packet {
                     all == null ? null : new MachinesStatus(all.appliedIndex(), all.haltedIndex(), all.trouble()));
         }
 
+        /** Returns a copy with another status of the state machines. */
+        public StatusReply withMachines(MachinesStatus others) {
+            return with(requestId, others);
+        }
+
         public StatusReply withEvents(List<MemberEvent> events) {
             return with(requestId, machines, new Vitals(vitals.figures(), events));
         }
@@ -523,8 +534,16 @@ public sealed interface Packet {
      * @param state {@code running}, {@code pending}, {@code halted} or {@code retired}
      * @param haltedIndex the entry that it could not apply, or 0
      * @param trouble why it could not apply that entry; empty if there is no such entry
+     * @param activeVersion the committed version. Needs protocol level 4 unless it is 0
+     * @param awaited the members that hold back the sender's version. Needs protocol level 4 unless it is empty
      */
-    record MachineStatus(MachineRef machine, String state, long haltedIndex, String trouble) {}
+    record MachineStatus(
+            MachineRef machine, String state, long haltedIndex, String trouble, int activeVersion, List<MemberId> awaited) {
+        /** Creates a status at version 0. */
+        public MachineStatus(MachineRef machine, String state, long haltedIndex, String trouble) {
+            this(machine, state, haltedIndex, trouble, 0, List.of());
+        }
+    }
 
     /**
      * The status of one member.

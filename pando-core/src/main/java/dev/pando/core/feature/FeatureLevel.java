@@ -60,6 +60,9 @@ public final class FeatureLevel {
     /** A fleet's metadata group records deletions, recoveries and lost hosts. */
     public static final int FLEET_LEDGER = 4;
 
+    /** The catalog records each state machine's active version and random seed, and members state their versions. */
+    public static final int MACHINE_VERSIONS = 4;
+
     /** Part of every message that rejects a member whose level is too low. Not all of them have a code. */
     public static final String REACHED = " has reached protocol level ";
 

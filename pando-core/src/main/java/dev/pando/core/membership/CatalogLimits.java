@@ -17,7 +17,7 @@ public final class CatalogLimits {
     /** The most state machines, including retired ones. */
     public static final int MAX_MACHINES = 4_096;
 
-    /** The most bytes that the encoded entries take. */
+    /** The most bytes that the encoded entries take, not counting their versions and seeds. */
     public static final int MAX_BYTES = 512 << 10;
 
     /** The encoded size of an entry whose name and kind are empty. */

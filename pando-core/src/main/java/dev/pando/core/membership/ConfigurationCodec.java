@@ -46,7 +46,7 @@ final class ConfigurationCodec {
             out.putShort((short) configuration.machines().size());
             for (CatalogEntry machine : configuration.machines()) {
                 putText(out, machine.name());
-                putText(out, machine.kind());
+                putText(out, KindField.encode(machine, configuration.level()));
                 out.put((byte) (machine.isRetired() ? 1 : 0));
             }
         }
@@ -68,7 +68,7 @@ final class ConfigurationCodec {
             }
         }
         for (CatalogEntry machine : machines) {
-            length += maxLength(machine.name()) + maxLength(machine.kind()) + 1;
+            length += maxLength(machine.name()) + maxLength(machine.kind()) + KindField.SUFFIX_BYTES + 1;
         }
         return length;
     }
@@ -99,7 +99,7 @@ final class ConfigurationCodec {
                     servers(in),
                     format == WITHOUT_REPLICAS ? List.of() : servers(in),
                     level,
-                    format == WITH_MACHINES ? machines(in) : List.of());
+                    format == WITH_MACHINES ? machines(in, level) : List.of());
             if (in.hasRemaining()) {
                 throw new IllegalArgumentException(
                         "The encoded cluster configuration has " + in.remaining() + " trailing bytes.");
@@ -128,11 +128,13 @@ final class ConfigurationCodec {
         return servers;
     }
 
-    private static List<CatalogEntry> machines(ByteBuffer in) {
+    private static List<CatalogEntry> machines(ByteBuffer in, int level) {
         List<CatalogEntry> machines = new ArrayList<>();
         for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
-            machines.add(
-                    new CatalogEntry(text(in, "state machine name"), text(in, "state machine kind"), in.get() != 0));
+            String name = text(in, "state machine name");
+            String kind = text(in, "state machine kind");
+            boolean isRetired = in.get() != 0;
+            machines.add(KindField.decode(name, kind, isRetired, level));
         }
         return machines;
     }

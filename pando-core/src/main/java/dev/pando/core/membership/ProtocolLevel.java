@@ -21,7 +21,7 @@ public final class ProtocolLevel {
     /** A released alias, like {@link #MACHINE_CATALOG}. */
     public static final int LEASE_FREE_REQUESTS = FeatureLevel.LEASE_FREE_REQUESTS;
 
-    /** The highest level that a cluster reaches by itself. Only a command or checkpoints raise it further. */
+    /** The level that every cluster reaches by itself. A command or an application's state machine raises it further. */
     public static final int AUTOMATIC = 2;
 
     /** The highest level that this release supports. */

@@ -8,9 +8,7 @@ import dev.pando.RaftException;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.command.CommandOutcome;
-import dev.pando.internal.command.Commands;
 import dev.pando.internal.command.InflightWindow;
 import dev.pando.internal.command.ResultChunks;
 import dev.pando.internal.command.SendQueue;
@@ -23,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +56,7 @@ public final class ClientAppender {
     private final SessionKeepAlive keepAlive;
     private final RetryPacer pacer;
     private final HaltFailover halts;
-    private final Consumer<IntConsumer> levelFetcher;
+    private final Consumer<Consumer<Packet.@Nullable StatusReply>> levelFetcher;
     private final CommandLimit commands = new CommandLimit();
     private final ResultChunks chunks = new ResultChunks();
 
@@ -75,8 +72,8 @@ public final class ClientAppender {
     /** Set while a rejected session waits for late responses. */
     private EventLoop.@Nullable Timer settleTimer;
 
-    /** The highest protocol level that the cluster was seen at. A command that needs more waits for a new reading. */
-    private int knownLevel = ProtocolLevel.LOWEST;
+    /** A command that needs more than this waits for a new reading. */
+    private final KnownVersions known = new KnownVersions();
 
     private boolean isFetchingLevel;
     private boolean isHoldingNewAppends;
@@ -88,7 +85,7 @@ public final class ClientAppender {
      * @param requestIds supplies request ids that are unique on the connection
      * @param ttlMs how long the session may be idle before it expires, in replicated time
      * @param renewsIdleSession if false, an idle session is closed instead of renewed, so that its group can quiesce
-     * @param levelFetcher asks a member for the cluster's protocol level, until one responds or the client is closed
+     * @param levelFetcher asks a member for the level and versions, until one responds or the client is closed
      */
     public ClientAppender(
             EventLoop loop,
@@ -98,7 +95,7 @@ public final class ClientAppender {
             AppendCompleter completer,
             long ttlMs,
             boolean renewsIdleSession,
-            Consumer<IntConsumer> levelFetcher) {
+            Consumer<Consumer<Packet.@Nullable StatusReply>> levelFetcher) {
         this.levelFetcher = levelFetcher;
         this.loop = loop;
         this.link = link;
@@ -438,7 +435,7 @@ public final class ClientAppender {
             return false;
         }
         ClientAppend next = waiting.peek();
-        if (next instanceof ClientCommand<?> command && command.requiredLevel() > knownLevel) {
+        if (next instanceof ClientCommand<?> command && !known.allows(command)) {
             if (!isFetchingLevel) {
                 isFetchingLevel = true;
                 levelFetcher.accept(this::onLevel);
@@ -449,17 +446,18 @@ public final class ClientAppender {
     }
 
     /** Fails the queued commands that some member could not decode, and sends the others. */
-    private void onLevel(int level) {
+    private void onLevel(Packet.@Nullable StatusReply status) {
         isFetchingLevel = false;
-        knownLevel = Math.max(knownLevel, level);
+        if (status != null) {
+            known.update(status);
+        }
         for (Iterator<ClientAppend> queued = waiting.iterator(); queued.hasNext(); ) {
-            if (queued.next() instanceof ClientCommand<?> command && command.requiredLevel() > knownLevel) {
+            if (queued.next() instanceof ClientCommand<?> command && !known.allows(command)) {
                 queued.remove();
                 if (command.withdraw()) {
                     completer.fail(
                             command,
-                            new NotDoneException(Commands.levelTooLow(
-                                    command.target().name(), command.requiredLevel(), knownLevel)));
+                            new NotDoneException(known.whyNot(command)));
                 }
             }
         }

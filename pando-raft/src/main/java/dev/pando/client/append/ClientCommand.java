@@ -13,6 +13,7 @@ import java.util.function.Function;
 public final class ClientCommand<R> extends ClientAppend {
     private final Target<?, ?> target;
     private final int requiredLevel;
+    private final int requiredVersion;
     private final boolean isUrgent;
     private final int caller = (int) Thread.currentThread().getId();
     private final Function<byte[], R> decoder;
@@ -60,6 +61,7 @@ public final class ClientCommand<R> extends ClientAppend {
         this.target = target;
         // The leader decides on higher levels, because it raises them on demand.
         this.requiredLevel = Math.min(target.type.commands().requiredProtocolLevel(command), ProtocolLevel.AUTOMATIC);
+        this.requiredVersion = target.type.commands().requiredVersion(command);
         this.isUrgent = target.type.commands().isUrgent(command);
         this.decoder = decoder;
         this.result = result;
@@ -88,6 +90,11 @@ public final class ClientCommand<R> extends ClientAppend {
     /** The protocol level from which all members can decode the command. */
     int requiredLevel() {
         return requiredLevel;
+    }
+
+    /** The version of the state machine that introduced the command. */
+    int requiredVersion() {
+        return requiredVersion;
     }
 
     @Override

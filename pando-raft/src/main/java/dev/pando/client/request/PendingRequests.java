@@ -8,7 +8,6 @@ import dev.pando.admin.AdminRetryState;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.command.QueryOutcome;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -61,30 +59,30 @@ public final class PendingRequests {
     }
 
     /**
-     * Requests the committed protocol level, without a timeout; reports the lowest level on failure. A status does not
-     * settle the level while its configuration is uncommitted, so it is requested again once a leader has a quorum.
+     * Requests a status with the committed level and versions, without a timeout; reports null on failure. A status does
+     * not settle these while its configuration is uncommitted, so it is requested again once a leader has a quorum.
      */
-    public void committedLevel(IntConsumer onLevel) {
+    public void committedStatus(Consumer<Packet.@Nullable StatusReply> onStatus) {
         status(
                 Long.MAX_VALUE,
                 status -> {
                     if (status.configurationIndex() > 0 && status.configurationIndex() <= status.commitIndex()) {
-                        onLevel.accept(status.level());
+                        onStatus.accept(status);
                     } else {
-                        committedLevelAfterQuorum(onLevel);
+                        committedStatusAfterQuorum(onStatus);
                     }
                 },
-                failure -> onLevel.accept(ProtocolLevel.LOWEST));
+                failure -> onStatus.accept(null));
     }
 
-    private void committedLevelAfterQuorum(IntConsumer onLevel) {
+    private void committedStatusAfterQuorum(Consumer<Packet.@Nullable StatusReply> onStatus) {
         CompletableFuture<Long> confirmed = new CompletableFuture<>();
         readIndex(Long.MAX_VALUE, confirmed);
         CompletableFuture<?> unused = confirmed.whenComplete((index, failure) -> {
             if (failure == null) {
-                committedLevel(onLevel);
+                committedStatus(onStatus);
             } else {
-                onLevel.accept(ProtocolLevel.LOWEST);
+                onStatus.accept(null);
             }
         });
     }

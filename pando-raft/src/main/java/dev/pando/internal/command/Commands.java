@@ -24,4 +24,11 @@ public final class Commands {
                 + ", but the cluster is at level " + level
                 + ", so it was not submitted. Upgrade all members, and raise or unset maxProtocolLevel.";
     }
+
+    /** Describes a command that needs a version of its state machine that is not active. */
+    public static String versionTooLow(String machine, int required, int active) {
+        return "The command needs version " + required + " of state machine '" + machine + "', but version " + active
+                + " is active, so it was not submitted. Retry once all members are upgraded; the status names those that"
+                + " are awaited.";
+    }
 }

@@ -88,6 +88,7 @@ final class AppendAdmission {
             }
             return;
         }
+        validator.beforeAppend();
         Session session = sessionOf(append, refresh(table));
         Refusal alone = append.machine() == OperatorEntries.MACHINE ? null : seedGate.rejection();
         if (session == null) {
@@ -181,13 +182,11 @@ final class AppendAdmission {
         for (int i = 0; i < fresh.size() && failure == null; i++) {
             String problem = unusable != null
                     ? unusable.detail()
-                    : validator.checkPayload(
-                            append.machine(), fresh.get(i), node.configuration().level());
+                    : validator.checkOnLeader(append.machine(), fresh.get(i));
             boolean isRaising =
                     problem != null && unusable == null && validator.raiseLevelFor(append.machine(), fresh.get(i));
             if (isRaising) {
-                problem = validator.checkPayload(
-                        append.machine(), fresh.get(i), node.configuration().level());
+                problem = validator.checkOnLeader(append.machine(), fresh.get(i));
             }
             if (problem != null) {
                 failure = appendAll(session, append.machine(), fresh.subList(valid, i));
@@ -249,6 +248,7 @@ final class AppendAdmission {
             }
             return;
         }
+        validator.beforeAppend();
         if (refresh(table).get(session) != null) {
             return;
         }

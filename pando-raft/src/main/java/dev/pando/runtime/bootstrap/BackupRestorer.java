@@ -12,6 +12,8 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.format.CommandRandom;
+import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.statemachine.BackupReplay;
@@ -65,6 +67,15 @@ public final class BackupRestorer implements AutoCloseable {
                     + summary.level() + ", but this member supports at most level " + highestLevel
                     + ". Restore it with a newer version of Pando, and raise or unset maxProtocolLevel.");
         }
+    }
+
+    /** @throws InvalidDataException if a state machine's code is older than its version in the backup */
+    BackupRestorer checkVersions(RaftOptions options) {
+        String outdated = MachineRegistry.outdated(summary.machines(), new MachineRegistry(options.machines()).refs());
+        if (outdated != null) {
+            throw new InvalidDataException(source.name() + " was not restored. " + outdated);
+        }
+        return this;
     }
 
     /**
@@ -170,7 +181,7 @@ public final class BackupRestorer implements AutoCloseable {
     private LogEntry singleMemberEntry(HardState term, Identity identity) {
         Configuration alone = Configuration.of(new Server(identity.member(), identity.advertised()))
                 .atLevel(summary.level())
-                .withMachines(summary.machines());
+                .withMachines(CommandRandom.reseed(summary.machines(), identity.cluster()));
         return LogEntry.encode(
                 NodeConfig.GROUP,
                 lastIndex() + 1,

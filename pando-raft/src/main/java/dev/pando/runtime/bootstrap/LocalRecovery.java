@@ -22,6 +22,7 @@ import dev.pando.core.membership.Server;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.call.Interrupts;
+import dev.pando.internal.format.CommandRandom;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;
@@ -340,7 +341,7 @@ public final class LocalRecovery implements Recovery {
             }
             ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
             directory.save(recoveredIdentity(cluster, lostAddresses));
-            store.write(List.of(singleMemberWrite(store)));
+            store.write(List.of(singleMemberWrite(store, cluster)));
             return new Recovered(cluster, aside);
         } catch (IOException e) {
             throw new StorageFailedException(
@@ -360,7 +361,7 @@ public final class LocalRecovery implements Recovery {
     }
 
     /** Builds the write of a configuration with only this member, in a new term. */
-    private Ready.Persist singleMemberWrite(LogStore store) {
+    private Ready.Persist singleMemberWrite(LogStore store, ClusterId cluster) {
         StoredLog log = store.recoveredLog();
         HardState before = store.recoveredHardState();
         HardState after = new HardState(before.term() + 1, identity.member());
@@ -374,7 +375,7 @@ public final class LocalRecovery implements Recovery {
                 : known.get(known.size() - 1).configuration().machines();
         Configuration alone = Configuration.of(new Server(identity.member(), identity.advertised()))
                 .atLevel(level)
-                .withMachines(machines);
+                .withMachines(CommandRandom.reseed(machines, cluster));
         LogEntry entry = LogEntry.encode(
                 NodeConfig.GROUP,
                 store.lastIndex() + 1,

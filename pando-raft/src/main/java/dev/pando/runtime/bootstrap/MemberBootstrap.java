@@ -312,7 +312,8 @@ public final class MemberBootstrap {
             MemberId member = new MemberId(environment.random(), environment.random());
             ClusterId cluster = environment.newCluster();
             try (BackupRestorer restorer = new BackupRestorer(directory, backup, config.highestLevel())) {
-                restorer.advancing(advanceBy, options, environment)
+                restorer.checkVersions(options)
+                        .advancing(advanceBy, options, environment)
                         .limitedTo(config.maxEntryBytes())
                         .run(member, cluster, advertised);
             }

@@ -15,6 +15,8 @@ import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,7 @@ public final class CatalogManager {
     private final NodeContext node;
     private final MachineRegistry registry;
     private final MemberRegistrations members;
+    private final MachineVersions versions;
     private final LogUsage usage;
     private final SeedWriteGate seedGate;
 
@@ -41,11 +44,13 @@ public final class CatalogManager {
             NodeContext node,
             MachineRegistry registry,
             MemberRegistrations members,
+            MachineVersions versions,
             LogUsage usage,
             SeedWriteGate seedGate) {
         this.node = node;
         this.registry = registry;
         this.members = members;
+        this.versions = versions;
         this.usage = usage;
         this.seedGate = seedGate;
     }
@@ -56,7 +61,7 @@ public final class CatalogManager {
             return;
         }
         List<CatalogEntry> current = node.configuration().machines();
-        List<CatalogEntry> wanted = wanted(current);
+        List<CatalogEntry> wanted = versions.activate(wanted(current), node.configuration().level());
         if (!wanted.equals(current)) {
             node.request(id -> new Event.SetCatalog(id, wanted), outcome -> {
                 // The next tick retries the change. It is impossible only if the catalog is full.
@@ -77,8 +82,9 @@ public final class CatalogManager {
         }
         List<CatalogEntry> wanted = new ArrayList<>(current);
         wanted.removeIf(this::isRolledBack);
+        Set<String> listed = wanted.stream().map(CatalogEntry::name).collect(Collectors.toSet());
         for (CatalogEntry own : registry.asCatalog()) {
-            if (!current.contains(own) && !hasIdOf(own, wanted) && members.doAllHave(own)) {
+            if (!listed.contains(own.name()) && !hasIdOf(own, wanted) && members.doAllHave(own)) {
                 wanted.add(own);
             }
         }
@@ -100,7 +106,12 @@ public final class CatalogManager {
     }
 
     /** Returns the catalog for a higher protocol level, or null if it cannot be derived yet. Called on the leader. */
-    public @Nullable List<CatalogEntry> forNextLevel() {
+    public @Nullable List<CatalogEntry> forLevel(int level) {
+        List<CatalogEntry> catalog = currentOrDerived();
+        return catalog == null ? null : versions.activate(catalog, level);
+    }
+
+    private @Nullable List<CatalogEntry> currentOrDerived() {
         if (hasCatalog()) {
             return node.configuration().machines();
         }
@@ -182,6 +193,9 @@ public final class CatalogManager {
         } else {
             mismatch = Mismatches.lacking(required, offered);
         }
+        if (mismatch == null) {
+            mismatch = MachineRegistry.outdated(required, offered);
+        }
         if (mismatch != null) {
             return Rejections.invalid(mismatch);
         }
@@ -203,7 +217,7 @@ public final class CatalogManager {
     /** Returns the current catalog with one state machine retired. */
     public List<CatalogEntry> withRetired(String name) {
         return node.configuration().machines().stream()
-                .map(entry -> entry.name().equals(name) ? new CatalogEntry(name, entry.kind(), true) : entry)
+                .map(entry -> entry.name().equals(name) ? new CatalogEntry(name, entry.kind(), true, entry.version(), entry.seed()) : entry)
                 .toList();
     }
 }

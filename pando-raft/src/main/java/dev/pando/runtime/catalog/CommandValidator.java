@@ -19,6 +19,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.health.HaltLimit;
 import dev.pando.runtime.health.SkipCheck;
+import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.nio.ByteBuffer;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +44,8 @@ public final class CommandValidator {
     private final LogUsage usage;
     private final HaltLimit haltLimit;
     private final SkipCheck skipCheck;
-    private final IntPredicate levelRaiser;
+    private final ProtocolLevelManager levels;
+    private final MachineVersions versions;
 
     /** The catalog that {@link #byId} indexes. */
     private List<CatalogEntry> indexed = List.of();
@@ -57,8 +58,10 @@ public final class CommandValidator {
             MemberRegistrations members,
             LogUsage usage,
             ClusterHealth health,
-            IntPredicate levelRaiser) {
-        this.levelRaiser = levelRaiser;
+            ProtocolLevelManager levels,
+            MachineVersions versions) {
+        this.levels = levels;
+        this.versions = versions;
         this.skipCheck = new SkipCheck(node, health);
         this.haltLimit = new HaltLimit(node, health, skipCheck);
         this.node = node;
@@ -200,8 +203,9 @@ public final class CommandValidator {
      * called from any thread.
      *
      * @param level the cluster's protocol level
+     * @param version the state machine's active version
      */
-    public @Nullable String checkPayload(int machine, byte[] payload, int level) {
+    public @Nullable String checkPayload(int machine, byte[] payload, int level, int version) {
         if (payload.length > node.config().maxEntryBytes()) {
             return "A payload has " + payload.length + " bytes; this cluster's limit is "
                     + node.config().maxEntryBytes() + ".";
@@ -211,17 +215,41 @@ public final class CommandValidator {
             return null;
         }
         try {
-            int required = requiredLevel(type.commands(), payload);
-            return required > level ? Commands.levelTooLow(type.name(), required, level) : null;
+            return checkCommand(type, payload, level, version);
         } catch (Exception | Error e) { // decoding changes no state, so even an Error fails only this command
             return "State machine '" + type.name() + "' cannot decode the command, so it was not submitted: " + e;
         }
     }
 
+    private static <C> @Nullable String checkCommand(MachineType<C, ?> type, byte[] payload, int level, int version) {
+        C command = type.commands().decode(ByteBuffer.wrap(payload).asReadOnlyBuffer());
+        int requiredLevel = type.commands().requiredProtocolLevel(command);
+        if (requiredLevel > level) {
+            return Commands.levelTooLow(type.name(), requiredLevel, level);
+        }
+        int requiredVersion = type.commands().requiredVersion(command);
+        return requiredVersion > version ? Commands.versionTooLow(type.name(), requiredVersion, version) : null;
+    }
+
+    /** Returns why this leader must not append a payload to its log as it is now, or null if it may. */
+    public @Nullable String checkOnLeader(int machine, byte[] payload) {
+        return checkPayload(machine, payload, node.configuration().level(), latestVersion(machine));
+    }
+
+    private int latestVersion(int machine) {
+        CatalogEntry entry = listed(machine);
+        return entry == null ? 0 : entry.version();
+    }
+
+    /** Called before the leader appends for a session. */
+    public void beforeAppend() {
+        levels.beforeAppend();
+    }
+
     /** Raises the protocol level if a payload lacks nothing else, and all members support it. Returns whether they do. */
     public boolean raiseLevelFor(int machine, byte[] payload) {
-        return checkPayload(machine, payload, ProtocolLevel.HIGHEST) == null
-                && levelRaiser.test(requiredLevel(
+        return checkPayload(machine, payload, ProtocolLevel.HIGHEST, latestVersion(machine)) == null
+                && levels.demand(requiredLevel(
                         Objects.requireNonNull(registry.type(machine)).commands(), payload));
     }
 
@@ -239,18 +267,22 @@ public final class CommandValidator {
         if (haltLimit.rejects(machine)) {
             return HaltLimit.MESSAGE;
         }
+        MachineType<?, ?> type = registry.type(machine);
+        int declared = type == null ? 0 : type.version();
+        int version = type == null || declared == 0 ? 0 : versions.committed(type.name());
         if (node.committedLevel() >= FeatureLevel.REJECTION_ENTRIES && canReplace(machine, null)) {
-            return null;
+            // A leader with older code may decode a new command without noticing that it is new.
+            return version < declared ? checkPayload(machine, payload, ProtocolLevel.HIGHEST, version) : null;
         }
         Refusal rejection = checkMachine(machine, null, node.self());
         return rejection != null && rejection.code() == Refusal.Code.INVALID
                 ? rejection.detail()
-                : checkPayload(machine, payload, node.committedLevel());
+                : checkPayload(machine, payload, node.committedLevel(), version);
     }
 
-    /** Returns whether the log holds a protocol level that is not known to be committed. */
+    /** Returns whether a protocol level or a state machine's version is about to be committed. */
     public boolean isLevelPending() {
-        return node.configuration().level() > node.committedLevel();
+        return node.configuration().level() > node.committedLevel() || versions.isActivationImminent();
     }
 
     public boolean isHalted() {

@@ -44,6 +44,11 @@ public final class MemberRegistrations {
         return machines != null && !MachineRegistry.includes(machines, entry);
     }
 
+    /** Returns the version of a state machine that a member supports; 0 if it has stated none. */
+    int versionOf(MemberId member, String name) {
+        return MachineRegistry.versionIn(stated.getOrDefault(member, List.of()), name);
+    }
+
     /** Returns the state machine with this id that a member has registered, or null. */
     Packet.@Nullable MachineRef find(MemberId member, int id) {
         return stated.getOrDefault(member, List.of()).stream()

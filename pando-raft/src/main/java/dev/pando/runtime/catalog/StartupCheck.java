@@ -66,6 +66,10 @@ public final class StartupCheck {
         if (catalog.isEmpty()) {
             return !registered.isEmpty() && contents.get().isRaw() ? Mismatches.rawLog(registered) : null;
         }
+        String outdated = MachineRegistry.outdated(catalog, registered);
+        if (outdated != null) {
+            return outdated;
+        }
         if (Mismatches.lacking(catalog, registered) == null) {
             return null;
         }

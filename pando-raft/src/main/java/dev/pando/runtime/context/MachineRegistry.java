@@ -3,6 +3,7 @@ package dev.pando.runtime.context;
 import dev.pando.Codec;
 import dev.pando.MachineType;
 import dev.pando.RegisteredMachine;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.internal.LongMap;
 import dev.pando.transport.Packet;
@@ -51,12 +52,46 @@ public final class MachineRegistry {
         return byId.get(id);
     }
 
-    /** Returns the names and kinds that this member states to others. */
+    /** Returns the names, kinds and versions that this member states to others. */
     public List<Packet.MachineRef> refs() {
         return machines.stream()
                 .map(spec ->
-                        new Packet.MachineRef(spec.type().name(), spec.type().kind()))
+                        new Packet.MachineRef(spec.type().name(), spec.type().kind(), spec.type().version()))
                 .toList();
+    }
+
+    /** Returns registrations in the form that a connection at this protocol level can carry. */
+    public static List<Packet.MachineRef> atLevel(List<Packet.MachineRef> registered, int level) {
+        return level >= FeatureLevel.MACHINE_VERSIONS
+                ? registered
+                : registered.stream().map(own -> new Packet.MachineRef(own.name(), own.kind())).toList();
+    }
+
+    /** Returns the version with which a state machine is registered; 0 if it is not registered. */
+    public static int versionIn(List<Packet.MachineRef> registered, String name) {
+        for (Packet.MachineRef own : registered) {
+            if (own.name().equals(name)) {
+                return own.version();
+            }
+        }
+        return 0;
+    }
+
+    /** Describes the registered state machines whose code is older than their active version; null if there are none. */
+    public static @Nullable String outdated(List<CatalogEntry> catalog, List<Packet.MachineRef> registered) {
+        String text = catalog.stream()
+                .filter(entry -> entry.version() > 0 && !entry.isRetired() && includes(registered, entry))
+                .filter(entry -> versionIn(registered, entry.name()) < entry.version())
+                .map(entry -> outdated(entry.name(), entry.version(), versionIn(registered, entry.name())))
+                .collect(Collectors.joining(" "));
+        return text.isEmpty() ? null : text;
+    }
+
+    public static String outdated(String name, int active, int supported) {
+        return "The cluster has activated version " + active + " of state machine '" + name
+                + "', but this member supports only version " + supported
+                + ". Run a release of the application that declares version " + active
+                + " or higher (MachineType.withVersion).";
     }
 
     /**

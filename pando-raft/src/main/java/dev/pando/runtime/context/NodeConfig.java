@@ -8,19 +8,26 @@ import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.runtime.env.Environment;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /**
  * A node's settings: the member's options, converted to the units and limits that the runtime uses. Immutable.
  *
  * @param core the Raft core's timing and limits
  * @param highestLevel the highest protocol level that the member supports, capped by {@code maxProtocolLevel}
+ * @param wantsVersions whether the cluster should rise to the level of state machine versions and random seeds
  */
-public record NodeConfig(RaftOptions options, CoreOptions core, int highestLevel) {
+public record NodeConfig(RaftOptions options, CoreOptions core, int highestLevel, BooleanSupplier wantsVersions) {
     /** The id of the only Raft group that a member runs. */
     public static final long GROUP = 0;
 
     /** Ticks per election timeout. The heartbeat interval is a tenth of the election timeout. */
     private static final int ELECTION_TICKS = 20;
+
+    /** Creates the settings of a member that has no state machine of the application's own. */
+    public NodeConfig(RaftOptions options, CoreOptions core, int highestLevel) {
+        this(options, core, highestLevel, () -> false);
+    }
 
     public static NodeConfig from(RaftOptions options, Environment environment) {
         CoreOptions bounds = environment.bounds();
@@ -36,11 +43,19 @@ public record NodeConfig(RaftOptions options, CoreOptions core, int highestLevel
                 bounds.preVote());
         int known = environment.highestLevel();
         int cap = options.maxProtocolLevel();
-        return new NodeConfig(options, core, cap == 0 ? known : Math.min(known, cap));
+        boolean hasOwnMachine = options.machines().stream().anyMatch(spec -> !spec.type().kind().startsWith("pando/"));
+        BooleanSupplier wantsVersions = hasOwnMachine ? environment::allowsMachineVersions : () -> false;
+        return new NodeConfig(options, core, cap == 0 ? known : Math.min(known, cap), wantsVersions);
     }
 
     /** The protocol level that the cluster reaches without a command that needs it. */
     public int automaticLevel() {
+        boolean hasVersions = highestLevel >= FeatureLevel.MACHINE_VERSIONS && wantsVersions.getAsBoolean();
+        return hasVersions ? FeatureLevel.MACHINE_VERSIONS : baseLevel();
+    }
+
+    /** The automatic level while some member does not support state machine versions. */
+    public int baseLevel() {
         return Math.min(
                 highestLevel, DirectoryFactory.isUsedBy(options) ? FeatureLevel.CHECKPOINTS : ProtocolLevel.AUTOMATIC);
     }

@@ -101,6 +101,11 @@ public interface Environment extends AutoCloseable {
         return ProtocolLevel.HIGHEST;
     }
 
+    /** Whether the cluster may rise by itself to the protocol level of state machine versions. May change over time. */
+    default boolean allowsMachineVersions() {
+        return true;
+    }
+
     /** See {@link LogOptions#unfilledFrom}. */
     default int unfilledFrom() {
         return LogOptions.UNFILLED_FROM;

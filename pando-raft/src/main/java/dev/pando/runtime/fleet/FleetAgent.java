@@ -134,6 +134,15 @@ this.startChecks = new StartChecks(this, requests, screening, lookForOriginal);
         return cap == 0 || cap >= FeatureLevel.FLEET_LEDGER;
     }
 
+    /** Returns false while a replica may still be placed on a host that lacks protocol level 4. Called by any thread. */
+    public boolean doAllHostsSupportVersions() {
+        Attachment current = attachment;
+        if (current == null) {
+            return supportsLedger() && isStandalone();
+        }
+        return current.group().member().committedProtocolLevel() >= FeatureLevel.MACHINE_VERSIONS;
+    }
+
     /** Returns whether the host runs at another address than when it was last in contact with its fleet. */
     public boolean hasMoved() {
         return !enrolment.formerAddress().isEmpty();

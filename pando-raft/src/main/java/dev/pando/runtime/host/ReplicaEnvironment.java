@@ -126,6 +126,12 @@ final class ReplicaEnvironment implements Environment {
         return host.environment.highestLevel();
     }
 
+    /** The controller decides when the metadata group's level rises. */
+    @Override
+    public boolean allowsMachineVersions() {
+        return !GroupNames.METADATA.equals(groupName()) && host.fleet.doAllHostsSupportVersions();
+    }
+
     @Override
     public int unfilledFrom() {
         return host.environment.unfilledFrom();

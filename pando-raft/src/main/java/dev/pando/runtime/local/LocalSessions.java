@@ -65,11 +65,13 @@ final class LocalSessions {
                         + " bytes. Nothing was appended.");
     }
 
-    /** Returns why a command is invalid, if the leader could not replace it by a rejection entry; otherwise null. */
+    /** Returns why a command is invalid, if the leader might not replace it by a rejection entry; otherwise null. */
     @Nullable NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
-        String problem = components.level.committed() >= FeatureLevel.REJECTION_ENTRIES
+        int level = components.level.committed();
+        int version = components.statusPublisher.activeVersion(type.name());
+        String problem = level >= FeatureLevel.REJECTION_ENTRIES && version >= type.version()
                 ? null
-                : components.validator.checkPayload(type.id(), command, components.level.committed());
+                : components.validator.checkPayload(type.id(), command, level, version);
         return problem == null ? null : new NotDoneException(problem);
     }
 

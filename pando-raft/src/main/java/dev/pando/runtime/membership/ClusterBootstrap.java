@@ -3,13 +3,16 @@ package dev.pando.runtime.membership;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.feature.FeatureLevel;
+import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.format.CommandRandom;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -79,21 +82,41 @@ public final class ClusterBootstrap {
     private boolean isLikeThisMember(Packet.Join join) {
         return !join.isReplica()
                 && join.replaced() == null
-                && join.highestLevel() >= level()
-                && registry.refs().equals(join.machines());
+                && join.highestLevel() >= node.config().baseLevel()
+                && join.machines() != null
+                && withoutVersions(registry.refs()).equals(withoutVersions(join.machines()));
+    }
+
+    private static List<Packet.MachineRef> withoutVersions(List<Packet.MachineRef> machines) {
+        return MachineRegistry.atLevel(machines, FeatureLevel.MACHINE_REGISTRATIONS);
     }
 
     private Configuration configurationWith(List<Request> others) {
         Configuration members =
-                Configuration.of(new Server(node.self(), node.advertised())).atLevel(level());
+                Configuration.of(new Server(node.self(), node.advertised())).atLevel(levelWith(others));
         for (Request other : others) {
             members = members.withLearner(other.join.server())
                     .withPromoted(other.join.server().id());
         }
+        if (members.level() >= FeatureLevel.MACHINE_VERSIONS) {
+            return members.withMachines(registry.refs().stream().map(own -> firstEntry(own, others)).toList());
+        }
         return members.level() < FeatureLevel.MACHINE_CATALOG ? members : members.withMachines(registry.asCatalog());
     }
 
-    private int level() {
-        return node.config().automaticLevel();
+    /** Lists a state machine at the highest version that all first voters support. */
+    private CatalogEntry firstEntry(Packet.MachineRef own, List<Request> others) {
+        int version = own.version();
+        for (Request other : others) {
+            List<Packet.MachineRef> theirs = Objects.requireNonNull(other.join.machines());
+            version = Math.min(version, MachineRegistry.versionIn(theirs, own.name()));
+        }
+        return new CatalogEntry(own.name(), own.kind(), false, version, CommandRandom.seedOf(node.cluster()));
+    }
+
+    private int levelWith(List<Request> others) {
+        int automatic = node.config().automaticLevel();
+        boolean isSupported = others.stream().allMatch(other -> other.join.highestLevel() >= automatic);
+        return isSupported ? automatic : node.config().baseLevel();
     }
 }

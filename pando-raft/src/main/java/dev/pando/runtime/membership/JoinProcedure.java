@@ -24,6 +24,7 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -313,6 +314,7 @@ final class JoinProcedure {
             if (!isFinished) {
                 hasSentRequest = true;
                 isUnchecked = level < FeatureLevel.MACHINE_REGISTRATIONS;
+                List<Packet.MachineRef> machines = new MachineRegistry(node.config().options().machines()).refs();
                 Server self = new Server(node.self(), node.advertised());
                 opened.send(
                         node.group(),
@@ -325,9 +327,7 @@ final class JoinProcedure {
                                 false,
                                 isUnchecked
                                         ? null
-                                        : new MachineRegistry(
-                                                        node.config().options().machines())
-                                                .refs()));
+                                        : MachineRegistry.atLevel(machines, Math.min(level, levels.highest()))));
             }
         }
 

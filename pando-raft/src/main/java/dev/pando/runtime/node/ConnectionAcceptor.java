@@ -189,8 +189,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
             inbound.close();
             return new IgnoringHandler();
         }
-        boolean isLevelOne = Math.min(hello.maxLevel(), highestLevel) < FeatureLevel.DETAILED_RESPONSES;
-        Connection connection = isLevelOne ? new LevelOneConnection(inbound) : inbound;
+        Connection connection = atLevel(inbound, Math.min(hello.maxLevel(), highestLevel));
         RemotePrincipal caller = RemotePrincipal.of(hello);
         if (caller.equals(RemotePrincipal.CLIENT)) {
             ClientShare share = ClientShare.of(inbound);
@@ -200,6 +199,13 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
             return handler(target, caller, client, share, client::fromClient);
         }
         return handler(target, caller, connection, ClientShare.UNLIMITED, packet -> packet);
+    }
+
+    private static Connection atLevel(Connection inbound, int level) {
+        if (level < FeatureLevel.DETAILED_RESPONSES) {
+            return new LevelOneConnection(inbound);
+        }
+        return level < FeatureLevel.MACHINE_VERSIONS ? new UnversionedConnection(inbound) : inbound;
     }
 
     /**

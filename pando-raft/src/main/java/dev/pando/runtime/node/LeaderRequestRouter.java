@@ -5,6 +5,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
 import dev.pando.runtime.context.LeaderRequests;
+import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.leadership.LeadershipTransfers;
 import dev.pando.runtime.read.ReadIndexBatcher;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes the requests that only the leader can serve: read index, join, configuration change, leadership transfer and
@@ -126,8 +128,14 @@ public final class LeaderRequestRouter implements LeaderRequests {
                         join.replaced(),
                         join.highestLevel(),
                         true,
-                        isLeaderOld ? null : join.machines()),
+                        isLeaderOld ? null : forLeader(join.machines())),
                 20);
+    }
+
+    private @Nullable List<Packet.MachineRef> forLeader(@Nullable List<Packet.MachineRef> machines) {
+        return machines != null && leaderLacks(FeatureLevel.MACHINE_VERSIONS)
+                ? MachineRegistry.atLevel(machines, FeatureLevel.MACHINE_REGISTRATIONS)
+                : machines;
     }
 
     private void retire(Packet.Retire retire, Consumer<Packet> reply) {

@@ -9,6 +9,7 @@ import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.catalog.CatalogManager;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.catalog.LogUsage;
+import dev.pando.runtime.catalog.MachineVersions;
 import dev.pando.runtime.catalog.MemberRegistrations;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeConfig;
@@ -97,6 +98,7 @@ public final class NodeComponents {
     final LogUsage usage;
     final SeedWriteGate seedGate;
     final MemberRegistrations registrations;
+    final MachineVersions versions;
     final CatalogManager catalog;
     final @Nullable TimerScheduler timers;
     final @Nullable DivergenceDetector divergence;
@@ -138,7 +140,8 @@ public final class NodeComponents {
         usage = new LogUsage(store.snapshots(), this::machines);
         seedGate = new SeedWriteGate(node, resources.identity(), store.recoveredLog());
         registrations = new MemberRegistrations(node, registry);
-        catalog = new CatalogManager(node, registry, registrations, usage, seedGate);
+        versions = new MachineVersions(node, registry, registrations, this::connectionLevel);
+        catalog = new CatalogManager(node, registry, registrations, versions, usage, seedGate);
         monitor = new NodeMonitor(node, resources);
         dispatcher = new EntryDispatcher(
                 loops.callbacks, store, node.budgets().caches(), loops::readFailed, loops::callbackFailed);
@@ -177,8 +180,8 @@ public final class NodeComponents {
                 node, poller, this::machines, () -> writer.diskFull() != null, resources.diskBudget());
         voterChecks = new VoterChecks(node, health);
         readiness = new ReadinessCheck(node, this);
-        level = new ProtocolLevelManager(node, peers, config.highestLevel());
-        validator = new CommandValidator(node, registry, registrations, usage, health, level::demand);
+        level = new ProtocolLevelManager(node, peers, config.highestLevel(), catalog::forLevel);
+        validator = new CommandValidator(node, registry, registrations, usage, health, level, versions);
         dialer = new PeerDialer(node, resources, level);
         recoveryGuard = resources.environment().groupName() == null
                 ? new RecoveryGuard(node, resources, dialer, peers::isOpen)
@@ -253,7 +256,12 @@ public final class NodeComponents {
     }
 
     private void sendRegistrations(MemberId member) {
-        peers.sendIfSupported(member, new Packet.Registered(registry.refs()), FeatureLevel.MACHINE_REGISTRATIONS);
+        List<Packet.MachineRef> own = MachineRegistry.atLevel(registry.refs(), peers.outboundLevel(member));
+        peers.sendIfSupported(member, new Packet.Registered(own), FeatureLevel.MACHINE_REGISTRATIONS);
+    }
+
+    private int connectionLevel(MemberId member) {
+        return peers.level(member);
     }
 
     private void copySnapshot(long minIndex) {

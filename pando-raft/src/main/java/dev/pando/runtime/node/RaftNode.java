@@ -152,7 +152,7 @@ public final class RaftNode implements NodeContext {
         components.configChanges.tick();
         components.addressUpdater.tick();
         components.priorityMonitor.tick();
-        components.level.tick(components.catalog::forNextLevel);
+        components.level.tick();
         components.catalog.tick();
         if (components.timers != null) {
             components.timers.tick();

@@ -1,5 +1,6 @@
 package dev.pando.runtime.node;
 
+import dev.pando.MachinesStatus.Versions;
 import dev.pando.Member;
 import dev.pando.Peer;
 import dev.pando.Readiness;
@@ -11,6 +12,7 @@ import dev.pando.core.RaftCore;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
+import dev.pando.runtime.catalog.MachineVersions;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.Notifier;
 import dev.pando.runtime.metrics.AvailabilityMonitor;
@@ -63,7 +65,8 @@ public final class StatusPublisher {
             List<Status.MemberStatus> members,
             String obstacle,
             int spareVoters,
-            long waitingAppends) {}
+            long waitingAppends,
+            Map<String, Versions> versions) {}
 
     StatusPublisher(NodeContext node, NodeComponents components, Notifier notifier) {
         this.node = node;
@@ -119,7 +122,7 @@ public final class StatusPublisher {
                 seen.rosterIndex,
                 level,
                 isQuiescent() ? withCurrentContact(seen) : seen.members,
-                Optional.ofNullable(components.machines).map(StateMachineRunner::status),
+                Optional.ofNullable(components.machines).map(StateMachineRunner::status).map(machines -> MachineVersions.addTo(machines, seen.versions)),
                 seen.obstacle,
                 isComplete ? components.monitor.metrics().vitals(waiting) : StatusPackets.UNKNOWN_VITALS,
                 isComplete ? components.monitor.events().events() : List.of(),
@@ -158,6 +161,11 @@ public final class StatusPublisher {
     /** May be called from any thread. */
     public Readiness readiness() {
         return readiness.readiness(appliedIndex);
+    }
+
+    /** Returns a state machine's committed version as of the last tick. May be called from any thread. */
+    public int activeVersion(String machine) {
+        return loopState.versions.getOrDefault(machine, Versions.NONE).active();
     }
 
     public long lastIndex() {
@@ -252,7 +260,7 @@ public final class StatusPublisher {
         LoopState last = loopState;
         List<Status.MemberStatus> members =
                 last.members.stream().map(StatusPublisher::withoutProgress).toList();
-        loopState = new LoopState(0, last.term, Optional.empty(), last.rosterIndex, members, obstacle, 0, 0);
+        loopState = new LoopState(0, last.term, Optional.empty(), last.rosterIndex, members, obstacle, 0, 0, last.versions);
         readiness.stopped(obstacle);
         Term ended = new Term(last.term, Optional.empty());
         if (!ended.equals(term)) {
@@ -309,7 +317,8 @@ public final class StatusPublisher {
                 cluster.members(),
                 cluster.obstacle(),
                 cluster.spareVoters(),
-                components.memberSession.size());
+                components.memberSession.size(),
+                components.versions.status());
     }
 
     private Optional<Peer> leader() {

@@ -256,6 +256,12 @@ public final class PeerConnections {
         return peer != null && peer.level() >= level && peer.send(packet);
     }
 
+    /** Returns the protocol level of the connection that {@link #send} uses, or 0 if there is none. */
+    public int outboundLevel(MemberId to) {
+        PeerConnection peer = outbound.get(to);
+        return peer == null ? 0 : peer.level();
+    }
+
     /** Sends over whichever connection there is to a member. */
     public boolean sendEitherWay(MemberId to, Packet packet) {
         return isOpen(to) ? send(to, packet) : sendInbound(to, packet);

@@ -3,16 +3,18 @@ package dev.pando.runtime.peer;
 import dev.pando.InvalidDataException;
 import dev.pando.core.Event;
 import dev.pando.core.FollowerStatus;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.context.NodeContext;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +27,8 @@ public final class ProtocolLevelManager {
     private final NodeContext node;
     private final PeerConnections peers;
     private final int highest;
-    private final int automatic;
+    private final int base;
+    private final IntFunction<@Nullable List<CatalogEntry>> catalog;
 
     private volatile int current;
     private volatile int committed;
@@ -33,12 +36,16 @@ public final class ProtocolLevelManager {
     /** The level of the last connection to each member. */
     private final Map<MemberId, Integer> lastLevels = new TreeMap<>();
 
-    /** @param highest the highest level that this member supports, capped by {@code maxProtocolLevel} */
-    public ProtocolLevelManager(NodeContext node, PeerConnections peers, int highest) {
+    /**
+     * @param highest the highest level that this member supports, capped by {@code maxProtocolLevel}
+     * @param catalog returns the state machines for a higher level, or null while the level must not rise
+     */
+    public ProtocolLevelManager(NodeContext node, PeerConnections peers, int highest, IntFunction<@Nullable List<CatalogEntry>> catalog) {
         this.node = node;
         this.peers = peers;
         this.highest = highest;
-        this.automatic = node.config().automaticLevel();
+        this.base = node.config().baseLevel();
+        this.catalog = catalog;
         this.current = node.configuration().level();
         this.committed = node.committedLevel();
     }
@@ -75,11 +82,28 @@ public final class ProtocolLevelManager {
         }
     }
 
-    /** @param catalog supplies the state machines for the next level, or null while the level must not rise */
-    public void tick(Supplier<@Nullable List<CatalogEntry>> catalog) {
-        if (current < automatic && node.isLeader()) {
-            raise(catalog);
+    public void tick() {
+        if (areVersionsDue()) {
+            raise(FeatureLevel.MACHINE_VERSIONS);
+        } else if (current < base && node.isLeader()) {
+            raise(base);
         }
+    }
+
+    /** Raises the level ahead of the next tick, so that even the first command after a start has a random seed. */
+    public void beforeAppend() {
+        if (areVersionsDue()) {
+            raise(FeatureLevel.MACHINE_VERSIONS);
+        }
+    }
+
+    private boolean areVersionsDue() {
+        return current < FeatureLevel.MACHINE_VERSIONS
+                && highest >= FeatureLevel.MACHINE_VERSIONS
+                && node.isLeader()
+                && node.config().wantsVersions().getAsBoolean()
+                && node.core().followers().stream()
+                        .allMatch(follower -> peers.level(follower.member()) >= FeatureLevel.MACHINE_VERSIONS);
     }
 
     public void connected(MemberId member) {
@@ -104,7 +128,7 @@ public final class ProtocolLevelManager {
         if (common >= level) {
             node.request(
                     id -> new Event.RaiseLevel(
-                            id, level, others, node.configuration().machines(), true),
+                            id, level, others, Objects.requireNonNull(catalog.apply(level)), true),
                     outcome -> {
                         // If the core rejects the change, the command's sender retries.
                     });
@@ -112,14 +136,14 @@ public final class ProtocolLevelManager {
         return common >= level;
     }
 
-    private void raise(Supplier<@Nullable List<CatalogEntry>> catalog) {
+    private void raise(int automatic) {
         Set<MemberId> others = new TreeSet<>();
         int common = automatic;
         for (FollowerStatus follower : node.core().followers()) {
             others.add(follower.member());
             common = Math.min(common, peers.level(follower.member()));
         }
-        List<CatalogEntry> machines = common > current ? catalog.get() : null;
+        List<CatalogEntry> machines = common > current ? catalog.apply(common) : null;
         if (machines != null) {
             int next = common;
             node.request(id -> new Event.RaiseLevel(id, next, others, machines), outcome -> {

@@ -10,8 +10,10 @@ import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.membership.Configuration;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.command.CommandOutcome;
+import dev.pando.internal.format.CatalogHistory;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.MachineRegistry;
@@ -55,6 +57,7 @@ public final class BackupReplay {
     private final Map<Integer, HostedMachine<?, ?>> machines = new TreeMap<>();
     private final InstanceRecord.Owner owner = new InstanceRecord.Owner();
     private final SkipRegistry skips = new SkipRegistry();
+    private final CatalogHistory catalogs = new CatalogHistory();
     private final Set<Long> skipRequests = new HashSet<>();
     private AppliedState state = AppliedState.beginning();
     private ResultCache results = new ResultCache();
@@ -175,6 +178,7 @@ public final class BackupReplay {
         contexts.forEach((id, context) -> targets.put(id, context.directory()));
         SnapshotCodec.Input in = new SnapshotCodec.Input(archive.extract(targets), index);
         state = AppliedState.of(reader.snapshot(), in.sessions());
+        catalogs.reset(reader.snapshot().configuration().configuration());
         hasEventSnapshot = !in.hasStateMachines();
         if (hasEventSnapshot) {
             if (!options.machines().isEmpty()) {
@@ -226,6 +230,9 @@ public final class BackupReplay {
                     + " Log.compact, make a new backup, and restore that.");
         }
         state.apply(Entries.runsOf(List.of(entry))[0]);
+        if (entry.kind() == EntryKind.CONFIG) {
+            catalogs.add(entry.index(), Configuration.decode(entry.payload()));
+        }
         if (entry.kind() == EntryKind.SESSION) {
             results.forget(entry.session());
         }
@@ -237,10 +244,10 @@ public final class BackupReplay {
     private <C, R> void applyTo(HostedMachine<C, R> machine, LogEntry entry) {
         try {
             if (entry.kind() == EntryKind.DATA) {
-                CommandOutcome<R> outcome = machine.apply(entry.index(), entry, ByteBuffer.wrap(entry.payload()));
+                CommandOutcome<R> outcome = machine.apply(entry.index(), entry, ByteBuffer.wrap(entry.payload()), catalogs);
                 record(entry, machine.call(MachineCall.ENCODE_RESULT, () -> outcome.encode(machine.type().results())));
             } else {
-                machine.applyTimer(entry);
+                machine.applyTimer(entry, catalogs);
             }
         } catch (Exception | Error e) {
             throw machineFailed(machine, "apply entry " + entry.index(), e);

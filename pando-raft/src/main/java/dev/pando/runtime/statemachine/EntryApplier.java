@@ -108,7 +108,7 @@ final class EntryApplier {
             machines.results().retain(session -> state.sessions().get(session) != null);
         }
         if (first.kind() == EntryKind.CONFIG) {
-            machines.configure(state.point().configuration().configuration());
+            machines.configure(state.index(), state.point().configuration().configuration());
             if (ignoresRawEntries()) {
                 halts.end(halt -> halt.reason() == Halt.Reason.RAW_ENTRY)
                         .forEach(halt -> machines.resume(halt.machine(), halt.index()));
@@ -131,6 +131,8 @@ final class EntryApplier {
                 applyToMachine(needed, true);
             } else if (first.machine() == 0 && first.kind() == EntryKind.DATA) {
                 haltAtRawEntry(id, needed);
+            } else if (first.kind() == EntryKind.CONFIG) {
+                machines.haltIfOutdated(id, end - 1);
             }
             if (machines.isDiscarded(id)) {
                 isAnyDiscarded = true;
@@ -164,7 +166,7 @@ final class EntryApplier {
                 } else if (first.kind() == EntryKind.DATA) {
                     applyCommand(machine, first, count, payloads.of(run, position), isReplay);
                 } else {
-                    machine.applyTimer(first);
+                    machine.applyTimer(first, machines.catalogs());
                 }
                 position += run.lengthAt(position);
             }
@@ -183,7 +185,7 @@ final class EntryApplier {
     private <C, R> void applyCommand(
             HostedMachine<C, R> machine, LogEntry first, int offset, ByteBuffer payload, boolean isReplay) {
         long index = first.index() + offset;
-        CommandOutcome<R> outcome = machine.apply(index, first, payload);
+        CommandOutcome<R> outcome = machine.apply(index, first, payload, machines.catalogs());
         if (first.session() != 0) { // also in a replay: a codec that throws halts every member
             report(first, offset, outcome, machine.recordOutcome(index, outcome), isReplay);
         }

@@ -19,6 +19,7 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.command.CommandOutcome;
+import dev.pando.internal.format.CatalogHistory;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.divergence.ResultChecksums;
 import dev.pando.storage.snapshot.LocalFiles;
@@ -28,7 +29,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -196,10 +196,10 @@ final class HostedMachine<C, R> {
      * @param first the first entry of the command's run, which has the same term and timestamp
      * @param payload the payload of the entry at {@code index}
      */
-    CommandOutcome<R> apply(long index, LogEntry first, ByteBuffer payload) {
+    CommandOutcome<R> apply(long index, LogEntry first, ByteBuffer payload, CatalogHistory catalogs) {
         calls.enter(type.name(), MachineCall.DECODE_COMMAND);
         try {
-            CommandOutcome<R> outcome = decodeAndApply(index, first, payload);
+            CommandOutcome<R> outcome = decodeAndApply(index, first, payload, catalogs);
             if (calls.wasInterrupted()) { // the state machine may have returned another result than on other members
                 throw new ClosedException("The command was interrupted, because the member has stopped.");
             }
@@ -211,9 +211,9 @@ final class HostedMachine<C, R> {
         }
     }
 
-    private CommandOutcome<R> decodeAndApply(long index, LogEntry first, ByteBuffer payload) {
+    private CommandOutcome<R> decodeAndApply(long index, LogEntry first, ByteBuffer payload, CatalogHistory catalogs) {
         C command = type.commands().decode(payload);
-        context.moveTo(index, first);
+        context.moveTo(index, first, catalogs);
         handleDeadline();
         calls.moveTo(MachineCall.APPLY);
         CommandOutcome<R> outcome;
@@ -252,8 +252,8 @@ final class HostedMachine<C, R> {
     }
 
     /** Applies a timer entry. Any exception comes from the state machine. */
-    void applyTimer(LogEntry entry) {
-        context.moveTo(entry.index(), entry);
+    void applyTimer(LogEntry entry, CatalogHistory catalogs) {
+        context.moveTo(entry.index(), entry, catalogs);
         run(MachineCall.ON_DEADLINE, () -> {
             handleDeadline();
             updateDeadline();
@@ -405,9 +405,13 @@ final class HostedMachine<C, R> {
         private long timeMs;
         private @Nullable RandomGenerator random;
         private long session;
+        private int machine;
+        private @Nullable CatalogHistory catalogs;
         private @Nullable WaitLines waiters;
 
-        void moveTo(long next, LogEntry first) {
+        void moveTo(long next, LogEntry first, CatalogHistory history) {
+            catalogs = history;
+            machine = first.machine();
             index = next;
             term = first.term();
             timeMs = first.timeMs();
@@ -428,6 +432,11 @@ final class HostedMachine<C, R> {
         @Override
         public long timeMs() {
             return timeMs;
+        }
+
+        @Override
+        public int version() {
+            return Objects.requireNonNull(catalogs).versionAt(machine, index);
         }
 
         @Override
@@ -460,7 +469,7 @@ final class HostedMachine<C, R> {
         public RandomGenerator random() {
             RandomGenerator generator = random;
             if (generator == null) {
-                generator = new SplittableRandom(index * 0x9E3779B97F4A7C15L ^ term);
+                generator = Objects.requireNonNull(catalogs).randomAt(machine, index, term);
                 random = generator;
             }
             return generator;

@@ -8,6 +8,7 @@ import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.internal.LongMap;
 import dev.pando.internal.argument.DirectoryFactory;
+import dev.pando.internal.format.CatalogHistory;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.MachineRegistry;
@@ -45,6 +46,7 @@ final class HostedMachines {
     private final MachineLoader loader;
     private final FileSnapshotStore store;
     private final SkipRegistry skips = new SkipRegistry();
+    private final CatalogHistory catalogs = new CatalogHistory();
 
     /** The instances by id. A state machine has none if it is retired, discarded or not registered. */
     private final LongMap<HostedMachine<?, ?>> byId = new LongMap<>();
@@ -208,6 +210,7 @@ final class HostedMachines {
         replayFrom.clear();
 
         configuration = point.configuration().configuration();
+        catalogs.reset(configuration);
         loader.haltDiverged(point.index());
         create(id -> true, reader);
         AppliedState loaded = AppliedState.beginning();
@@ -335,8 +338,9 @@ final class HostedMachines {
     }
 
     /** Adopts an applied configuration: drops the instances that it excludes, and has those rebuilt that it readmits. */
-    void configure(Configuration next) {
+    void configure(long index, Configuration next) {
         configuration = next;
+        catalogs.add(index, next);
         for (HostedMachine<?, ?> machine : sorted) {
             if (isExcluded(machine.type())) {
                 remove(machine.id());
@@ -346,6 +350,7 @@ final class HostedMachines {
                 }
             }
         }
+        sorted.forEach(machine -> haltIfOutdated(machine.id(), index));
         halts.end(halt -> isRetired(halt.machine()));
 
         publishInstances();
@@ -355,6 +360,18 @@ final class HostedMachines {
                 discard(id);
             }
         }
+    }
+
+    /** Halts a state machine whose code is older than its version at a configuration entry. */
+    void haltIfOutdated(int id, long index) {
+        HostedMachine<?, ?> machine = byId.get(id);
+        if (machine != null && loader.isOutdated(machine.type(), index)) {
+            loader.haltAsOutdated(machine.type(), index);
+        }
+    }
+
+    CatalogHistory catalogs() {
+        return catalogs;
     }
 
     /** Drops a state machine's instance, whose state may be partly changed. {@link #recover} rebuilds it. */

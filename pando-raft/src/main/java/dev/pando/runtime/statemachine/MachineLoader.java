@@ -1,12 +1,14 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.InvalidDataException;
+import dev.pando.MachineType;
 import dev.pando.RegisteredMachine;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
+import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.snapshot.SnapshotCodec;
@@ -33,6 +35,11 @@ final class MachineLoader {
     /** Returns a new instance, or null if the factory cannot open its checkpoint, which halts the state machine. */
     @Nullable HostedMachine<?, ?> create(RegisteredMachine<?, ?> spec, @Nullable FileSnapshotReader reader) throws IOException {
         int id = spec.type().id();
+        long snapshotIndex = reader == null ? 0 : reader.snapshot().point().index();
+        if (isOutdated(spec.type(), snapshotIndex)) {
+            haltAsOutdated(spec.type(), snapshotIndex);
+            return null;
+        }
         try {
             return machines.lifecycle().create(spec, reader == null ? null : reader.checkpoints());
         } catch (RuntimeException | Error e) {
@@ -74,6 +81,21 @@ final class MachineLoader {
                         + index + ". " + Halt.REPAIR;
                 halts.add(new Halt(id, name, index, Halt.Reason.DIVERGED, message, null));
             }
+        }
+    }
+
+    boolean isOutdated(MachineType<?, ?> type, long index) {
+        return machines.catalogs().versionAt(type.id(), index) > type.version();
+    }
+
+    /** Halts a state machine that was rolled back while a version was being activated, unless it has halted earlier. */
+    void haltAsOutdated(MachineType<?, ?> type, long index) {
+        Halt earlier = halts.of(type.id());
+        if (earlier == null || earlier.index() > index) {
+            int active = machines.catalogs().versionAt(type.id(), index);
+            String message = "State machine " + type.name() + " is halted on this member. "
+                    + MachineRegistry.outdated(type.name(), active, type.version());
+            halts.add(new Halt(type.id(), type.name(), index, Halt.Reason.NO_STATE, message, null));
         }
     }
 

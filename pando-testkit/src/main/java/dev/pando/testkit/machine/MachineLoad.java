@@ -6,6 +6,8 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.Configuration;
+import dev.pando.internal.format.CatalogHistory;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
@@ -49,7 +51,8 @@ final class MachineLoad<C, R> implements Load {
                 subject.type().name(),
                 Codec.bytes(),
                 Codec.bytes(),
-                subject.type().kind());
+                subject.type().kind(),
+                subject.type().version());
         this.history = history;
         this.replicas = new Replicas<>(subject, onViolation);
         this.calls = new MemberCalls(world, cluster, plan, maxCommands, world.newRandom("callers"), this::submit);
@@ -61,12 +64,19 @@ final class MachineLoad<C, R> implements Load {
 
     /** Returns the state machine's committed entries that its instances apply, each with a new query. */
     List<Step> steps() {
+        CatalogHistory catalogs = new CatalogHistory();
+        for (LogEntry entry : history.committed()) {
+            if (entry.kind() == EntryKind.CONFIG) {
+                catalogs.add(entry.index(), Configuration.decode(entry.payload()));
+            }
+        }
         return history.committed().stream()
                 .filter(entry -> entry.machine() == type.id() && entry.index() <= replicas.lastIndex())
                 .map(entry -> new Step(
                         entry,
                         entry.kind() == EntryKind.DATA ? entry.payload() : null,
-                        subject.queries().next(queries)))
+                        subject.queries().next(queries),
+                        catalogs))
                 .toList();
     }
 

@@ -2,7 +2,7 @@ package dev.pando.testkit.machine;
 
 import dev.pando.CommandContext;
 import dev.pando.core.entry.LogEntry;
-import java.util.SplittableRandom;
+import dev.pando.internal.format.CatalogHistory;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param query the encoded query to run after the entry, or null for none
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record Step(LogEntry entry, byte @Nullable [] command, byte @Nullable [] query) {
+record Step(LogEntry entry, byte @Nullable [] command, byte @Nullable [] query, CatalogHistory catalogs) {
 
     /** Returns a new context with the values that members provide for this entry. */
     CommandContext context() {
-        RandomGenerator random = new SplittableRandom(entry.index() * 0x9E3779B97F4A7C15L ^ entry.term());
-        return new Context(entry.index(), entry.term(), entry.timeMs(), random);
+        RandomGenerator random = catalogs.randomAt(entry.machine(), entry.index(), entry.term());
+        int version = catalogs.versionAt(entry.machine(), entry.index());
+        return new Context(entry.index(), entry.term(), entry.timeMs(), random, version);
     }
 
-    private record Context(long index, long term, long timeMs, RandomGenerator random) implements CommandContext {}
+    private record Context(long index, long term, long timeMs, RandomGenerator random, int version) implements CommandContext {}
 }

@@ -47,10 +47,12 @@ final class MachineFrames {
         for (MachineRef machine : machines) {
             writeRef(machine, out);
         }
+        VersionFields.writeForRefs(machines, out);
     }
 
     static List<MachineRef> refs(Input in) throws WireFormatException {
-        return in.list(REF_BYTES, MachineRef.MAX_MACHINES, MachineFrames::ref);
+        List<MachineRef> machines = in.list(REF_BYTES, MachineRef.MAX_MACHINES, MachineFrames::ref);
+        return VersionFields.readForRefs(machines, in);
     }
 
     private static void write(Packet.Registered registered, Output out) throws IOException {

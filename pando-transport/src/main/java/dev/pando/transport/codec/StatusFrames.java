@@ -16,7 +16,7 @@ final class StatusFrames {
             new FrameType<>(65, Packet.StatusReply.class, StatusFrames::write, StatusFrames::statusReply));
 
     /** A configuration has at most 3 times 1,000 servers. */
-    private static final int MAX_MEMBERS = 3_000;
+    static final int MAX_MEMBERS = 3_000;
 
     /** The size of a member whose strings are empty. */
     private static final int MEMBER_BYTES = 16 + 4 * Short.BYTES + 3 * Long.BYTES;
@@ -73,6 +73,7 @@ final class StatusFrames {
                 out.u64(machine.haltedIndex());
                 out.message(machine.trouble());
             }
+            VersionFields.writeForStatuses(machines.details(), out);
         }
     }
 
@@ -140,7 +141,7 @@ final class StatusFrames {
         if (details.isEmpty()) {
             throw new WireFormatException("A status has an empty list of state machines, which must be left out.");
         }
-        return details;
+        return VersionFields.readForStatuses(details, in);
     }
 
     private static Map<String, Long> metrics(Input in) throws WireFormatException {

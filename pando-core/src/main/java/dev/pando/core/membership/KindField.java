@@ -1,0 +1,40 @@
+package dev.pando.core.membership;
+
+import dev.pando.core.feature.FeatureLevel;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The kind field of an encoded {@link CatalogEntry}, which from protocol level 4 on ends with the version and the seed.
+ * These have no fields of their own, because older clients must decode a configuration to make a backup.
+ */
+final class KindField {
+    /** A NUL character, 8 hexadecimal digits of the version, and 16 of the seed. */
+    static final int SUFFIX_BYTES = 25;
+
+    private static final Pattern WITH_SUFFIX = Pattern.compile("(?s)(.*)\\x00([0-7][0-9a-f]{7})([0-9a-f]{16})");
+
+    private KindField() {}
+
+    static String encode(CatalogEntry entry, int level) {
+        if (level < FeatureLevel.MACHINE_VERSIONS) {
+            return entry.kind();
+        }
+        if (entry.version() == 0 && entry.seed() == 0 && !WITH_SUFFIX.matcher(entry.kind()).matches()) {
+            return entry.kind();
+        }
+        HexFormat hex = HexFormat.of();
+        return entry.kind() + '\0' + hex.toHexDigits(entry.version()) + hex.toHexDigits(entry.seed());
+    }
+
+    static CatalogEntry decode(String name, String field, boolean isRetired, int level) {
+        Matcher parts = WITH_SUFFIX.matcher(field);
+        if (level < FeatureLevel.MACHINE_VERSIONS || !parts.matches()) {
+            return new CatalogEntry(name, field, isRetired);
+        }
+        int version = HexFormat.fromHexDigits(parts.group(2));
+        long seed = HexFormat.fromHexDigitsToLong(parts.group(3));
+        return new CatalogEntry(name, parts.group(1), isRetired, version, seed);
+    }
+}

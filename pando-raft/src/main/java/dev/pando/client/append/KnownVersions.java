@@ -1,0 +1,40 @@
+package dev.pando.client.append;
+
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.command.Commands;
+import dev.pando.transport.Packet;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The highest protocol level and state machine versions that a client has seen committed. The client checks commands
+ * itself, because a leader with older code cannot tell that a command is new. Runs on the client's event loop.
+ */
+final class KnownVersions {
+    private final Map<String, Integer> versions = new TreeMap<>();
+    private int level = ProtocolLevel.LOWEST;
+
+    void update(Packet.StatusReply status) {
+        level = Math.max(level, status.level());
+        Packet.MachinesStatus machines = status.machines();
+        if (machines != null) {
+            machines.details().forEach(each -> versions.merge(each.machine().name(), each.activeVersion(), Math::max));
+        }
+    }
+
+    boolean allows(ClientCommand<?> command) {
+        return command.requiredLevel() <= level && command.requiredVersion() <= versionFor(command);
+    }
+
+    /** Describes a command that is not {@linkplain #allows allowed}. */
+    String whyNot(ClientCommand<?> command) {
+        String machine = command.target().name();
+        return command.requiredLevel() > level
+                ? Commands.levelTooLow(machine, command.requiredLevel(), level)
+                : Commands.versionTooLow(machine, command.requiredVersion(), versionFor(command));
+    }
+
+    private int versionFor(ClientCommand<?> command) {
+        return versions.getOrDefault(command.target().name(), 0);
+    }
+}
