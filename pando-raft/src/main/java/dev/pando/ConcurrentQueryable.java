@@ -36,7 +36,8 @@ public interface ConcurrentQueryable<Q, A> extends Queryable<Q, A> {
 
         /**
          * Runs the query, concurrently with commands and other reads. Whatever it throws fails only this query. Before
-         * Pando closes the state machine, it interrupts this method and waits for it to return.
+         * Pando closes the state machine, it interrupts this method and waits for it to return. It also interrupts
+         * a read whose caller has gone.
          */
         @Nullable A run() throws Exception;
 

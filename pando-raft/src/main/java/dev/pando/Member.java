@@ -334,6 +334,11 @@ public interface Member extends AutoCloseable {
      *
      * <p>A snapshot that is being written or restored is abandoned: the state machine's next call on its stream throws
      * {@link ClosedException}. No data is lost, because the log and the previous snapshot remain.
+     *
+     * <p>A call into a state machine that delays the shutdown is interrupted.
+     *
+     * @throws OutcomeUnknownException if such a call has not returned after ten seconds. The message names it. The data
+     *     directory stays locked until it returns, and {@link #closed} completes then
      */
     @Override
     void close();

@@ -39,6 +39,13 @@ public record Readiness(State state, String reason) {
         /** The state machines are being restored from a snapshot, or rebuilt after a failure. */
         RESTORING,
         /** The member has yet to apply entries that the cluster has committed. */
-        CATCHING_UP
+        CATCHING_UP,
+        /**
+         * A call into a state machine does not return, or its store stalls its writes. This state takes precedence over
+         * the previous two, and ends by itself with its cause.
+         *
+         * @since 0.4
+         */
+        STUCK
     }
 }

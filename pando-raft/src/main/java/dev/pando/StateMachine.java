@@ -54,7 +54,7 @@ public interface StateMachine<C, R> {
     /**
      * Answers a query. Must not modify the state. Whatever this method throws fails only that query, and reaches its
      * caller (see {@link Queries#read(Object)}). A state machine whose queries have their own type implements
-     * {@link Queryable} instead of this method.
+     * {@link Queryable} instead of this method. A query that has run for a second is interrupted if its caller has gone.
      *
      * @return the result, which may be null; must not be modified by later commands
      */

@@ -130,7 +130,7 @@ public record Status(
      * @param address the member's advertised address
      * @param role {@code leader}, {@code voter}, {@code learner} or {@code replica}
      * @param state {@code ok}, {@code probing}, {@code catching-up}, {@code unreachable}, {@code disk-full},
-     *     {@code stalled}, {@code repairing}, {@code halted} (a state machine) or {@code unknown}
+     *     {@code stalled}, {@code repairing}, {@code halted}, {@code stuck} (both of state machines) or {@code unknown}
      * @param matchIndex the highest index up to which the member's log is durable and matches the leader's, or -1 if
      *     unknown
      * @param lag the number of entries by which the member trails the leader, or -1 if unknown

@@ -91,8 +91,17 @@ final class ListenerQueue {
     void dispatch(Call call) {
         try {
             executor.execute(() -> runThrough(call.number()));
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             onRejected(call, e);
+        }
+    }
+
+    private void logFailure(Throwable failure) {
+        String message = "A call to {} threw an exception. Later calls are not affected.";
+        try {
+            LOG.warn(message, listenerName, failure);
+        } catch (Throwable unprintable) { // the exception's own methods are application code too
+            LOG.warn(message, listenerName);
         }
     }
 
@@ -150,7 +159,7 @@ final class ListenerQueue {
             try {
                 call.action().run();
             } catch (Throwable e) {
-                LOG.warn("A call to {} threw an exception. Later calls are not affected.", listenerName, e);
+                logFailure(e);
                 onFailure.accept(e);
             }
             call.done().complete(null);

@@ -310,7 +310,7 @@ public final class MapSubscription<V> implements AutoCloseable {
                             + items.get(0).version() + ".",
                     e.getCause()));
             return;
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             waiting.completeExceptionally(e);
             return;
         }

@@ -153,7 +153,7 @@ public final class TypedMap<T> {
     private Value<T> decode(String key, MapValue value) {
         try {
             return new Value<>(codec.decode(value.bytes()), value.version(), value.expiryMs());
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw new IllegalArgumentException(
                     "Cannot decode the value of key '" + key + "' at version " + value.version() + ": " + e, e);
         }

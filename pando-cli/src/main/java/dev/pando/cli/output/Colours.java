@@ -29,7 +29,7 @@ public enum Colours {
     String state(String state) {
         return switch (state.replaceAll(" .*", "")) {
             case "ok" -> in(GREEN, state);
-            case "unreachable", "disk-full", "stalled", "halted" -> in(RED, state);
+            case "unreachable", "disk-full", "stalled", "halted", "stuck" -> in(RED, state);
             case "probing", "catching-up", "repairing" -> in(YELLOW, state);
             default -> state;
         };

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /** Waits until a member can stop without becoming the second voter that is missing. Runs on the command's thread. */
 final class SafeStop {
     private static final int POLL_MS = 1000;
-    private static final Set<String> UNHEALTHY = Set.of("halted", "disk-full");
+    private static final Set<String> UNHEALTHY = Set.of("halted", "stuck", "disk-full");
 
     private SafeStop() {}
 
@@ -102,7 +102,7 @@ final class SafeStop {
     private static boolean keepsUp(MemberStatus member, long earlierCommitIndex) {
         return switch (member.state()) {
             case "ok" -> true;
-            case "catching-up", "halted", "disk-full" -> member.matchIndex() >= earlierCommitIndex;
+            case "catching-up", "halted", "stuck", "disk-full" -> member.matchIndex() >= earlierCommitIndex;
             default -> false;
         };
     }

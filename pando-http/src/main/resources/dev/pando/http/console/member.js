@@ -39,8 +39,8 @@ export function condition(member, { leader }) {
   if (IMPAIRED.has(member.state)) {
     return IMPAIRED.get(member.state);
   }
-  if (member.state === "halted") {
-    return "halted";
+  if (member.state === "halted" || member.state === "stuck") {
+    return member.state;
   }
   if (member.role === "leader") {
     return "leading";

@@ -72,7 +72,7 @@ export class Members {
     set(here, "hidden", member.id !== this.#own.self);
     say(role, ROLES[member.role] ?? member.role);
     say(state, condition(member, this.#status));
-    set(state, "class", acknowledges(member) && member.state !== "halted" ? null : "trouble");
+    set(state, "class", acknowledges(member) && !["halted", "stuck"].includes(member.state) ? null : "trouble");
     say(match, count(member.matchIndex));
     say(lag, member.role === "leader" ? "–" : count(member.lag)); // the leader's lag is what it has yet to fsync
     say(heard, member.role === "leader" ? "–" : span(member.lastContactMs));

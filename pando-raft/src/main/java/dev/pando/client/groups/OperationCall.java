@@ -117,7 +117,7 @@ final class OperationCall {
                 steps.add(step);
                 onStep.accept(step, --left);
             }
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             await(Async.succeeds(client.commit(new Command.Cancel(reference))));
             throw e;
         }

@@ -191,7 +191,7 @@ public final class MetadataGroup {
         return switch (replica.state()) {
             case "unreachable" -> "unreachable";
             case "disk-full" -> "full";
-            case "stalled", "repairing", "halted" -> "unhealthy";
+            case "stalled", "repairing", "halted", "stuck" -> "unhealthy";
             default -> "ok";
         };
     }

@@ -8,6 +8,7 @@ import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.QuotaExceededException;
+import dev.pando.internal.Failures;
 import dev.pando.internal.format.RejectionMarks;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -130,7 +131,8 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, b
     private static <R> R decodeResult(byte[] content, Codec<R> codec) {
         try {
             return Objects.requireNonNull(codec.decode(content), "The codec returned no value.");
-        } catch (Exception | Error e) {
+        } catch (Throwable thrown) {
+            Throwable e = Failures.contained(thrown);
             throw new OutcomeUnknownException(
                     "The command took effect once, so do not retry it, but its result could not be decoded: " + e, e);
         }

@@ -10,7 +10,9 @@ import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.Failures;
 import dev.pando.internal.LongMap;
+import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.command.Commands;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * node's event loop, where it calls the application's codecs.
  */
 public final class CommandValidator {
+    private static final String DECODE = "the command codec's decode()";
+
     /** The codecs that accept any bytes, so that decoding would only cost a copy. */
     private static final Set<Class<?>> TOTAL_CODECS =
             Set.of(Codec.bytes().getClass(), Codec.buffers().getClass());
@@ -46,6 +50,7 @@ public final class CommandValidator {
     private final SkipCheck skipCheck;
     private final ProtocolLevelManager levels;
     private final MachineVersions versions;
+    private final CallTracker calls;
 
     /** The catalog that {@link #byId} indexes. */
     private List<CatalogEntry> indexed = List.of();
@@ -59,7 +64,9 @@ public final class CommandValidator {
             LogUsage usage,
             ClusterHealth health,
             ProtocolLevelManager levels,
-            MachineVersions versions) {
+            MachineVersions versions,
+            CallTracker calls) {
+        this.calls = calls;
         this.levels = levels;
         this.versions = versions;
         this.skipCheck = new SkipCheck(node, health);
@@ -214,10 +221,13 @@ public final class CommandValidator {
         if (type == null || TOTAL_CODECS.contains(type.commands().getClass())) {
             return null;
         }
+        calls.enter(type.name(), DECODE);
         try {
             return checkCommand(type, payload, level, version);
-        } catch (Exception | Error e) { // decoding changes no state, so even an Error fails only this command
-            return "State machine '" + type.name() + "' cannot decode the command, so it was not submitted: " + e;
+        } catch (Throwable e) { // decoding changes no state, so even an Error fails only this command
+            return "State machine '" + type.name() + "' cannot decode the command, so it was not submitted: " + Failures.describe(e);
+        } finally {
+            calls.exit();
         }
     }
 
@@ -248,9 +258,17 @@ public final class CommandValidator {
 
     /** Raises the protocol level if a payload lacks nothing else, and all members support it. Returns whether they do. */
     public boolean raiseLevelFor(int machine, byte[] payload) {
-        return checkPayload(machine, payload, ProtocolLevel.HIGHEST, latestVersion(machine)) == null
-                && levels.demand(requiredLevel(
-                        Objects.requireNonNull(registry.type(machine)).commands(), payload));
+        if (checkPayload(machine, payload, ProtocolLevel.HIGHEST, latestVersion(machine)) != null) {
+            return false;
+        }
+        MachineType<?, ?> type = Objects.requireNonNull(registry.type(machine));
+        int required;
+        try {
+            required = calls.call(type.name(), DECODE, () -> requiredLevel(type.commands(), payload));
+        } catch (Exception | Error e) { // a codec may fail although it has just succeeded
+            return false;
+        }
+        return levels.demand(required);
     }
 
     private static <C> int requiredLevel(Codec<C> codec, byte[] payload) {

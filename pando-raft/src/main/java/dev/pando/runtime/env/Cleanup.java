@@ -1,5 +1,6 @@
 package dev.pando.runtime.env;
 
+import dev.pando.internal.Failures;
 import dev.pando.storage.directory.DataDirectory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -30,8 +31,8 @@ public final class Cleanup {
     public static void closeTransport(Runnable close, MemberLogger log) {
         try {
             close.run();
-        } catch (RuntimeException e) {
-            log.log(Level.WARN, e, "The transport could not be closed cleanly.");
+        } catch (Throwable e) {
+            log.log(Level.WARN, Failures.contained(e), "The transport could not be closed cleanly.");
         }
     }
 }

@@ -15,10 +15,12 @@ import dev.pando.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -156,6 +158,16 @@ public final class MemberLoops {
         CallTracker tracker = new CallTracker();
         trackers.add(tracker);
         return tracker;
+    }
+
+    /** Names the calls into application code that are running, a sentence each. */
+    public String describeCalls() {
+        return trackers.stream()
+                .map(tracker -> tracker.observe(node.nanoTime()))
+                .filter(Objects::nonNull)
+                .map(CallTracker.Running::describe)
+                .distinct()
+                .collect(Collectors.joining(" "));
     }
 
     public List<CallTracker> trackers() {

@@ -13,7 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of a healthy member: its disk is not full, and none of its state machines is halted. A state machine
+ * The definition of a healthy member: its disk is not full, and none of its state machines is halted or stuck.
+ * A state machine
  * halts if it fails to apply an entry or to restore a snapshot, or has diverged from a majority of the voters.
  *
  * <p>A member knows its own health, and learns that of its leader or followers from the {@link StatusPoller}. Health
@@ -24,6 +25,7 @@ public final class ClusterHealth {
     // States in which a member lists itself.
     public static final String OK = "ok";
     public static final String HALTED = "halted";
+    public static final String STUCK = "stuck";
     public static final String DISK_FULL = "disk-full";
 
     private static final Readiness FULL = new Readiness(Readiness.State.DISK_UNWRITABLE, Failures.DISK_FULL);
@@ -55,7 +57,17 @@ public final class ClusterHealth {
 
     /** Returns why this member is unhealthy; null if it is healthy. */
     public @Nullable Readiness problem() {
-        return isDiskFull() ? FULL : halt();
+        if (isDiskFull()) {
+            return FULL;
+        }
+        Readiness halt = halt();
+        return halt != null ? halt : stuck();
+    }
+
+    /** Returns why the state machines are stuck; null if they are not. */
+    public @Nullable Readiness stuck() {
+        MachineHealth own = machines.get();
+        return own == null ? null : own.stuck().problem();
     }
 
     private boolean isDiskFull() {
@@ -73,9 +85,14 @@ public final class ClusterHealth {
         return message == null ? null : new Readiness(Readiness.State.HALTED, message);
     }
 
-    /** Returns {@link #OK}, {@link #DISK_FULL} or {@link #HALTED}. */
+    /** Returns {@link #OK}, {@link #DISK_FULL}, {@link #HALTED} or {@link #STUCK}. */
     public String state() {
-        return isDiskFull() ? DISK_FULL : isHealthy() ? OK : HALTED;
+        if (isDiskFull()) {
+            return DISK_FULL;
+        } else if (halt() != null) {
+            return HALTED;
+        }
+        return stuck() == null ? OK : STUCK;
     }
 
     /** Returns whether this member is halted at an entry that its leader has passed without a skip. */
@@ -99,6 +116,10 @@ public final class ClusterHealth {
                 ? HealthReport.metrics(
                         isComparing && !own.isHalted() ? MachineHealth.Progress.NONE : own, isLogAtLimit, reachesQuorum)
                 : Map.of();
+        MachineHealth local = machines.get();
+        if (local != null && local.stuck().wasRecentlySlow()) {
+            metrics = HealthReport.withSlow(metrics);
+        }
         return disk.isFull() && !awaitsSpace.getAsBoolean() ? HealthReport.withStoring(metrics) : metrics;
     }
 
@@ -142,6 +163,12 @@ public final class ClusterHealth {
     public boolean awaitsSpace(MemberId member) {
         Packet.StatusReply status = poller.of(member);
         return status != null && stateOf(member).equals(DISK_FULL) && !HealthReport.isStoring(status);
+    }
+
+    /** Returns whether a member's state machines were recently slow, and so may soon be stuck if it leads. */
+    public boolean wasRecentlySlow(MemberId member) {
+        Packet.StatusReply status = poller.of(member);
+        return status != null && HealthReport.isSlow(status);
     }
 
     public boolean isKnownUnhealthy(MemberId member) {

@@ -21,6 +21,7 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
     private static final String LOG_AT_LIMIT = "health.logAtLimit";
     private static final String NO_QUORUM = "health.noQuorum";
     private static final String STORING = "health.storing";
+    private static final String SLOW = "health.slow";
 
     /** Returns the metrics that add to a status what it does not otherwise state. */
     static Map<String, Long> metrics(MachineHealth.Progress progress, boolean isLogAtLimit, boolean reachesQuorum) {
@@ -40,9 +41,22 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
 
     /** Adds that the member still stores entries, although its disk is full. */
     static Map<String, Long> withStoring(Map<String, Long> metrics) {
+        return withFlag(metrics, STORING);
+    }
+
+    /** Adds that the member's state machines were recently slow. */
+    static Map<String, Long> withSlow(Map<String, Long> metrics) {
+        return withFlag(metrics, SLOW);
+    }
+
+    private static Map<String, Long> withFlag(Map<String, Long> metrics, String flag) {
         Map<String, Long> extended = new TreeMap<>(metrics);
-        extended.put(STORING, 1L);
+        extended.put(flag, 1L);
         return extended;
+    }
+
+    static boolean isSlow(Packet.StatusReply status) {
+        return status.vitals().figures().containsKey(SLOW);
     }
 
     static boolean isStoring(Packet.StatusReply status) {
@@ -74,12 +88,17 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
         } else if (metrics.getOrDefault(HALTED_INDEX, 0L) != haltedIndex) {
             checkedIndex = 0L; // a halt has just begun or ended, and its state machine is being rebuilt
         }
+        String stuck = state.equals(ClusterHealth.STUCK) ? "Its state machines are stuck. Its readiness says why." : null;
         return new HealthReport(
                 state,
-                haltedIndex == 0 ? null : machines.trouble(),
+                haltedIndex == 0 ? stuck : machines.trouble(),
                 checkedIndex,
                 haltedIndex,
                 metrics.containsKey(LOG_AT_LIMIT));
+    }
+
+    boolean isStuck() {
+        return state.equals(ClusterHealth.STUCK);
     }
 
     boolean isHealthyAt(long index) {

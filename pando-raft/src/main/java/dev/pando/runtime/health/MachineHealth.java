@@ -1,5 +1,6 @@
 package dev.pando.runtime.health;
 
+import dev.pando.Readiness;
 import org.jspecify.annotations.Nullable;
 
 /** What a member's health depends on in its state machines. Called on the node's event loop, except where stated. */
@@ -18,6 +19,17 @@ public interface MachineHealth {
             return haltedIndex != 0;
         }
     }
+
+    /** Whether the state machines keep up with the log. */
+    interface Stuck {
+        /** Returns why the state machines are stuck; null if they are not. Called by any thread. */
+        @Nullable Readiness problem();
+
+        /** Returns whether they are, or recently were, at least halfway to being stuck. */
+        boolean wasRecentlySlow();
+    }
+
+    Stuck stuck();
 
     Progress progress();
 

@@ -99,7 +99,7 @@ public final class VoterChecks {
             MemberId member = change.member();
             if (change instanceof Change.Promote && staying.add(member) && node.isResponsive(member)) {
                 HealthReport report = reportOf(member, start);
-                if (report == null) {
+                if (report == null || report.isStuck()) { // a long restore or snapshot ends by itself
                     return notReady(member);
                 } else if (report.problem() != null) {
                     return rejection("Only a healthy member can become a voter. " + health.describe(member, report));
@@ -152,6 +152,10 @@ public final class VoterChecks {
     /** Returns null until the member has reported its health as of the start. */
     private @Nullable HealthReport reportOf(MemberId member, Start start) {
         if (!member.equals(node.self())) {
+            HealthReport last = health.of(member);
+            if (last != null && last.isStuck()) {
+                return last; // it may never reach the start
+            }
             return health.hasMachines() || health.isKnownUnhealthy(member)
                     ? health.await(member, start.index, start.nanos)
                     : new HealthReport(ClusterHealth.OK, null, start.index, 0, false);

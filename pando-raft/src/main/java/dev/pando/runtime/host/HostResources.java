@@ -176,7 +176,7 @@ final class HostResources {
         for (Runnable step = cleanup.poll(); step != null; step = cleanup.poll()) {
             try {
                 Interrupts.runUninterruptibly(step::run);
-            } catch (RuntimeException e) { // a custom transport must not keep the directory locked
+            } catch (Throwable e) { // a custom transport must not keep the directory locked
                 log.log(Level.WARN, e, "The host could not be closed cleanly.");
             }
         }

@@ -22,6 +22,7 @@ import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.bootstrap.PeerLauncher;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReadOnlyFuture;
 import dev.pando.transport.Address;
 import java.util.List;
@@ -195,12 +196,20 @@ public final class LocalHost implements Host {
         }
         guard.check();
         runtime.close();
+        CompletableFuture<Void> blocked = whenBlocked();
         Interrupts.runUninterruptibly(() -> Futures.await(
-                closed.handle((done, cause) -> true),
+                CompletableFuture.anyOf(closed.handle((done, cause) -> true), blocked),
                 CLOSE_TIMEOUT_MS + CLOSE_ELECTION_TIMEOUTS * runtime.resources.options.electionTimeoutMs(),
                 () -> new OutcomeUnknownException("The host did not stop in time; a disk write or a state machine may"
                         + " be hanging. Shutdown continues in the background."),
                 cause -> new InterruptedOperationException("The thread was interrupted.", cause)));
+    }
+
+    /** Returns a future that fails if application code keeps a group from stopping, once the others have stopped. */
+    private CompletableFuture<Void> whenBlocked() {
+        CompletableFuture<?>[] stops =
+                runtime.resources.totals.live().stream().map(LocalMember::stopped).toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(stops).thenCompose(stopped -> new CompletableFuture<>());
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.pando.runtime.host;
 import dev.pando.HostStatus.Totals;
 import dev.pando.Member;
 import dev.pando.Vitals;
+import dev.pando.runtime.local.LocalMember;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -10,13 +11,13 @@ import java.util.Set;
 /** Keeps the final counts of a host's stopped members, so that the host's totals never decrease. Thread-safe. */
 final class MemberTotals {
     // Guarded by this. A member moves from the set to the sum in one step.
-    private final Set<Member> live = new LinkedHashSet<>();
+    private final Set<LocalMember> live = new LinkedHashSet<>();
     private Totals ofStopped = new Totals(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /** @param live the members that {@code ofStopped} does not include, also those that are still joining */
     record Snapshot(Totals ofStopped, List<Member> live) {}
 
-    void track(Member member) {
+    void track(LocalMember member) {
         synchronized (this) {
             live.add(member);
         }
@@ -24,9 +25,13 @@ final class MemberTotals {
                 .whenComplete((done, cause) -> retire(member, member.status().vitals()));
     }
 
-    private synchronized void retire(Member member, Vitals last) {
+    private synchronized void retire(LocalMember member, Vitals last) {
         live.remove(member);
         ofStopped = plus(ofStopped, last);
+    }
+
+    synchronized List<LocalMember> live() {
+        return List.copyOf(live);
     }
 
     synchronized Snapshot snapshot() {

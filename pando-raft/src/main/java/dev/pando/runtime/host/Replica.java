@@ -239,6 +239,7 @@ final class Replica {
                 .whenComplete((isAlone, failure) -> loop.execute(() -> {
                     if (Boolean.TRUE.equals(isAlone)) {
                         runner.expectStop(running);
+                        runner.failIfBlocked(result);
                         stopped.thenCompose(done -> record.apply(running.cluster()))
                                 .whenComplete((done, unrecorded) -> {
                                     if (unrecorded == null) {
@@ -305,8 +306,8 @@ final class Replica {
                     PURGE_ELECTIONS * host.options.electionTimeoutMs() * 1_000_000L,
                     () -> result.completeExceptionally(
                             new NotDoneException("The replica of group '" + group + "' at " + host.address
-                                    + " has not stopped; a disk write or its state machine may be"
-                                    + " hanging. Its files are deleted when it stops, or when the host"
+                                    + " has not stopped. " + runner.describeDelay()
+                                    + " Its files are deleted when it stops, or when the host"
                                     + " restarts.")));
             runner.idle().thenRun(() -> {
                 timeout.cancel();

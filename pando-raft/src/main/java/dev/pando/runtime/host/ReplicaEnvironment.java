@@ -2,6 +2,7 @@ package dev.pando.runtime.host;
 
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.CoreObserver;
@@ -52,7 +53,7 @@ final class ReplicaEnvironment implements Environment {
         this.host = host;
         this.replica = replica;
         this.observer = host.environment.observer(replica.group());
-        this.isBlocking = !replica.group().equals(GroupNames.METADATA) && host.hostOptions.isBlocking(replica.group());
+        this.isBlocking = !replica.group().equals(GroupNames.METADATA) && Failures.callApplication(() -> host.hostOptions.isBlocking(replica.group()));
         this.budgets = host.budgets.forReplica();
         this.channels = host.mux.channels(replica.group());
     }

@@ -3,6 +3,7 @@ package dev.pando.runtime.host;
 import dev.pando.NotDoneException;
 import dev.pando.Peer;
 import dev.pando.RaftOptions;
+import dev.pando.Readiness;
 import dev.pando.Roster;
 import dev.pando.StaleRosterException;
 import dev.pando.core.membership.Change;
@@ -178,7 +179,8 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
         Reconfiguration wanted = predecessor == null
                 ? Reconfiguration.of(new Change.Promote(self))
                 : Reconfiguration.of(new Change.Promote(self), new Change.Remove(predecessor));
-        String problem = ReplicaReports.problemOf(local);
+        boolean isStuck = local.readiness().state() == Readiness.State.STUCK; // the leader waits for that to end
+        String problem = isStuck ? "" : ReplicaReports.problemOf(local);
         CompletableFuture<Void> change = isAppended || problem.isEmpty() // a leader of an older version does not check
                 ? local.reconfigureAsync(wanted.ifCurrentIs(roster.index()))
                 : CompletableFuture.failedFuture(new NotDoneException("Only a healthy member can become a voter. "

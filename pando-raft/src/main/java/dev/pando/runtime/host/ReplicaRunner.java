@@ -122,6 +122,23 @@ final class ReplicaRunner {
         return member != null && (member.closed().isDone() || member.hasLeft() || isStopExpected);
     }
 
+    /** Fails an operation that waits for the member to stop, if application code prevents that. */
+    void failIfBlocked(CompletableFuture<?> operation) {
+        if (member != null) {
+            member.stopped().whenComplete((done, blocked) -> {
+                if (blocked != null) {
+                    operation.completeExceptionally(blocked);
+                }
+            });
+        }
+    }
+
+    /** Returns a sentence on what may keep the member from stopping. */
+    String describeDelay() {
+        String calls = member == null ? "" : member.describeCalls();
+        return calls.isEmpty() ? "A disk write or its state machine may be hanging." : calls;
+    }
+
     /** Sets the cluster that is published from now on. */
     void setCluster(ClusterId known) {
         cluster = known;

@@ -7,6 +7,7 @@ import dev.pando.StartException;
 import dev.pando.UnknownGroupException;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
+import dev.pando.internal.call.CallTracker;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.ReplicaRecord;
 import java.io.IOException;
@@ -176,7 +177,7 @@ final class ReplicaTable {
         }
         RaftOptions options;
         try {
-            options = groupOptions.apply(group);
+            options = CallTracker.onCallerThread().call(null, "the function of host()", () -> groupOptions.apply(group));
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception | Error e) { // such as a class that one group needs and that cannot be loaded

@@ -1,5 +1,6 @@
 package dev.pando.runtime.leadership;
 
+import dev.pando.Readiness;
 import dev.pando.core.Event;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.Outcome;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Transfers leadership (§3.10) to a healthy voter, if that has a higher priority or this member is unhealthy. The voter
  * must be responsive and have all committed entries. It must also have applied those that this member failed on, or
- * leadership would bounce when an entry halts every member. Runs on the node's event loop.
+ * leadership would bounce when an entry halts every member. For the same reason, a voter whose state machines were
+ * recently slow succeeds neither a healthy leader nor a stuck one. Runs on the node's event loop.
  */
 public final class LeaderPriorityMonitor {
     /**
@@ -111,7 +113,8 @@ public final class LeaderPriorityMonitor {
                 ? Math.min(2 * backoffNanos, MAX_BACKOFF_ELECTION_TIMEOUTS * timeoutNanos)
                 : MIN_LEADER_ELECTION_TIMEOUTS * timeoutNanos;
         attemptNanos = node.loop().nanoTime();
-        node.log().info("Transferring leadership to member {}, because this member is unhealthy.", successor.brief());
+        Readiness problem = health.problem();
+        node.log().info("Transferring leadership to member {}, because this member is unhealthy. {}", successor.brief(), problem == null ? "" : problem.reason());
         node.request(id -> new Event.Transfer(id, successor), this::onOutcome);
     }
 
@@ -153,6 +156,12 @@ public final class LeaderPriorityMonitor {
                 && follower.state() == FollowerStatus.State.PIPELINE
                 && follower.silentTicks() < node.config().electionTicks() / 2
                 && follower.matchIndex() >= (health.isHealthy() ? node.commitIndex() : earlierIndex)
-                && health.isFitToLead(follower.member(), requiredIndex);
+                && health.isFitToLead(follower.member(), requiredIndex)
+                && (hasFailed() || !health.wasRecentlySlow(follower.member()));
+    }
+
+    /** Returns whether this member has a problem that is worse than being slow. */
+    private boolean hasFailed() {
+        return !health.isHealthy() && !health.state().equals(ClusterHealth.STUCK);
     }
 }

@@ -81,7 +81,7 @@ public final class LocalMember implements Member {
         this.timeoutMs = node.config().joinTimeoutMs();
         this.closed = ReadOnlyFuture.of(closed, loops.snapshotsGuard);
         this.waiters = PendingCalls.until(this.closed);
-        this.closer = new MemberCloser(node, components, loops, this.closed, waiters);
+        this.closer = new MemberCloser(node, components, resources, this.closed, waiters);
         this.sessions = new LocalSessions(node, resources, log, sync, closer);
         if (components.machines != null) {
             components.machines.reader().submitThrough(this);
@@ -90,6 +90,7 @@ public final class LocalMember implements Member {
 
     /** Fails pending and future appends and barriers. Called on the node's event loop when the node has stopped. */
     public void nodeStopped(RaftException reason) {
+        closer.nodeStopped();
         log.close(reason);
         sync.close(reason);
     }
@@ -374,6 +375,16 @@ public final class LocalMember implements Member {
     public CompletableFuture<Void> stopAsync(@Nullable Throwable cause) {
         node.loop().execute(() -> node.stop(cause));
         return closed;
+    }
+
+    /** Completes when the member has stopped for any reason. Fails, naming the call, if application code prevents that. */
+    public CompletableFuture<Void> stopped() {
+        return closer.stopped();
+    }
+
+    /** Names the calls into application code that are running; empty if there are none. */
+    public String describeCalls() {
+        return loops.describeCalls();
     }
 
     /** Like {@link #close}, without waiting. */

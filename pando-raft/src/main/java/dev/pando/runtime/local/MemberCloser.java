@@ -12,6 +12,7 @@ import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.call.PendingCalls;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.membership.MembershipLifecycle;
 import dev.pando.runtime.node.NodeComponents;
@@ -30,7 +31,7 @@ final class MemberCloser {
      * Keeps a short join timeout from reporting an ordinary shutdown as a hanging disk. The leadership transfer gets one
      * election timeout in addition.
      */
-    private static final long MIN_STOP_TIMEOUT_MS = 10_000;
+    private static final long MIN_STOP_TIMEOUT_MS = 20_000;
 
     private static final long LAST_CHECKPOINT_TIMEOUT_NANOS = 5_000_000_000L;
 
@@ -39,18 +40,33 @@ final class MemberCloser {
     private final MemberLoops loops;
     private final CompletableFuture<Void> closed;
     private final PendingCalls waiters;
+    private final ShutdownWatch watch;
 
     MemberCloser(
             NodeContext node,
             NodeComponents components,
-            MemberLoops loops,
+            NodeResources resources,
             CompletableFuture<Void> closed,
             PendingCalls waiters) {
         this.node = node;
         this.components = components;
-        this.loops = loops;
+        this.loops = resources.loops();
         this.closed = closed;
         this.waiters = waiters;
+        this.watch = new ShutdownWatch(resources, closed);
+    }
+
+    void nodeStopped() {
+        watch.nodeStopped(isStuck());
+    }
+
+    private boolean isStuck() {
+        return components.machines != null && components.machines.stuck().problem() != null;
+    }
+
+    /** See {@link ShutdownWatch#stopped}. */
+    CompletableFuture<Void> stopped() {
+        return watch.stopped();
     }
 
     boolean isClosed() {
@@ -87,6 +103,12 @@ final class MemberCloser {
                 }
             });
         });
+        watch.stopped().whenComplete((done, blocked) -> {
+            if (blocked != null) {
+                String outcome = components.lifecycle.hasLeft() ? "The member has left its cluster. " : "";
+                left.completeExceptionally(new OutcomeUnknownException(outcome + Failures.messageOf(blocked)));
+            }
+        });
         // Complete the future however the member stops.
         closed.whenComplete((ended, cause) -> {
             MembershipLifecycle lifecycle = components.lifecycle;
@@ -107,6 +129,7 @@ final class MemberCloser {
 
     void close() {
         checkMayAwaitStop();
+        watch.start();
         RaftOptions options = node.config().options();
         if ((options.leavesOnClose() || options.isEphemeral()) && !closed.isDone()) {
             tryToLeave(leaveTimeoutMs());
@@ -117,6 +140,7 @@ final class MemberCloser {
     }
 
     void closeAsync(boolean isEphemeral) {
+        watch.start();
         if (node.config().options().leavesOnClose() || isEphemeral) {
             node.loop().schedule(TimeUnit.MILLISECONDS.toNanos(leaveTimeoutMs()), components.lifecycle::stopGracefully);
             leaveAsync().whenComplete((left, failure) -> node.loop().execute(components.lifecycle::stopGracefully));
@@ -136,6 +160,9 @@ final class MemberCloser {
             CompletableFuture<Void> left = leaveAsync();
             Interrupts.runUninterruptibly(() -> await(left, limitMs, "Leaving the cluster timed out."));
         } catch (RaftException e) {
+            if (components.lifecycle.hasLeft()) {
+                return; // only the shutdown is delayed
+            }
             // The cluster is unreachable, or this is its last member and there is nothing to leave.
             boolean isExpected =
                     e instanceof NotDoneException || !node.config().options().leavesOnClose();
@@ -156,7 +183,7 @@ final class MemberCloser {
         if (!done.isDone()) {
             node.loop().schedule(node.config().electionTimeoutNanos(), () -> done.cancel(false));
         }
-        CompletableFuture<?> checkpoint = components.machines == null
+        CompletableFuture<?> checkpoint = components.machines == null || isStuck()
                 ? completedFuture(true)
                 : components.machines.snapshots().takeLastCheckpoint();
         if (!checkpoint.isDone()) {
@@ -173,8 +200,9 @@ final class MemberCloser {
     }
 
     void awaitStop() {
+        watch.start();
         Interrupts.runUninterruptibly(() -> await(
-                closed.handle((done, cause) -> null),
+                watch.stopped(),
                 Math.max(
                         node.config().joinTimeoutMs(),
                         MIN_STOP_TIMEOUT_MS + node.config().electionTimeoutMs()),

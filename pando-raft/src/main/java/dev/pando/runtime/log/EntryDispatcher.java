@@ -190,7 +190,7 @@ public final class EntryDispatcher {
     private void guarded(Runnable toSink) {
         try {
             toSink.run();
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             onListenerFailure.accept(e);
         }
     }

@@ -76,7 +76,7 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
         void begin() {
             try {
                 executor.execute(this::start);
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 if (hasThrown) {
                     throw e;
                 }
@@ -90,7 +90,7 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
         private void start() {
             try {
                 Objects.requireNonNull(subscriber()).onSubscribe(this);
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 subscriberFailed();
                 throw e;
             }
@@ -171,7 +171,7 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
         private void submit() {
             try {
                 executor.execute(this::drain);
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 if (hasThrown) {
                     throw e;
                 }
@@ -183,7 +183,7 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
          * Retries later, since the executor may be full only briefly. Fails the subscription if the executor is shut
          * down or keeps rejecting (rule 1.4).
          */
-        private void rejected(RuntimeException rejection) {
+        private void rejected(Throwable rejection) {
             boolean isGone = executor instanceof ExecutorService service && service.isShutdown();
             if (isGone || ++rejections == MAX_REJECTIONS) {
                 abort(rejection);
@@ -210,7 +210,7 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
                         owedCredit = 0;
                     }
                 }
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 subscriberFailed();
                 throw e;
             }

@@ -3,6 +3,7 @@ package dev.pando.runtime.node;
 import static dev.pando.runtime.health.ClusterHealth.DISK_FULL;
 import static dev.pando.runtime.health.ClusterHealth.HALTED;
 import static dev.pando.runtime.health.ClusterHealth.OK;
+import static dev.pando.runtime.health.ClusterHealth.STUCK;
 
 import dev.pando.Status;
 import dev.pando.core.FollowerStatus;
@@ -156,8 +157,8 @@ final class ClusterSurvey {
         Lagging lag = lagging.get(follower.member());
         if (lag != null && node.loop().nanoTime() - lag.sinceNanos > stallNanos()) {
             return STALLED;
-        } else if (reported.equals(HALTED)) {
-            return HALTED;
+        } else if (reported.equals(HALTED) || reported.equals(STUCK)) {
+            return reported;
         }
         return lag == null ? OK : CATCHING_UP;
     }

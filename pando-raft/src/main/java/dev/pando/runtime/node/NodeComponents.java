@@ -181,7 +181,7 @@ public final class NodeComponents {
         voterChecks = new VoterChecks(node, health);
         readiness = new ReadinessCheck(node, this);
         level = new ProtocolLevelManager(node, peers, config.highestLevel(), catalog::forLevel);
-        validator = new CommandValidator(node, registry, registrations, usage, health, level, versions);
+        validator = new CommandValidator(node, registry, registrations, usage, health, level, versions, loops.codecCalls);
         dialer = new PeerDialer(node, resources, level);
         recoveryGuard = resources.environment().groupName() == null
                 ? new RecoveryGuard(node, resources, dialer, peers::isOpen)

@@ -59,7 +59,7 @@ final class QuiescingNode implements Replica {
 
     private boolean areStateMachinesIdle() {
         StateMachineRunner machines = components.machines;
-        return machines == null || (machines.appliedIndex() == node.commitIndex() && !machines.isRestoring() && machines.neededSnapshotIndex() == 0);
+        return machines == null || (machines.appliedIndex() == node.commitIndex() && !machines.isRestoring() && machines.neededSnapshotIndex() == 0 && machines.stuck().isIdle());
     }
 
     /** A leader wakes an election timeout before it would remove a member, so that a live one can still respond. */
@@ -89,6 +89,9 @@ final class QuiescingNode implements Replica {
 
     @Override
     public void onPause() {
+        if (components.machines != null) {
+            components.machines.stuck().pause();
+        }
         components.peers.pause();
     }
 
@@ -103,6 +106,9 @@ final class QuiescingNode implements Replica {
     public void onResume(long skippedTicks, boolean wasQuiescent, WakeCause cause) {
         if (wasQuiescent) {
             observer.beforeWake(node.core(), cause);
+        }
+        if (components.machines != null) {
+            components.machines.stuck().resume();
         }
         components.peers.resume();
         components.poller.renewReports();

@@ -151,6 +151,9 @@ public final class RaftNode implements NodeContext {
         components.requests.tick();
         components.configChanges.tick();
         components.addressUpdater.tick();
+        if (components.machines != null) {
+            components.machines.stuck().tick();
+        }
         components.priorityMonitor.tick();
         components.level.tick();
         components.catalog.tick();

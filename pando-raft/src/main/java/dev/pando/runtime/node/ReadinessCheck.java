@@ -7,6 +7,7 @@ import dev.pando.core.message.Message;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.metrics.CatchUpTracker;
 import dev.pando.runtime.statemachine.StateMachineRunner;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -101,6 +102,10 @@ final class ReadinessCheck {
         if (!seen.readiness.isReady()) {
             return seen.readiness;
         }
+        Readiness blockedCodec = machines == null ? null : machines.stuck().blockedCodec();
+        if (blockedCodec != null) {
+            return blockedCodec;
+        }
         if (machines != null && machines.isRestoring()) {
             return new Readiness(Readiness.State.RESTORING, "This member is restoring its state machines.");
         }
@@ -129,7 +134,7 @@ final class ReadinessCheck {
             return new Readiness(Readiness.State.STOPPED, "The member is closing or leaving its cluster.");
         }
         Readiness problem = components.health.problem();
-        if (problem != null && problem.state() != Readiness.State.HALTED) { // the caller checks for a halt itself
+        if (problem != null && problem.state() == Readiness.State.DISK_UNWRITABLE) { // the caller checks for a halt itself
             return problem;
         }
         if (components.writer.waitingNanos() > toleratedNanos) {
@@ -146,7 +151,7 @@ final class ReadinessCheck {
             return new Readiness(
                     Readiness.State.NO_QUORUM, "This member cannot reach the leader, " + leader.brief() + ".");
         }
-        return Readiness.READY;
+        return Objects.requireNonNullElse(components.health.stuck(), Readiness.READY);
     }
 
     private long applied(long nodeApplied) {

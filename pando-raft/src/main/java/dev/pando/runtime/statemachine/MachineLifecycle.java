@@ -39,7 +39,7 @@ final class MachineLifecycle {
     /** The ids whose factory holds its instance, or has returned it twice. The application owns such instances. */
     private final Set<Integer> reused = new TreeSet<>();
 
-    private @Nullable Runnable onUnused;
+    private volatile @Nullable Runnable onUnused;
 
     MachineLifecycle(NodeResources resources, BooleanSupplier hasAllSuccessors) {
         this.resources = resources;
@@ -145,6 +145,11 @@ final class MachineLifecycle {
     /** Returns whether an instance that must be closed is still in use. */
     boolean isBusy() {
         return uses.stream().anyMatch(MachineUse::isCancelled);
+    }
+
+    /** Returns whether the state machines wait for a use to end. Called by any thread. */
+    boolean awaitsUse() {
+        return onUnused != null;
     }
 
     /** Runs a task, in place of any earlier one, once this is no longer {@linkplain #isBusy busy}. */

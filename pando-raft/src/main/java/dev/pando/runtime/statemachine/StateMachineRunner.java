@@ -67,6 +67,7 @@ public final class StateMachineRunner
     private final ResultWaiters resultWaiters;
     private final ClientResultSender clients;
     private final MachineReader reader;
+    private final StuckMonitor stuck;
     private final SnapshotScheduler snapshots;
     private final EntryApplier applier;
     private final SkipApplier skips;
@@ -104,6 +105,7 @@ public final class StateMachineRunner
         this.resultWaiters = new ResultWaiters(machines, resources.loops().callbacks::executeHere);
         this.clients = new ClientResultSender(
                 machines, indexWaiters, resources.config().maxEntryBytes(), node.loop(), toClient);
+        this.stuck = new StuckMonitor(node, resources.loops(), monitor, this, machines);
         this.reader = new MachineReader(resources, machines, halts, indexWaiters);
         this.snapshots = new SnapshotScheduler(
                 node, resources, compactor, machines, halts, indexWaiters, snapshotCopier, this::isReplaying);
@@ -301,6 +303,11 @@ public final class StateMachineRunner
     /** Called by any thread. */
     public MachineReader reader() {
         return reader;
+    }
+
+    @Override
+    public StuckMonitor stuck() {
+        return stuck;
     }
 
     @Override

@@ -93,7 +93,8 @@ final class ActuatorTest {
         "DISK_UNWRITABLE, OUT_OF_SERVICE",
         "NO_QUORUM, OUT_OF_SERVICE",
         "RESTORING, OUT_OF_SERVICE",
-        "CATCHING_UP, OUT_OF_SERVICE"
+        "CATCHING_UP, OUT_OF_SERVICE",
+        "STUCK, OUT_OF_SERVICE"
     })
     void healthFollowsTheMembersReadiness(Readiness.State state, String expected) {
         try (Member member = Raft.options().ephemeral().start(":0")) {
