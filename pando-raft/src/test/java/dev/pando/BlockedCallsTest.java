@@ -1,0 +1,147 @@
+package dev.pando;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.testsupport.RealClock;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Application code that blocks a real thread is named, interrupted, and kept from holding up the cluster. */
+@Tag("real-clock")
+@Tag("slow")
+final class BlockedCallsTest {
+    private static final String LISTEN = "127.0.0.1:0";
+
+    @TempDir
+    Path dir;
+
+    private final HookedApplication application = new HookedApplication();
+    private final CompletableFuture<Void> release = new CompletableFuture<>();
+    private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
+
+    @AfterEach
+    void unblock() {
+        release.complete(null);
+    }
+
+    /** Returns normally, as code does that only restores the interrupt status. */
+    private void blockUntilInterrupted() {
+        try {
+            new CountDownLatch(1).await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            interrupted.complete(null);
+        }
+    }
+
+    private RaftOptions options(String hook) {
+        return application.optionsFor(hook).dataDir(dir.resolve("first"));
+    }
+
+    private static CompletableFuture<String> failureOf(Member member) {
+        CompletableFuture<String> detail = new CompletableFuture<>();
+        member.onEvent(event -> {
+            if (event.kind() == MemberEvent.Kind.FAILURE) {
+                detail.complete(event.detail());
+            }
+        });
+        return detail;
+    }
+
+    @Test
+    void leaderThatBlocksInApplySaysWhyAndTransfersLeadership() {
+        RaftOptions healthy = new HookedApplication().optionsFor("").dataDir(dir.resolve("second"));
+        try (Member first = options("").start(LISTEN);
+                Member second = healthy.join(LISTEN, first.self().address())) {
+            CompletableFuture<Term> transferred = new CompletableFuture<>();
+            first.onTerm(term -> term.leader().filter(second.self()::equals).ifPresent(leader -> transferred.complete(term)));
+            application.arm("StateMachine.apply", release::join);
+
+            CompletableFuture<Long> result = first.machine(application.type).submitAsync(7L);
+
+            assertThat(transferred).succeedsWithin(RealClock.TIMEOUT);
+            assertThat(failureOf(first).join()).contains("State machine 'hooked' has been in apply() for ");
+            assertThat(first.readiness().isReady()).isFalse();
+            unblock();
+            assertThat(result.join()).isEqualTo(7);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"StateMachine.apply", "Codec.decode proposal", "StateMachine.snapshot", "View.writeTo"})
+    void closeInterruptsABlockedCallAndDiscardsItsResult(String hook) {
+        CompletableFuture<?> result;
+        try (Member member = options(hook).start(LISTEN)) {
+            member.machine(application.type).submit(1L);
+            application.arm(hook, this::blockUntilInterrupted);
+            boolean isCommand = hook.equals("StateMachine.apply") || hook.startsWith("Codec");
+            result = isCommand ? member.machine(application.type).submitAsync(1L) : member.compactAsync();
+            application.reached.join();
+        }
+
+        assertThat(interrupted).isDone();
+        if (!hook.startsWith("Codec")) { // that command is only proposed, and may still be applied
+            assertThatThrownBy(result::join).hasCauseInstanceOf(RaftException.class);
+        }
+        try (Member resumed = options(hook).resume(LISTEN)) {
+            assertThat(resumed.machine(application.type).submit(2L)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void callThatIgnoresInterruptsIsNamedAndKeepsASuccessorOut() {
+        RaftOptions group = application.optionsFor("");
+        RaftOptions options = TestOptions.realClock().dataDir(dir);
+        try (Host host = options.host(LISTEN, name -> group)) {
+            Member blocked = host.start("blocked");
+            Member other = host.start("other");
+            application.arm("StateMachine.apply", release::join);
+            CompletableFuture<?> unused = blocked.machine(application.type).submitAsync(1L);
+            application.reached.join();
+
+            for (Runnable stop : List.<Runnable>of(() -> host.delete("blocked"), blocked::close, blocked::leave, host::close)) {
+                assertThatThrownBy(stop::run)
+                        .isInstanceOf(OutcomeUnknownException.class)
+                        .hasMessageContainingAll("group 'blocked'", "State machine 'hooked' has been in apply()");
+            }
+
+            assertThat(other.closed()).isCompleted();
+            assertThatThrownBy(() -> options.host(LISTEN, name -> group)).isInstanceOf(RaftException.class);
+            unblock();
+            host.closed().join();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Read.run, member", "Read.run, client", "Read.run, disconnect", "StateMachine.query, member", "StateMachine.query, client"})
+    void readIsInterruptedWhenItsCallerHasGone(String hook, String caller) {
+        try (Member member = options(hook).start(LISTEN)) {
+            try (PandoClient client = PandoClient.connect(member.self().address())) {
+                Machine<Long, Long> machine = caller.equals("member") ? member.machine(application.type) : client.machine(application.type);
+                Queries<Long, Long> queries = hook.equals("Read.run") ? machine.queries(application.queries) : machine;
+                application.arm(hook, this::blockUntilInterrupted);
+                CompletableFuture<Long> read = queries.readAsync(1L, Consistency.LINEARIZABLE);
+                application.reached.join();
+
+                if (!caller.equals("disconnect")) {
+                    read.cancel(false);
+                    assertThat(interrupted).succeedsWithin(RealClock.TIMEOUT);
+                }
+            }
+
+            assertThat(interrupted).succeedsWithin(RealClock.TIMEOUT);
+            application.arm("StateMachine.apply", () -> assertThat(Thread.interrupted()).isFalse());
+            assertThat(member.machine(application.type).submit(2L)).isEqualTo(2);
+        }
+    }
+}

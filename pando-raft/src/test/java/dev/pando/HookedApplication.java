@@ -1,0 +1,260 @@
+package dev.pando;
+
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** An application that implements every hook, and runs a test's code in one of them, once. */
+final class HookedApplication {
+    /** The command that sets a deadline, and the query that has no result. */
+    static final long WAIT = -1;
+
+    final MachineType<Long, Long> type = new MachineType<>("hooked", new HookedCodec("command"), new HookedCodec("result"));
+    final QueryType<Long, Long> queries = new QueryType<>(new HookedCodec("query"), new HookedCodec("query result"));
+    final CompletableFuture<Void> reached = new CompletableFuture<>();
+
+    private final AtomicReference<String> armed = new AtomicReference<>("");
+    private volatile Runnable code = () -> {};
+
+    void arm(String hook, Runnable inHook) {
+        code = inHook;
+        armed.set(hook);
+    }
+
+    void hit(String hook) {
+        String before = armed.getAndUpdate(current -> current.equals(hook) ? "" : current);
+        if (before.equals(hook)) {
+            reached.complete(null);
+            code.run();
+        }
+    }
+
+    /** Returns options with a state machine of the kind that has this hook, and a {@link WordCount}. */
+    RaftOptions optionsFor(String hook) {
+        RaftOptions options = TestOptions.realClock().segmentBytes(64 << 10).machine(WordCount.TYPE, WordCount::new)
+                .compaction(situation -> {
+                    hit("CompactionPolicy.isDue");
+                    return false;
+                });
+        return hook.startsWith("FileStateMachine")
+                ? options.machineInDirectory(type, context -> new InFiles())
+                : options.machine(type, () -> new OnHeap(hook.startsWith("View")));
+    }
+
+    private final class HookedCodec implements Codec<Long> {
+        private final String subject;
+
+        HookedCodec(String subject) {
+            this.subject = subject;
+        }
+
+        @Override
+        public byte[] encode(Long value) {
+            hit("Codec.encode " + subject);
+            return Codec.longs().encode(value);
+        }
+
+        @Override
+        public Long decode(byte[] bytes) {
+            boolean isCheck = StackWalker.getInstance()
+                    .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith("CommandValidator")));
+            hit("Codec.decode " + (isCheck ? "proposal" : subject));
+            return Codec.longs().decode(bytes);
+        }
+
+        @Override
+        public long resultChecksum(byte[] encoded) {
+            hit("Codec.resultChecksum");
+            return 0;
+        }
+
+        @Override
+        public int requiredProtocolLevel(Long command) {
+            hit("Codec.requiredProtocolLevel");
+            return 1;
+        }
+
+        @Override
+        public int requiredVersion(Long command) {
+            hit("Codec.requiredVersion");
+            return Codec.super.requiredVersion(command);
+        }
+
+        @Override
+        public boolean isUrgent(Long command) {
+            hit("Codec.isUrgent");
+            return false;
+        }
+    }
+
+    private class OnHeap implements StateMachine<Long, Long>, ConcurrentQueryable<Long, Long>, AutoCloseable {
+        private final boolean hasView;
+        private long deadlineMs = NO_DEADLINE;
+
+        OnHeap(boolean hasView) {
+            hit("factory");
+            this.hasView = hasView;
+        }
+
+        @Override
+        public Long apply(CommandContext context, Long command) {
+            hit("StateMachine.apply");
+            deadlineMs = command == WAIT ? 0 : NO_DEADLINE;
+            return command;
+        }
+
+        @Override
+        public void endBatch() {
+            hit("StateMachine.endBatch");
+        }
+
+        @Override
+        public Long query(Long query) {
+            hit("StateMachine.query");
+            return query == WAIT ? null : query;
+        }
+
+        @Override
+        public Optional<String> waitKey(Long query) {
+            hit("StateMachine.waitKey");
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<Long> commandIfAbandoned(Long query) {
+            hit("StateMachine.commandIfAbandoned");
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<Usage> usage() {
+            hit("StateMachine.usage");
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> writeStall() {
+            hit("StateMachine.writeStall");
+            return Optional.empty();
+        }
+
+        @Override
+        public long nextDeadlineMs() {
+            hit("StateMachine.nextDeadlineMs");
+            return deadlineMs;
+        }
+
+        @Override
+        public void onDeadline(CommandContext context) {
+            hit("StateMachine.onDeadline");
+            deadlineMs = NO_DEADLINE;
+        }
+
+        @Override
+        public void onIndexAdvanced(long index) {
+            hit("StateMachine.onIndexAdvanced");
+        }
+
+        @Override
+        public void snapshot(OutputStream out) {
+            hit("StateMachine.snapshot");
+        }
+
+        @Override
+        public void restore(InputStream in) {
+            hit("StateMachine.restore");
+        }
+
+        @Override
+        public Optional<View> view() {
+            hit("StateMachine.view");
+            return hasView ? Optional.of(new HookedView()) : Optional.empty();
+        }
+
+        @Override
+        public QueryType<Long, Long> queryType() {
+            hit("Queryable.queryType");
+            return queries;
+        }
+
+        @Override
+        public Long read(Long query) {
+            hit("Queryable.read");
+            return query == WAIT ? null : query;
+        }
+
+        @Override
+        public Optional<String> waitKeyOfRead(Long query) {
+            hit("Queryable.waitKeyOfRead");
+            return Optional.empty();
+        }
+
+        @Override
+        public Read<Long> beginRead(Long query) {
+            hit("ConcurrentQueryable.beginRead");
+            return new HookedRead();
+        }
+
+        @Override
+        public void close() {
+            hit("AutoCloseable.close");
+        }
+    }
+
+    private final class InFiles extends OnHeap implements FileStateMachine<Long, Long> {
+        InFiles() {
+            super(false);
+        }
+
+        @Override
+        public Callable<Set<Path>> checkpoint(Path empty) {
+            hit("FileStateMachine.checkpoint");
+            return () -> {
+                hit("FileStateMachine.checkpoint task");
+                return Set.of();
+            };
+        }
+
+        @Override
+        public Optional<Boolean> hasInitialState() {
+            hit("FileStateMachine.hasInitialState");
+            return Optional.of(false);
+        }
+
+        @Override
+        public Optional<StoreMetrics> storeMetrics() {
+            hit("FileStateMachine.storeMetrics");
+            return Optional.empty();
+        }
+    }
+
+    private final class HookedView implements StateMachine.View {
+        @Override
+        public void writeTo(OutputStream out) {
+            hit("View.writeTo");
+        }
+
+        @Override
+        public void release() {
+            hit("View.release");
+        }
+    }
+
+    private final class HookedRead implements ConcurrentQueryable.Read<Long> {
+        @Override
+        public Long run() {
+            hit("Read.run");
+            return 1L;
+        }
+
+        @Override
+        public void close() {
+            hit("Read.close");
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package dev.pando.internal.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+
+final class CallTrackerTest {
+    private final CallTracker calls = new CallTracker();
+
+    @Test
+    void interruptReachesOnlyTheCallThatItNames() {
+        calls.run("sum", "a query", () -> {
+            calls.interrupt(calls.number());
+            assertThat(Thread.currentThread().isInterrupted()).isTrue();
+        });
+        long ended = calls.number();
+        calls.interrupt(ended);
+        assertThat(Thread.interrupted()).isFalse();
+
+        calls.run("sum", "apply()", () -> {
+            calls.interrupt(ended);
+            assertThat(Thread.interrupted()).isFalse();
+            assertThat(calls.wasInterrupted()).isFalse();
+        });
+    }
+
+    @Test
+    void durationCountsFromTheFirstObservationOfEachCall() {
+        calls.run("sum", "apply()", () -> calls.observe(0));
+        assertThat(calls.observe(1)).isNull();
+
+        calls.run("sum", "apply()", () -> {
+            calls.observe(2_000_000_000L);
+            assertThat(calls.observe(9_000_000_000L).describe()).isEqualTo("State machine 'sum' has been in apply() for 7 s.");
+        });
+    }
+
+    @Test
+    void exceptionThatIsItsOwnCauseIsReplaced() {
+        RuntimeException cyclic = new RuntimeException();
+        cyclic.initCause(new RuntimeException(cyclic));
+
+        assertThatThrownBy(() -> calls.run("sum", "apply()", () -> { throw cyclic; })).hasNoCause();
+    }
+}

@@ -1,0 +1,101 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.NotDoneException;
+import dev.pando.Readiness;
+import dev.pando.Status;
+import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** A member whose store stalls its writes is unhealthy until that ends, and leads only if no voter would do better. */
+final class StuckMemberTest {
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final Set<SimulatedMachine> stalled = new HashSet<>();
+    private final SimulatedMachine preferred = create(9);
+    private final SimulatedMachine second = create(0);
+    private final SimulatedMachine third = create(0);
+
+    StuckMemberTest() {
+        cluster.up(preferred, Intent.START);
+        cluster.up(second, Intent.JOIN, preferred);
+        cluster.up(third, Intent.JOIN, preferred);
+    }
+
+    private SimulatedMachine create(int priority) {
+        SimulatedMachine machine = cluster.machine();
+        machine.tune(options -> options.priority(priority).machine(SumMachine.TYPE, () -> new SumMachine() {
+            @Override
+            public Optional<String> writeStall() {
+                return stalled.contains(machine) ? Optional.of("too many files") : Optional.empty();
+            }
+        }));
+        return machine;
+    }
+
+    private void stallFor(long millis, SimulatedMachine... machines) {
+        stalled.clear();
+        stalled.addAll(List.of(machines));
+        cluster.await(SumMachine.on(second).submitAsync(1L));
+        cluster.runFor(millis);
+    }
+
+    private long term() {
+        return member(second).term().number();
+    }
+
+    @Test
+    void stalledLeaderSaysWhyTransfersAndRecoversWithoutACommand() {
+        stallFor(8_000, preferred, second);
+
+        assertThat(cluster.leader()).isSameAs(third);
+        assertThat(member(preferred).readiness().state()).isEqualTo(Readiness.State.STUCK);
+        assertThat(member(preferred).readiness().reason()).contains("'sum'", "too many files", " s ago");
+        assertThat(member(third).status().members()).map(Status.MemberStatus::state).containsExactlyInAnyOrder("stuck", "stuck", "ok");
+        assertThat(cluster.failureOf(member(third).transferLeadershipAsync(member(second).self().id())))
+                .isInstanceOf(NotDoneException.class).hasMessageContaining("stuck");
+
+        stalled.clear();
+        cluster.runFor(10_000);
+        assertThat(member(preferred).readiness()).isEqualTo(Readiness.READY);
+        assertThat(cluster.leader()).isSameAs(third);
+        cluster.runFor(30_000);
+        assertThat(cluster.leader()).isSameAs(preferred);
+    }
+
+    @Test
+    void shortStallChangesNothing() {
+        stallFor(4_000, preferred);
+
+        assertThat(member(preferred).readiness()).isEqualTo(Readiness.READY);
+        assertThat(term()).isOne();
+    }
+
+    @Test
+    void stallWithShortBreaksCounts() {
+        for (int i = 0; i < 10; i++) {
+            stallFor(1_000, preferred);
+            stallFor(200);
+        }
+
+        assertThat(cluster.leader()).isNotSameAs(preferred);
+    }
+
+    @Test
+    void leadershipStaysWhileAllStallInTurnAndMovesOnceAVoterStaysHealthy() {
+        stallFor(8_000, preferred, second, third);
+        for (int i = 0; i < 3; i++) {
+            stallFor(8_000, preferred);
+            stallFor(8_000, second, third);
+        }
+        assertThat(term()).isOne();
+
+        stallFor(40_000, preferred);
+        assertThat(term()).isEqualTo(2);
+    }
+}
