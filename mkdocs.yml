@@ -16,6 +16,7 @@ nav:
       - guide/log.md
       - guide/state-machines.md
       - guide/on-disk.md
+      - guide/rocksdb.md
       - guide/recipes.md
       - guide/coming-from.md
       - guide/cluster.md

@@ -2,13 +2,13 @@ package dev.pando.rocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pando.MachineContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,113 +16,147 @@ import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.AbstractEventListener;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Options;
+import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Snapshot;
+import org.rocksdb.Slice;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 
 /** An open RocksDB, whose column families are identified by number. Only an open {@link Scope} may read or write it. */
 final class Database {
-    static final int DEFAULT_FAMILY = 0;
+    /** A range with fewer keys is deleted key by key, because each range tombstone in a memtable slows all reads. */
+    private static final int MIN_RANGE_TOMBSTONE_KEYS = 256;
 
-    private final Path directory;
+    final Path directory;
+    final Scopes scopes;
+    final Families families;
+    final Monitor monitor;
+
+    /** Reads without a snapshot. */
+    final ReadOptions latest;
+
     private final Resources resources = new Resources();
-
-    /** The declared families. {@link #handles} continues with those that only another version declares. */
-    private final List<String> familyNames;
-
-    private final List<ColumnFamilyHandle> handles = new ArrayList<>();
+    private final Failures failures;
+    private final CheckpointVerifier verifier;
     private final RocksDB db;
-    private final WriteOptions withoutWal;
+    private final List<Gaps> gaps;
+    private final Writer writer;
     private final Flusher flusher;
 
-    // Guarded by this.
-    private final Set<PinnedRead> reads = new HashSet<>();
-    private @Nullable Transaction transaction;
-    private boolean isClosed;
+    /** The number of writes so far. Only transactions use it. */
+    private long versionNumber;
 
-    Database(Path directory, List<String> families, BiConsumer<String, Options> tuning) {
-        this.directory = directory;
-        this.familyNames = Stream.concat(Stream.of("default"), families.stream())
+    Database(MachineContext context, List<String> otherFamilies, BiConsumer<String, Options> tuning) {
+        directory = context.directory();
+        scopes = new Scopes(directory);
+        failures = new Failures(context);
+        List<String> declared = Stream.concat(Stream.of("default"), otherFamilies.stream())
                 .distinct()
                 .toList();
         try {
-            Options main = resources.add(DefaultOptions.create());
-            tuning.accept("default", main);
+            Set<String> files = ExistingFiles.list(directory);
+            ExistingFiles.checkBeforeOpen(directory, files);
+            verifier = new CheckpointVerifier(directory, files);
+            Options main = tune("default", tuning);
             long memtableBytes = main.writeBufferSize();
-            List<ColumnFamilyDescriptor> descriptors = describeFamilies(main, tuning);
-            withoutWal = resources.add(new WriteOptions().setDisableWAL(true));
-            db = resources.add(
-                    RocksDB.open(resources.add(new DBOptions(main)), directory.toString(), descriptors, handles));
-            flusher = new Flusher(db, handles, memtableBytes, MemtableBudget.PROCESS);
-        } catch (RocksDBException e) {
+            List<ColumnFamilyDescriptor> descriptors = describeFamilies(declared, main, tuning);
+            List<ColumnFamilyHandle> handles = new ArrayList<>();
+            db = open(main, descriptors, handles);
+            families = new Families(db, declared, descriptors, handles);
+            if (!files.contains(CheckpointVerifier.MARKER)) {
+                ExistingFiles.checkNoMergeOperands(db, families);
+            }
+            gaps = Stream.generate(Gaps::new).limit(handles.size()).toList();
+            latest = resources.add(new ReadOptions());
+            monitor = new Monitor(db, families, failures);
+            writer = new Writer(db, resources, scopes::isClosed);
+            flusher = new Flusher(db, families, writer, memtableBytes, MemtableBudget.PROCESS);
+        } catch (RocksDBException | IOException e) {
             resources.close();
-            throw failure(e);
-        } catch (RuntimeException e) {
+            throw failures.of(e);
+        } catch (RuntimeException | Error e) {
             resources.close();
             throw e;
         }
     }
 
-    private List<ColumnFamilyDescriptor> describeFamilies(Options main, BiConsumer<String, Options> tuning)
-            throws RocksDBException {
-        Set<String> names = new LinkedHashSet<>(familyNames);
+    private Options tune(String family, BiConsumer<String, Options> tuning) {
+        Options options = resources.add(DefaultOptions.create());
+        tuning.accept(family, options);
+        TuningRules.check(options);
+        return options;
+    }
+
+    private List<ColumnFamilyDescriptor> describeFamilies(
+            List<String> declared, Options main, BiConsumer<String, Options> tuning) throws RocksDBException {
+        List<byte[]> names = new ArrayList<>();
+        declared.forEach(name -> names.add(name.getBytes(UTF_8)));
         if (Files.exists(directory.resolve("CURRENT"))) {
-            RocksDB.listColumnFamilies(main, directory.toString()).forEach(name -> names.add(new String(name, UTF_8)));
+            RocksDB.listColumnFamilies(main, directory.toString()).stream()
+                    .filter(name -> !declared.contains(new String(name, UTF_8)))
+                    .forEach(names::add);
         }
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-        for (String name : names) {
+        for (byte[] name : names) {
             Options options = main;
             if (!descriptors.isEmpty()) {
-                options = resources.add(DefaultOptions.create());
-                tuning.accept(name, options);
+                options = tune(new String(name, UTF_8), tuning);
             }
             DefaultOptions.enforce(options);
-            descriptors.add(
-                    new ColumnFamilyDescriptor(name.getBytes(UTF_8), resources.add(new ColumnFamilyOptions(options))));
+            descriptors.add(new ColumnFamilyDescriptor(name, resources.add(new ColumnFamilyOptions(options))));
         }
         return descriptors;
     }
 
-    List<String> familyNames() {
-        return familyNames;
-    }
-
-    int family(String name) {
-        int family = familyNames.indexOf(name);
-        if (family < 0) {
-            throw new IllegalArgumentException("The column family '" + name + "' is not one of " + familyNames
-                    + ". Pass its name to the constructor of RocksStateMachine.");
+    private RocksDB open(Options main, List<ColumnFamilyDescriptor> descriptors, List<ColumnFamilyHandle> handles)
+            throws RocksDBException {
+        List<AbstractEventListener> listeners = new ArrayList<>(main.listeners());
+        listeners.add(resources.add(failures.newListener()));
+        DBOptions options = resources.add(new DBOptions(main)).setListeners(listeners);
+        try {
+            return resources.add(RocksDB.open(options, directory.toString(), descriptors, handles));
+        } catch (RocksDBException e) {
+            if (Failures.hasCode(e, Status.Code.InvalidArgument) || Failures.hasCode(e, Status.Code.NotSupported)) {
+                throw ExistingFiles.unsuitable(directory, e);
+            }
+            throw e;
         }
-        return family;
     }
 
-    byte @Nullable [] get(int family, byte[] key) throws RocksDBException {
-        return db.get(handles.get(family), key);
+    byte @Nullable [] get(ColumnFamilyHandle family, ReadOptions options, byte[] key) throws RocksDBException {
+        return db.get(family, options, key);
     }
 
-    byte @Nullable [] get(int family, ReadOptions options, byte[] key) throws RocksDBException {
-        return db.get(handles.get(family), options, key);
+    List<byte[]> multiGet(ColumnFamilyHandle family, ReadOptions options, List<byte[]> keys) throws RocksDBException {
+        return db.multiGetAsList(options, Collections.nCopies(keys.size(), family), keys);
     }
 
-    RocksIterator iterator(int family, ReadOptions options) {
-        return db.newIterator(handles.get(family), options);
+    Cursor cursor(int family, ColumnFamilyHandle handle, Version version, KeyRange range, boolean isAscending) {
+        return new Cursor(db, handle, gaps.get(family), version, range, isAscending);
     }
 
-    Snapshot pin() {
-        return db.getSnapshot();
+    long versionNumber() {
+        return versionNumber;
     }
 
-    void unpin(Snapshot snapshot) {
-        db.releaseSnapshot(snapshot);
+    long flushes() {
+        return flusher.flushes();
+    }
+
+    Version pin() {
+        return new Version(db.getSnapshot(), versionNumber);
+    }
+
+    void unpin(Version version) {
+        db.releaseSnapshot(version.snapshot());
     }
 
     /** Moves writes to the memtables. */
@@ -130,83 +164,119 @@ final class Database {
         if (writes.isEmpty()) {
             return;
         }
+        versionNumber++;
         long bytes = writes.bytes();
         try (WriteBatch batch = new WriteBatch(Math.toIntExact(bytes))) {
             for (Map.Entry<WriteSet.Key, byte[]> write : writes.values().entrySet()) {
                 WriteSet.Key key = write.getKey();
                 if (write.getValue() == WriteSet.DELETED) {
-                    batch.delete(handles.get(key.family), key.bytes);
+                    batch.delete(families.handle(key.family), key.bytes);
                 } else {
-                    batch.put(handles.get(key.family), key.bytes, write.getValue());
+                    gaps.get(key.family).onPut(key, versionNumber);
+                    batch.put(families.handle(key.family), key.bytes, write.getValue());
                 }
             }
-            db.write(withoutWal, batch);
+            writer.write(batch);
         }
         writes.clear();
         flusher.onWritten(bytes);
     }
 
-    Callable<Set<Path>> checkpoint(Path target) throws IOException {
-        checkOpen();
-        try {
-            return flusher.checkpoint(directory, target);
-        } catch (RocksDBException e) {
-            throw new IOException(describe(e), e);
+    void deleteRange(int family, KeyRange range) throws RocksDBException {
+        List<byte[]> keys = firstKeys(family, range, true, MIN_RANGE_TOMBSTONE_KEYS);
+        if (keys.size() < MIN_RANGE_TOMBSTONE_KEYS) {
+            WriteSet deletions = new WriteSet();
+            keys.forEach(key -> deletions.put(new WriteSet.Key(family, key), WriteSet.DELETED));
+            drain(deletions);
+            return;
+        }
+        // RocksDB needs an upper bound. Tight bounds also keep tombstones from overlapping, which costs memory.
+        byte[] from = keys.get(0);
+        byte[] to = KeyRange.successor(firstKeys(family, range, false, 1).get(0));
+        KeyRange gap = betweenNeighbours(family, from, to);
+        versionNumber++;
+        try (WriteBatch batch = new WriteBatch()) {
+            batch.deleteRange(families.handle(family), from, to);
+            writer.write(batch);
+        }
+        gaps.get(family).onDeleted(gap, versionNumber);
+        try (Slice start = new Slice(from);
+                Slice limit = new Slice(to)) {
+            flusher.onRangeDeleted(db.getApproximateMemTableStats(families.handle(family), new Range(start, limit)).count);
         }
     }
 
-    UncheckedIOException failure(RocksDBException cause) {
-        return new UncheckedIOException(describe(cause), new IOException(cause));
+    /** Widens a range as far as it gains no key. */
+    private KeyRange betweenNeighbours(int family, byte[] from, byte[] to) throws RocksDBException {
+        List<byte[]> below = firstKeys(family, KeyRange.copyOf(null, from), false, 1);
+        List<byte[]> above = firstKeys(family, KeyRange.copyOf(to, null), true, 1);
+        return KeyRange.copyOf(
+                below.isEmpty() ? null : KeyRange.successor(below.get(0)), above.isEmpty() ? null : above.get(0));
     }
 
-    private String describe(RocksDBException cause) {
-        return "RocksDB failed in " + directory + ": " + cause.getMessage();
-    }
-
-    synchronized void begin(Transaction next) {
-        checkOpen();
-        if (transaction != null) {
-            throw new IllegalStateException("The database is in use by a command or inspect()."
-                    + " In a command or query, use only the batch or reader that it receives.");
+    /** Frees the files of a family at once. The keys stay the same, so members need not agree on this step. */
+    void dropIfEmpty(int family) throws RocksDBException {
+        if (isEmpty(family)) {
+            flusher.drop(family);
         }
-        transaction = next;
     }
 
-    synchronized void end() {
-        transaction = null;
-    }
-
-    synchronized void register(PinnedRead read) {
-        checkOpen();
-        reads.add(read);
-    }
-
-    synchronized void unregister(PinnedRead read) {
-        reads.remove(read);
-    }
-
-    private synchronized void checkOpen() {
-        if (isClosed) {
-            throw new IllegalStateException("The state machine in " + directory + " is closed.");
+    boolean hasKeys() throws RocksDBException {
+        for (int family : families.existing()) {
+            if (!isEmpty(family)) {
+                return true;
+            }
         }
+        return false;
+    }
+
+    private boolean isEmpty(int family) throws RocksDBException {
+        return firstKeys(family, KeyRange.ALL, true, 1).isEmpty();
+    }
+
+    private List<byte[]> firstKeys(int family, KeyRange range, boolean isAscending, int limit) throws RocksDBException {
+        List<byte[]> keys = new ArrayList<>();
+        Version version = pin();
+        try (Cursor cursor = cursor(family, families.handle(family), version, range, isAscending)) {
+            while (keys.size() < limit) {
+                Map.Entry<byte[], byte[]> entry = cursor.next();
+                if (entry == null) {
+                    break;
+                }
+                keys.add(entry.getKey());
+            }
+            return keys;
+        } finally {
+            unpin(version);
+        }
+    }
+
+    Callable<Set<Path>> checkpoint(Path target) throws RocksDBException {
+        Callable<Set<Path>> linking = flusher.checkpoint(directory, target);
+        return () -> {
+            try {
+                Set<Path> immutable = linking.call();
+                verifier.verify(target);
+                return immutable;
+            } catch (IOException | RocksDBException e) {
+                if (Failures.isCorruption(e)) {
+                    throw failures.of(e);
+                }
+                throw new IOException("The checkpoint of RocksDB in " + directory + " failed: " + e, e);
+            }
+        };
+    }
+
+    UncheckedIOException failure(Exception cause) {
+        return failures.of(LiveFiles.explain(db, directory, cause));
     }
 
     void close() {
-        List<Scope> open;
-        synchronized (this) {
-            if (isClosed) {
-                return;
-            }
-            isClosed = true;
-            open = new ArrayList<>(reads);
-            if (transaction != null) {
-                open.add(transaction);
-            }
-        }
-        try {
-            open.forEach(Scope::close);
-        } finally {
-            flusher.close();
+        Scopes.checkNotInQuery();
+        scopes.close();
+        monitor.close();
+        flusher.close();
+        synchronized (resources) {
             resources.close();
         }
     }

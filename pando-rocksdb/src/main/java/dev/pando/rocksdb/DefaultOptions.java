@@ -5,13 +5,13 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.BuiltinComparator;
 import org.rocksdb.Cache;
-import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
+import org.rocksdb.WALRecoveryMode;
 
 /** RocksDB's options before and after the application's tuning. */
 final class DefaultOptions {
@@ -49,8 +49,6 @@ final class DefaultOptions {
 
     static Options create() {
         return new BytewiseOptions()
-                .setCreateIfMissing(true)
-                .setCreateMissingColumnFamilies(true)
                 .setAvoidFlushDuringShutdown(true)
                 // More than the log between two checkpoints by default, so that their flushes are the only ones.
                 .setWriteBufferSize(128 << 20)
@@ -79,26 +77,27 @@ final class DefaultOptions {
                         .setPartitionFilters(true));
     }
 
-    /** Rejects unsafe tuning, and leaves all flushes to {@link Flusher}. */
+    /** Leaves all flushes to {@link Flusher}, and overrides how the database is opened and written. */
     static void enforce(Options options) {
-        if (!options.dbPaths().isEmpty() || !options.cfPaths().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "Checkpoints need all files in the state machine's directory. Do not call setDbPaths() or setCfPaths().");
-        }
-        if (options.writeBufferManager() != null) {
-            throw new IllegalArgumentException("A write buffer manager would flush during checkpoints."
-                    + " Set the system property " + MemtableBudget.PROPERTY + " instead.");
-        }
-        if (options.compactionStyle() == CompactionStyle.FIFO) {
-            throw new IllegalArgumentException("FIFO compaction would delete different keys on each member."
-                    + " Delete keys in commands or in onDeadline() instead.");
-        }
         long unreachableBytes = Integer.MAX_VALUE;
         double bloomBytes = options.memtablePrefixBloomSizeRatio() * options.writeBufferSize();
         options.setWriteBufferSize(unreachableBytes)
                 .setMemtablePrefixBloomSizeRatio(bloomBytes / unreachableBytes)
                 .setDbWriteBufferSize(0)
                 .setMinWriteBufferNumberToMerge(1)
-                .setInplaceUpdateSupport(false);
+                .setMemtableMaxRangeDeletions(0)
+                .setMaxTotalWalSize(0)
+                .setInplaceUpdateSupport(false)
+                .setMinTombstonesForRangeConversion(0)
+                .setUnorderedWrite(false)
+                .setTwoWriteQueues(false)
+                .setAllow2pc(false)
+                .setCreateIfMissing(true)
+                .setCreateMissingColumnFamilies(true)
+                .setErrorIfExists(false)
+                .setOpenFilesAsync(false)
+                // Only an imported database has a write-ahead log. The default mode drops all after a corrupt record.
+                .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
+                .setAvoidFlushDuringRecovery(false);
     }
 }

@@ -2,7 +2,6 @@ package dev.pando.rocksdb;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -15,8 +14,6 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
-import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 
 /**
  * Starts all flushes of a database, so that a checkpoint is exact without blocking writes. Thread-safe.
@@ -29,13 +26,24 @@ final class Flusher {
     /** Well below the size at which RocksDB would flush by itself. */
     private static final long MAX_LIMIT_BYTES = 1 << 30;
 
+    /** After each range deletion, the next read sorts all range tombstones of the memtable again. */
+    private static final int MAX_RANGE_TOMBSTONES = 256;
+
+    /** An iterator steps over each entry that a range tombstone of the same memtable covers, even beyond its bounds. */
+    private static final int MAX_COVERED_ENTRIES = 10_000;
+
     private final RocksDB db;
-    private final List<ColumnFamilyHandle> families;
+    private final Families families;
+    private final Writer writer;
     private final long limitBytes;
     private final MemtableBudget budget;
 
     /** The estimated size of the active memtables. Not guarded, because writes must not wait for a checkpoint. */
     private final AtomicLong activeBytes = new AtomicLong();
+
+    private final AtomicLong rangeTombstones = new AtomicLong();
+    private final AtomicLong coveredEntries = new AtomicLong();
+    private final AtomicLong flushes = new AtomicLong();
 
     private @Nullable Pending pending;
     private boolean isClosed;
@@ -43,9 +51,10 @@ final class Flusher {
     /** A checkpoint whose files are not linked yet. The snapshot keeps later writes recognizable by sequence number. */
     private record Pending(Path source, Path target, Snapshot snapshot, CompletableFuture<Set<Path>> result) {}
 
-    Flusher(RocksDB db, List<ColumnFamilyHandle> families, long limitBytes, MemtableBudget budget) {
+    Flusher(RocksDB db, Families families, Writer writer, long limitBytes, MemtableBudget budget) {
         this.db = db;
         this.families = families;
+        this.writer = writer;
         this.limitBytes = Math.min(limitBytes, MAX_LIMIT_BYTES);
         this.budget = budget;
         budget.register(this);
@@ -53,6 +62,24 @@ final class Flusher {
 
     long activeBytes() {
         return activeBytes.get();
+    }
+
+    long flushes() {
+        return flushes.get();
+    }
+
+    void onRangeDeleted(long entriesInMemtable) throws RocksDBException {
+        long count = rangeTombstones.incrementAndGet();
+        long covered = coveredEntries.addAndGet(entriesInMemtable);
+        if (count >= MAX_RANGE_TOMBSTONES || covered >= MAX_COVERED_ENTRIES) {
+            startFlush();
+        }
+    }
+
+    /** Drops a column family. Like a flush, that changes the files, which a pending checkpoint must link first. */
+    synchronized void drop(int family) throws RocksDBException {
+        completeCheckpoint();
+        families.drop(family);
     }
 
     void onWritten(long bytes) throws RocksDBException {
@@ -73,8 +100,7 @@ final class Flusher {
             try {
                 return result.join();
             } catch (CompletionException e) {
-                throw new IOException(
-                        "The checkpoint of RocksDB in " + source + " failed: " + e.getCause(), e.getCause());
+                throw e.getCause() instanceof Exception cause ? cause : e;
             }
         };
     }
@@ -85,35 +111,39 @@ final class Flusher {
         }
         completeCheckpoint();
         budget.add(-activeBytes.getAndSet(0));
+        rangeTombstones.set(0);
+        coveredEntries.set(0);
         try (FlushOptions options = new FlushOptions().setAllowWriteStall(true)) {
             try {
-                db.flush(options.setWaitForFlush(false), families);
+                db.flush(options.setWaitForFlush(false), families.handles());
             } catch (RocksDBException e) {
-                if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.TryAgain) {
+                if (!Failures.hasCode(e, Status.Code.TryAgain)) {
                     throw e;
                 }
                 // While RocksDB stops writes, it accepts only a flush that waits.
-                db.flush(options.setWaitForFlush(true), families);
+                db.flush(options.setWaitForFlush(true), families.handles());
             }
         }
+        flushes.incrementAndGet();
     }
 
     /** Waits for the flushes in flight. It polls, because RocksDB's own wait would flush the active memtables too. */
     synchronized void awaitFlush() throws RocksDBException, InterruptedException {
-        while (!isClosed && db.getAggregatedLongProperty("rocksdb.num-immutable-mem-table") > 0) {
+        while (!isClosed && isFlushing()) {
             if (db.getLongProperty("rocksdb.background-errors") > 0) {
-                throwIfStopped();
+                writer.throwIfFailed();
             }
             Thread.sleep(2);
         }
     }
 
-    /** An empty write reports the error that has stopped the flushes, if RocksDB has not recovered from it. */
-    private void throwIfStopped() throws RocksDBException {
-        try (WriteOptions options = new WriteOptions().setDisableWAL(true);
-                WriteBatch empty = new WriteBatch()) {
-            db.write(options, empty);
+    private boolean isFlushing() throws RocksDBException {
+        for (ColumnFamilyHandle family : families.handles()) {
+            if (db.getLongProperty(family, "rocksdb.num-immutable-mem-table") > 0) {
+                return true;
+            }
         }
+        return false;
     }
 
     private synchronized void completeCheckpoint() {
@@ -131,7 +161,9 @@ final class Flusher {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             checkpoint.result.completeExceptionally(e);
-        } catch (IOException | RocksDBException | RuntimeException | Error e) {
+        } catch (RocksDBException e) {
+            checkpoint.result.completeExceptionally(LiveFiles.explain(db, checkpoint.source, e));
+        } catch (IOException | RuntimeException | Error e) {
             checkpoint.result.completeExceptionally(e);
         } finally {
             db.releaseSnapshot(checkpoint.snapshot);

@@ -9,6 +9,7 @@ import java.util.Set;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
 
 /** Makes a database from the flushed state of another, while that one continues to write and compact. */
 final class LiveFiles {
@@ -29,10 +30,11 @@ final class LiveFiles {
                 throw new IOException(
                         "RocksDB flushed later writes by itself, as it does to recover from an I/O error.");
             }
+            checkPresent(live, source);
             Set<Path> immutable = new HashSet<>();
             for (String file : live.files) {
-                String name = file.substring(file.lastIndexOf('/') + 1);
-                if (name.endsWith(".sst") || name.endsWith(".blob")) {
+                String name = nameOf(file);
+                if (isImmutable(name)) {
                     immutable.add(linkOrCopy(source.resolve(name), target.resolve(name)));
                 } else if (name.startsWith("MANIFEST-")) {
                     Path copy = Files.copy(source.resolve(name), target.resolve(name));
@@ -46,6 +48,44 @@ final class LiveFiles {
         } finally {
             db.enableFileDeletions();
         }
+    }
+
+    /** Returns corruption in place of an I/O error if a file is missing, which RocksDB's Java API does not tell apart. */
+    static Exception explain(RocksDB db, Path directory, Exception error) {
+        if (!Failures.hasCode(error, Status.Code.IOError)) {
+            return error;
+        }
+        try {
+            db.disableFileDeletions();
+            try {
+                checkPresent(db.getLiveFiles(false), directory);
+            } finally {
+                db.enableFileDeletions();
+            }
+        } catch (CorruptFileException missing) {
+            missing.addSuppressed(error);
+            return missing;
+        } catch (RocksDBException another) {
+            error.addSuppressed(another);
+        }
+        return error;
+    }
+
+    private static void checkPresent(RocksDB.LiveFiles live, Path directory) throws CorruptFileException {
+        for (String file : live.files) {
+            String name = nameOf(file);
+            if ((isImmutable(name) || name.startsWith("MANIFEST-")) && Files.notExists(directory.resolve(name))) {
+                throw new CorruptFileException(directory.resolve(name), "the file is missing");
+            }
+        }
+    }
+
+    private static String nameOf(String file) {
+        return file.substring(file.lastIndexOf('/') + 1);
+    }
+
+    private static boolean isImmutable(String name) {
+        return name.endsWith(".sst") || name.endsWith(".blob");
     }
 
     private static Path linkOrCopy(Path file, Path link) throws IOException {

@@ -1,45 +1,48 @@
 package dev.pando.rocksdb;
 
-import java.util.concurrent.CancellationException;
-import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.Snapshot;
 
-/** The scope of a query: a RocksDB snapshot. Created on the state machine thread, and used on any. */
+/** The scope of a query: a RocksDB snapshot. Created by a {@link Transaction}, and used on any thread. */
 final class PinnedRead extends Scope {
-    private final Snapshot snapshot;
+    private final Version version;
     private final ReadOptions options;
+    private final Families.Handles handles;
 
     PinnedRead(Database database) {
         super(database);
-        database.register(this);
-        snapshot = database.pin();
-        options = new ReadOptions().setSnapshot(snapshot);
+        database.scopes.register(this);
+        handles = database.families.acquire();
+        version = database.pin();
+        options = new ReadOptions().setSnapshot(version.snapshot());
     }
 
     @Override
-    byte @Nullable [] lookUp(int family, byte[] key) throws RocksDBException {
-        return database.get(family, options, key);
+    ColumnFamilyHandle handle(int family) {
+        return handles.get(family);
     }
 
     @Override
-    void prepareScan(ReadOptions scan) {
-        scan.setSnapshot(snapshot);
+    ReadOptions readOptions() {
+        return options;
+    }
+
+    @Override
+    Version beginScan() {
+        return version;
     }
 
     @Override
     void check() {
         super.check();
-        if (Thread.currentThread().isInterrupted()) {
-            throw new CancellationException("The query was interrupted.");
-        }
+        checkInterrupt();
     }
 
     @Override
     void release() {
         options.close();
-        database.unpin(snapshot);
-        database.unregister(this);
+        database.unpin(version);
+        database.families.release(handles);
+        database.scopes.unregister(this);
     }
 }

@@ -1,6 +1,7 @@
 package dev.pando.rocksdb;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -22,8 +23,19 @@ public interface RocksReader {
     byte @Nullable [] get(byte[] key);
 
     /**
+     * Returns the values of several keys in their order, with null for each key that has none.
+     *
+     * @since 0.4
+     */
+    default List<byte @Nullable []> multiGet(List<byte[]> keys) {
+        List<byte @Nullable []> values = new ArrayList<>();
+        Objects.requireNonNull(keys, "keys").forEach(key -> values.add(get(key)));
+        return values;
+    }
+
+    /**
      * Returns a lazy stream of a range in ascending order, as it is at this call. Closing the stream is optional, and
-     * frees its memory early. In a query, the stream throws {@link java.util.concurrent.CancellationException} once the
+     * frees its memory early. The stream throws {@link java.util.concurrent.CancellationException} once the
      * thread is interrupted.
      *
      * @param from the lower bound, inclusive; null for none
@@ -36,15 +48,8 @@ public interface RocksReader {
 
     /** Like {@link #scan}, for the keys that start with a prefix. */
     default Stream<Map.Entry<byte[], byte[]>> scanPrefix(byte[] prefix) {
-        Objects.requireNonNull(prefix, "prefix");
-        for (int last = prefix.length - 1; last >= 0; last--) {
-            if (prefix[last] != (byte) 0xFF) {
-                byte[] to = Arrays.copyOf(prefix, last + 1);
-                to[last]++;
-                return scan(prefix, to);
-            }
-        }
-        return scan(prefix, null);
+        KeyRange range = KeyRange.ofPrefix(prefix);
+        return scan(range.from, range.to);
     }
 
     /**

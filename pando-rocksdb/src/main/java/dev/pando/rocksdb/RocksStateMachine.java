@@ -5,11 +5,13 @@ import dev.pando.ConcurrentQueryable;
 import dev.pando.FileStateMachine;
 import dev.pando.MachineContext;
 import dev.pando.QueryType;
+import dev.pando.StoreMetrics;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
@@ -42,7 +44,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
     private final WriteSet buffered = new WriteSet();
 
     /**
-     * Opens the database. A subclass whose constructor fails afterwards must call {@link #close}.
+     * Opens the database. Pando closes it again if the constructor of the subclass throws.
      *
      * @param families the column families besides {@code "default"}; missing ones are created
      * @throws java.io.UncheckedIOException if the database cannot be opened
@@ -56,15 +58,16 @@ public abstract class RocksStateMachine<C, R, Q, A>
      *
      * @param tuning adjusts the options of each column family, given its name. Those of {@code "default"} also configure
      *     the database, and their write buffer size limits the memtables of all families together. Do not keep the
-     *     options, or set any that change what reads return or where files are: comparators, compaction filters, FIFO
-     *     compaction or paths
-     * @throws IllegalArgumentException if the options have a write buffer manager, a comparator, paths or FIFO compaction
+     *     options
+     * @throws IllegalArgumentException if an option would break replication, such as a comparator, a compaction filter,
+     *     another path or disabled checksums. {@code docs/guide/rocksdb.md} lists these options
      */
     protected RocksStateMachine(
             MachineContext context, QueryType<Q, A> queryType, BiConsumer<String, Options> tuning, String... families) {
         Objects.requireNonNull(context, "The context is null. Register the state machine with machineInDirectory().");
         this.queryType = Objects.requireNonNull(queryType, "queryType");
-        this.database = new Database(context.directory(), List.of(families), tuning);
+        this.database = new Database(context, List.of(families), Objects.requireNonNull(tuning, "tuning"));
+        context.closeIfFactoryFails(database::close);
     }
 
     /**
@@ -75,13 +78,13 @@ public abstract class RocksStateMachine<C, R, Q, A>
 
     @Override
     public final R apply(CommandContext context, C command) {
-        Transaction transaction = new Transaction(database, buffered);
+        Transaction transaction = beginCommand();
         try {
             R result = apply(context, command, transaction.batch());
             transaction.commit();
             return result;
         } finally {
-            transaction.close(); // a failure of RocksDB must replace a rejection, not be suppressed by it
+            transaction.finish();
         }
     }
 
@@ -114,14 +117,13 @@ public abstract class RocksStateMachine<C, R, Q, A>
 
     @Override
     public final void restore(InputStream in) throws IOException {
-        try (Transaction transaction = new Transaction(database, buffered)) {
-            transaction.disableRollback(); // Pando discards an instance whose restore fails
-            for (String name : database.familyNames()) {
-                RocksBatch family = transaction.batch().family(name);
-                family.scan(null, null).forEach(entry -> family.delete(entry.getKey()));
-            }
+        Transaction transaction = beginCommand();
+        try {
+            transaction.clearPermanently(); // Pando discards an instance whose restore fails
             restore(in, transaction.batch());
             transaction.commit();
+        } finally {
+            transaction.finish();
         }
     }
 
@@ -129,28 +131,63 @@ public abstract class RocksStateMachine<C, R, Q, A>
      * Reads the state of the completed commands where no reader is passed: in the constructor, {@link #nextDeadlineMs},
      * {@link #usage} or {@link #snapshot}. Commands and queries must use their own argument instead.
      *
-     * @throws IllegalStateException if a command is being applied
+     * @throws IllegalStateException in a query, or if a command is being applied
      */
     protected final <T extends @Nullable Object> T inspect(Function<RocksReader, T> function) {
-        try (Transaction transaction = new Transaction(database, buffered)) {
+        Transaction transaction = new Transaction(database, buffered, /* isCommand= */ false);
+        try {
             return function.apply(transaction.reader());
+        } finally {
+            transaction.finish();
         }
     }
 
+    private Transaction beginCommand() {
+        return new Transaction(database, buffered, /* isCommand= */ true);
+    }
+
     private void update(Consumer<RocksBatch> change) {
-        try (Transaction transaction = new Transaction(database, buffered)) {
+        Transaction transaction = beginCommand();
+        try {
             change.accept(transaction.batch());
             transaction.commit();
+        } finally {
+            transaction.finish();
+        }
+    }
+
+    /** Uses the database between two commands, once it has the writes of all earlier ones. */
+    private <T> T betweenCommands(Scope.Access<T> access) {
+        Transaction transaction = new Transaction(database, buffered, /* isCommand= */ false);
+        try {
+            return transaction.afterBuffered(access);
+        } finally {
+            transaction.finish();
         }
     }
 
     @Override
     public final void endBatch() {
         if (!buffered.isEmpty()) {
-            try (Transaction transaction = new Transaction(database, buffered)) {
-                transaction.writeBuffered();
-            }
+            betweenCommands(() -> true);
         }
+    }
+
+    /** Returns whether any column family has a key. */
+    @Override
+    public Optional<Boolean> hasInitialState() {
+        return Optional.of(betweenCommands(database::hasKeys));
+    }
+
+    /** Reports a stall while RocksDB stops writes, limits them to 1 MiB/s, or delays them after a failed compaction. */
+    @Override
+    public Optional<String> writeStall() {
+        return database.monitor.writeStall();
+    }
+
+    @Override
+    public Optional<StoreMetrics> storeMetrics() {
+        return database.monitor.metrics();
     }
 
     @Override
@@ -160,12 +197,16 @@ public abstract class RocksStateMachine<C, R, Q, A>
 
     @Override
     public final Read<A> beginRead(Q query) {
-        endBatch();
-        PinnedRead pinned = new PinnedRead(database);
+        PinnedRead pinned = betweenCommands(() -> new PinnedRead(database));
         return new Read<>() {
             @Override
             public @Nullable A run() {
-                return read(query, pinned.reader());
+                Scopes.enterQuery();
+                try {
+                    return read(query, pinned.reader());
+                } finally {
+                    Scopes.leaveQuery();
+                }
             }
 
             @Override
@@ -177,8 +218,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
 
     @Override
     public final Callable<Set<Path>> checkpoint(Path empty) throws IOException {
-        endBatch();
-        return database.checkpoint(empty);
+        return betweenCommands(() -> database.checkpoint(empty));
     }
 
     /** Closes the database, discarding what no checkpoint holds. Pando calls this method; an override must call it too. */

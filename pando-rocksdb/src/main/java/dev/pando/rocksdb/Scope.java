@@ -1,40 +1,53 @@
 package dev.pando.rocksdb;
 
-import java.io.UncheckedIOException;
-import java.util.Arrays;
-import java.util.HashSet;
+import dev.pando.CorruptStoreException;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
+import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 
 /**
  * The access of one command or query to the database. RocksDB crashes the JVM if a freed object is used, so each use
  * holds this scope's monitor and checks that it is open, and the database closes its scopes first. Thread-safe.
  */
-abstract class Scope implements AutoCloseable {
-    final Database database;
+abstract class Scope {
+    /** RocksDB holds all values of one multi-get outside the heap. */
+    private static final int MAX_MULTI_GET_KEYS = 32;
 
-    private final Set<Cursor> cursors = new HashSet<>();
+    final Database database;
+    final OpenCursors cursors = new OpenCursors();
+
     private boolean isClosed;
 
     Scope(Database database) {
         this.database = database;
     }
 
-    abstract byte @Nullable [] lookUp(int family, byte[] key) throws RocksDBException;
+    abstract ColumnFamilyHandle handle(int family);
 
-    /** Makes this scope's version of the state visible to an iterator with these options. */
-    abstract void prepareScan(ReadOptions options) throws RocksDBException;
+    abstract ReadOptions readOptions();
+
+    /** Returns a value that the database does not have yet, {@link WriteSet#DELETED}, or null if there is neither. */
+    byte @Nullable [] unwritten(int family, byte[] key) {
+        return null;
+    }
+
+    /** Returns a version with all that this scope sees now. */
+    abstract Version beginScan() throws RocksDBException, IOException;
+
+    void endScan(Version version) {}
 
     /** Frees what the subclass holds. Called once. */
     abstract void release();
@@ -47,21 +60,46 @@ abstract class Scope implements AutoCloseable {
         }
     }
 
-    UncheckedIOException failed(RocksDBException cause) {
-        return database.failure(cause);
+    /** Receives a failure that other members do not have, before it is thrown. */
+    void onLocalFailure(RuntimeException failure) {}
+
+    interface Access<T> {
+        T run() throws RocksDBException, IOException;
+    }
+
+    /** Uses the database if this scope is open. */
+    final synchronized <T> T access(Access<T> access) {
+        check();
+        RuntimeException failure;
+        try {
+            return access.run();
+        } catch (RocksDBException | IOException e) {
+            failure = database.failure(e);
+        } catch (CancellationException | CorruptStoreException e) {
+            failure = e;
+        }
+        onLocalFailure(failure);
+        throw failure;
+    }
+
+    static void checkInterrupt() {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new CancellationException("The thread was interrupted while it read from RocksDB.");
+        }
+    }
+
+    final Cursor cursor(int family, Version version, KeyRange range, boolean isAscending) {
+        return database.cursor(family, handle(family), version, range, isAscending);
     }
 
     final RocksReader reader() {
-        return new Reader(Database.DEFAULT_FAMILY);
+        return new Reader(Families.DEFAULT);
     }
 
-    @Override
-    public final synchronized void close() {
+    final synchronized void close() {
         if (!isClosed) {
             isClosed = true;
-            if (!cursors.isEmpty()) {
-                List.copyOf(cursors).forEach(Cursor::close);
-            }
+            cursors.closeAll();
             release();
         }
     }
@@ -76,116 +114,109 @@ abstract class Scope implements AutoCloseable {
         @Override
         public byte @Nullable [] get(byte[] key) {
             Objects.requireNonNull(key, "key");
-            synchronized (Scope.this) {
-                check();
-                try {
-                    return lookUp(family, key);
-                } catch (RocksDBException e) {
-                    throw failed(e);
+            return access(() -> Optional.ofNullable(lookUp(key))).orElse(null);
+        }
+
+        private byte @Nullable [] lookUp(byte[] key) throws RocksDBException {
+            byte[] value = unwritten(family, key);
+            if (value == null) {
+                return database.get(handle(family), readOptions(), key);
+            }
+            return value == WriteSet.DELETED ? null : value.clone();
+        }
+
+        @Override
+        public List<byte @Nullable []> multiGet(List<byte[]> keys) {
+            List<byte[]> all = new ArrayList<>(Objects.requireNonNull(keys, "keys"));
+            all.forEach(key -> Objects.requireNonNull(key, "key"));
+            return access(() -> lookUpAll(all));
+        }
+
+        private List<byte @Nullable []> lookUpAll(List<byte[]> keys) throws RocksDBException {
+            List<byte @Nullable []> values = new ArrayList<>(keys.size());
+            for (int start = 0; start < keys.size(); start += MAX_MULTI_GET_KEYS) {
+                checkInterrupt();
+                List<byte[]> chunk = keys.subList(start, Math.min(start + MAX_MULTI_GET_KEYS, keys.size()));
+                List<byte[]> stored = database.multiGet(handle(family), readOptions(), chunk);
+                for (int i = 0; i < chunk.size(); i++) {
+                    // RocksDB's multi-get returns null for a key that it cannot read, so a get must confirm each null.
+                    boolean isFinal = stored.get(i) != null && unwritten(family, chunk.get(i)) == null;
+                    values.add(isFinal ? stored.get(i) : lookUp(chunk.get(i)));
                 }
             }
+            return values;
         }
 
         @Override
         public Stream<Map.Entry<byte[], byte[]>> scan(byte @Nullable [] from, byte @Nullable [] to) {
-            return stream(family, from, to, true);
+            return stream(KeyRange.copyOf(from, to), true);
         }
 
         @Override
         public Stream<Map.Entry<byte[], byte[]>> scanDescending(byte @Nullable [] from, byte @Nullable [] to) {
-            return stream(family, from, to, false);
+            return stream(KeyRange.copyOf(from, to), false);
+        }
+
+        private Stream<Map.Entry<byte[], byte[]>> stream(KeyRange range, boolean isAscending) {
+            Scan scan = access(() -> {
+                Version version = beginScan();
+                return new Scan(version, cursor(family, version, range, isAscending));
+            });
+            return StreamSupport.stream(scan, false).onClose(scan::end);
         }
 
         @Override
         public RocksReader family(String name) {
-            return new Reader(database.family(name));
+            return new Reader(database.families.declared(name));
         }
     }
 
-    private synchronized Stream<Map.Entry<byte[], byte[]>> stream(
-            int family, byte @Nullable [] from, byte @Nullable [] to, boolean isAscending) {
-        check();
-        if (from != null && to != null && Arrays.compareUnsigned(from, to) >= 0) {
-            return Stream.empty();
-        }
-        ReadOptions options = new ReadOptions().setTotalOrderSeek(true);
-        try {
-            prepareScan(options);
-        } catch (RocksDBException e) {
-            options.close();
-            throw failed(e);
-        }
-        Cursor cursor = new Cursor(family, options, from, to, isAscending);
-        cursors.add(cursor);
-        return StreamSupport.stream(cursor, false).onClose(cursor::close);
-    }
+    /** The source of a stream. */
+    private final class Scan extends Spliterators.AbstractSpliterator<Map.Entry<byte[], byte[]>> {
+        private final Version version;
+        private final Cursor cursor;
+        private boolean hasEnded;
 
-    /** A native iterator, which is freed when it is exhausted or closed, or its scope ends. */
-    private final class Cursor extends Spliterators.AbstractSpliterator<Map.Entry<byte[], byte[]>> {
-        private final Resources resources = new Resources();
-        private final RocksIterator iterator;
-        private final boolean isAscending;
-        private boolean isStarted;
-        private boolean isDone;
-
-        Cursor(int family, ReadOptions options, byte @Nullable [] from, byte @Nullable [] to, boolean isAscending) {
+        Scan(Version version, Cursor cursor) {
             super(Long.MAX_VALUE, ORDERED | NONNULL);
-            resources.add(options);
-            if (from != null) {
-                options.setIterateLowerBound(resources.add(new Slice(from)));
-            }
-            if (to != null) {
-                options.setIterateUpperBound(resources.add(new Slice(to)));
-            }
-            this.iterator = resources.add(database.iterator(family, options));
-            this.isAscending = isAscending;
+            this.version = version;
+            this.cursor = cursor;
         }
 
         @Override
         public boolean tryAdvance(Consumer<? super Map.Entry<byte[], byte[]>> action) {
-            Map.Entry<byte[], byte[]> entry;
-            synchronized (Scope.this) {
-                check();
-                if (isDone || !advance()) {
-                    close();
-                    return false;
-                }
-                entry = Map.entry(iterator.key(), iterator.value());
+            Optional<Map.Entry<byte[], byte[]>> entry = access(this::next);
+            if (entry.isEmpty()) {
+                end();
+                return false;
             }
-            action.accept(entry);
+            action.accept(entry.get());
             return true;
         }
 
-        private boolean advance() {
-            if (isAscending) {
-                if (isStarted) {
-                    iterator.next();
-                } else {
-                    iterator.seekToFirst();
-                }
-            } else if (isStarted) {
-                iterator.prev();
-            } else {
-                iterator.seekToLast();
+        private Optional<Map.Entry<byte[], byte[]>> next() throws RocksDBException {
+            if (hasEnded) {
+                return Optional.empty();
             }
-            isStarted = true;
-            if (iterator.isValid()) {
-                return true;
-            }
-            try {
-                iterator.status();
-                return false;
-            } catch (RocksDBException e) {
-                close();
-                throw failed(e);
-            }
+            checkInterrupt();
+            cursors.closeIfFlushed(database.flushes());
+            cursors.use(cursor);
+            return Optional.ofNullable(cursor.next());
         }
 
-        void close() {
+        /** Never splits, because a parallel stream would copy ever larger parts of the range to the heap. */
+        @Override
+        public @Nullable Spliterator<Map.Entry<byte[], byte[]>> trySplit() {
+            return null;
+        }
+
+        void end() {
             synchronized (Scope.this) {
-                isDone = true;
-                cursors.remove(this);
-                resources.close();
+                if (!hasEnded && !isClosed) {
+                    hasEnded = true;
+                    cursors.close(cursor);
+                    endScan(version);
+                }
             }
         }
     }

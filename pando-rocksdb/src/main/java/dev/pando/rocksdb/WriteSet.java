@@ -1,6 +1,7 @@
 package dev.pando.rocksdb;
 
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,17 @@ final class WriteSet {
     void put(Key key, byte[] value) {
         byte[] old = values.put(key, value);
         bytes += value.length + (old == null ? key.bytes.length + ENTRY_BYTES : -old.length);
+    }
+
+    void removeAll(int family, KeyRange range) {
+        Iterator<Map.Entry<Key, byte[]>> writes = values.entrySet().iterator();
+        while (writes.hasNext()) {
+            Map.Entry<Key, byte[]> write = writes.next();
+            if (write.getKey().family == family && range.contains(write.getKey().bytes)) {
+                bytes -= write.getKey().bytes.length + write.getValue().length + ENTRY_BYTES;
+                writes.remove();
+            }
+        }
     }
 
     Map<Key, byte[]> values() {

@@ -179,6 +179,7 @@ final class RocksCheckpointTest {
     }
 
     private static Flusher flusher(RocksDB db, MemtableBudget budget) {
-        return new Flusher(db, List.of(db.getDefaultColumnFamily()), Long.MAX_VALUE, budget);
+        Families families = new Families(db, List.of("default"), List.of(), List.of(db.getDefaultColumnFamily()));
+        return new Flusher(db, families, new Writer(db, new Resources(), () -> false), Long.MAX_VALUE, budget);
     }
 }

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.pando.CommandContext;
-import dev.pando.CommandRejectedException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,7 +64,7 @@ final class RocksStateMachineTest {
                 }
             };
             if (random.nextInt(3) == 0) {
-                rejectAfter(command);
+                machine.rejectAfter(command);
             } else {
                 machine.run(command);
                 model = next;
@@ -101,17 +100,10 @@ final class RocksStateMachineTest {
         return model.entrySet().stream().map(Object::toString).toList();
     }
 
-    private void rejectAfter(Consumer<RocksBatch> command) {
-        assertThatThrownBy(() -> machine.run(command.andThen(batch -> {
-                    throw new CommandRejectedException("no");
-                })))
-                .isInstanceOf(CommandRejectedException.class);
-    }
-
     @Test
     void largeRejectedCommandLeavesNoWriteInAnyFamily() {
         machine.put("k1", "old");
-        rejectAfter(batch -> {
+        machine.rejectAfter(batch -> {
             for (int i = 0; i < 30; i++) {
                 batch.put(bytes("k" + i), new byte[100_000]);
                 batch.family("index").put(bytes("k" + i), bytes("x"));

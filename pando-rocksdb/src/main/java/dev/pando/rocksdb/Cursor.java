@@ -1,0 +1,141 @@
+package dev.pando.rocksdb;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Status;
+
+/**
+ * A position in a range of one version. Closing it frees its native iterator, and the next step opens another at the
+ * same position. Guarded by the monitor of its {@link Scope}.
+ */
+final class Cursor implements AutoCloseable {
+    private static final long NO_LIMIT = 0;
+    private static final long MAX_SKIP_LIMIT = 1 << 20;
+
+    private final RocksDB db;
+    private final ColumnFamilyHandle family;
+    private final Gaps gaps;
+    private final Version version;
+    private final boolean isAscending;
+    private final Resources resources = new Resources();
+
+    private KeyRange remaining;
+    private @Nullable RocksIterator iterator;
+
+    /** A step that skips more entries is repeated to record a gap. The limit grows, so a long scan repeats few steps. */
+    private long skipLimit = 64;
+
+    Cursor(RocksDB db, ColumnFamilyHandle family, Gaps gaps, Version version, KeyRange range, boolean isAscending) {
+        this.db = db;
+        this.family = family;
+        this.gaps = gaps;
+        this.version = version;
+        this.remaining = range;
+        this.isAscending = isAscending;
+    }
+
+    /** Returns the next entry, or null at the end. */
+    Map.@Nullable Entry<byte[], byte[]> next() throws RocksDBException {
+        Map.Entry<byte[], byte[]> entry;
+        try {
+            entry = step();
+        } catch (RocksDBException e) {
+            close();
+            if (!Failures.hasCode(e, Status.Code.Incomplete)) {
+                throw e;
+            }
+            skipLimit = Math.min(2 * skipLimit, MAX_SKIP_LIMIT);
+            entry = crossTombstones();
+        }
+        if (entry == null) {
+            remaining = KeyRange.NONE;
+            close();
+        } else {
+            remaining = remaining.after(entry.getKey(), isAscending);
+        }
+        return entry;
+    }
+
+    private Map.@Nullable Entry<byte[], byte[]> step() throws RocksDBException {
+        RocksIterator open = iterator;
+        if (open == null) {
+            skipGaps();
+            return remaining.isEmpty() ? null : seek(remaining, skipLimit);
+        }
+        if (isAscending) {
+            open.next();
+        } else {
+            open.prev();
+        }
+        return entryOf(open);
+    }
+
+    /** Searches between the known gaps for the next entry, and records what it passes as further gaps. */
+    private Map.@Nullable Entry<byte[], byte[]> crossTombstones() throws RocksDBException {
+        skipGaps();
+        while (!remaining.isEmpty()) {
+            KeyRange unknown = gaps.untilNext(remaining, isAscending);
+            Map.Entry<byte[], byte[]> entry;
+            try {
+                entry = seek(unknown, NO_LIMIT);
+            } finally {
+                close();
+            }
+            if (entry != null) {
+                KeyRange passed = unknown.after(entry.getKey(), !isAscending);
+                gaps.onEmpty(passed, version.number());
+                return entry;
+            }
+            gaps.onEmpty(unknown, version.number());
+            remaining = remaining.after(unknown, isAscending);
+            skipGaps();
+        }
+        return null;
+    }
+
+    private void skipGaps() {
+        remaining = gaps.skip(remaining, isAscending, version.number());
+    }
+
+    private Map.@Nullable Entry<byte[], byte[]> seek(KeyRange range, long limit) throws RocksDBException {
+        ReadOptions options = resources
+                .add(new ReadOptions())
+                .setSnapshot(version.snapshot())
+                .setTotalOrderSeek(true) // so that a prefix extractor changes no result
+                .setMaxSkippableInternalKeys(limit);
+        if (range.from.length > 0) {
+            options.setIterateLowerBound(resources.add(new Slice(range.from)));
+        }
+        if (range.to != null) {
+            options.setIterateUpperBound(resources.add(new Slice(range.to)));
+        }
+        RocksIterator opened = resources.add(db.newIterator(family, options));
+        iterator = opened;
+        if (isAscending) {
+            opened.seekToFirst();
+        } else {
+            opened.seekToLast();
+        }
+        return entryOf(opened);
+    }
+
+    private static Map.@Nullable Entry<byte[], byte[]> entryOf(RocksIterator iterator) throws RocksDBException {
+        if (iterator.isValid()) {
+            return Map.entry(iterator.key(), iterator.value());
+        }
+        iterator.status();
+        return null;
+    }
+
+    @Override
+    public void close() {
+        iterator = null;
+        resources.close();
+    }
+}

@@ -1,0 +1,88 @@
+package dev.pando.rocksdb;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/** Checks that a directory holds a whole database that every member can read alike, or none. */
+final class ExistingFiles {
+    private static final String WAL_DIR = "wal_dir=";
+    private static final String MERGE_REMEDY = "Before the import, open it with its merge operator, and run"
+            + " compactRange() with BottommostLevelCompaction.kForce on each column family.";
+
+    private ExistingFiles() {}
+
+    static Set<String> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> file.getFileName().toString()).collect(Collectors.toSet());
+        } catch (NoSuchFileException e) {
+            return Set.of();
+        }
+    }
+
+    static void checkBeforeOpen(Path directory, Set<String> files) throws IOException {
+        Path current = directory.resolve("CURRENT");
+        if (!files.contains("CURRENT")) {
+            // RocksDB would create an empty database, and delete the tables.
+            if (files.stream().anyMatch(name -> name.endsWith(".sst") || name.startsWith("MANIFEST-"))) {
+                throw new CorruptFileException(current, "the file is missing");
+            }
+            return;
+        }
+        if (!files.contains(Files.readString(current, ISO_8859_1).strip())) {
+            throw new CorruptFileException(current, "the manifest that it names is missing");
+        }
+        if (files.stream().noneMatch(name -> name.matches("\\d+\\.log"))) {
+            checkNoWalElsewhere(directory, files);
+        }
+    }
+
+    private static void checkNoWalElsewhere(Path directory, Set<String> files) throws IOException {
+        Optional<String> options = files.stream()
+                .filter(name -> name.matches("OPTIONS-\\d+"))
+                .max(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
+        if (options.isEmpty()) {
+            return;
+        }
+        for (String line : Files.readAllLines(directory.resolve(options.get()), ISO_8859_1)) {
+            String option = line.strip();
+            if (option.startsWith(WAL_DIR) && !option.equals(WAL_DIR)) {
+                throw new IllegalArgumentException("The database lacks its write-ahead log, which was in "
+                        + option.substring(WAL_DIR.length()) + ". Copy the .log files to its other files before the"
+                        + " import. If all writes were flushed, delete its OPTIONS files instead.");
+            }
+        }
+    }
+
+    /** The value of a key with merge operands would depend on each member's merge operator. */
+    static void checkNoMergeOperands(RocksDB db, Families families) throws RocksDBException {
+        for (int family : families.existing()) {
+            Map<String, String> tables =
+                    db.getMapProperty(families.handle(family), "rocksdb.aggregated-table-properties");
+            if (!"0".equals(tables.get("num_merge_operands"))) {
+                throw new IllegalArgumentException("The database has merge operands in the column family '"
+                        + families.name(family) + "'. " + MERGE_REMEDY);
+            }
+        }
+    }
+
+    /** Explains why RocksDB has rejected the options for a directory. */
+    static IllegalArgumentException unsuitable(Path directory, RocksDBException cause) {
+        return new IllegalArgumentException(
+                "RocksDB cannot open " + directory + " with this state machine's options: " + cause.getMessage()
+                        + ". Check the tuning. An imported database must use the default comparator; otherwise copy"
+                        + " its keys into one that does. It must also have no merge operands. " + MERGE_REMEDY,
+                cause);
+    }
+}

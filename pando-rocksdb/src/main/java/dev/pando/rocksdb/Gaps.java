@@ -1,0 +1,188 @@
+package dev.pando.rocksdb;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers ranges of one column family that hold only deleted keys, so that scans can seek past them. Thread-safe.
+ *
+ * <p>RocksDB steps over each tombstone until a compaction removes it, so finding the head of a queue costs as much as
+ * all earlier entries. A scan that has passed many tombstones therefore records a <i>gap</i>, and a put into a gap
+ * splits it. Gaps never overlap. They are only a cache: forgetting one changes no result.
+ */
+final class Gaps {
+    private static final int MAX_BYTES = 2 << 20;
+    private static final int GAP_BYTES = 200;
+    private static final int MAX_RECENT_BYTES = 512 << 10;
+    private static final int PUT_BYTES = 48;
+
+    /** After this many splits, a put leaves only the wider part of a gap, so that a load of keys evicts no other gap. */
+    private static final int MAX_SPLITS = 4;
+
+    /** Adjacent gaps are merged late, because a query on an older version cannot use the merged gap. */
+    private static final int MAX_ADJACENT = 16;
+
+    private final NavigableMap<byte[], Gap> byStart = new TreeMap<>(Arrays::compareUnsigned);
+    private final Set<Gap> leastRecentFirst = new LinkedHashSet<>();
+    private long bytes;
+
+    /** All puts after {@link #recentAfter}. They bring a gap that a scan has found in an older version up to date. */
+    private final Deque<Put> recent = new ArrayDeque<>();
+
+    private long recentAfter;
+    private long recentBytes;
+    private boolean needsRecent;
+
+    /** A range without a key in any version from {@code since} on. */
+    private record Gap(KeyRange range, long since, int splits) {}
+
+    private record Put(WriteSet.Key key, long version) {}
+
+    /** Called before the first version with this put can be read. */
+    synchronized void onPut(WriteSet.Key key, long version) {
+        split(key.bytes);
+        if (!needsRecent) {
+            recentAfter = version;
+            return;
+        }
+        recent.add(new Put(key, version));
+        recentBytes += key.bytes.length + PUT_BYTES;
+        while (recentBytes > MAX_RECENT_BYTES) {
+            Put oldest = recent.remove();
+            recentBytes -= oldest.key.bytes.length + PUT_BYTES;
+            recentAfter = oldest.version;
+        }
+    }
+
+    /** Records that a range is empty in a version. */
+    synchronized void onEmpty(KeyRange range, long version) {
+        if (version < recentAfter) {
+            needsRecent = true;
+            return;
+        }
+        Gap last = lastBelow(range.to);
+        if (last != null && last.range.endsAfter(range.from)) {
+            return; // another scan was faster
+        }
+        add(new Gap(range, version, 0));
+        for (Iterator<Put> puts = recent.descendingIterator(); puts.hasNext(); ) {
+            Put put = puts.next();
+            if (put.version <= version) {
+                break;
+            }
+            split(put.key.bytes);
+        }
+    }
+
+    /** Records that the latest version has deleted a range. A scan cannot tell that it passes a range tombstone. */
+    synchronized void onDeleted(KeyRange range, long version) {
+        KeyRange rest = skip(range, true, version);
+        while (!rest.isEmpty()) {
+            KeyRange unknown = untilNext(rest, true);
+            add(new Gap(unknown, version, 0));
+            rest = skip(rest.after(unknown, true), true, version);
+        }
+    }
+
+    /** Returns a range without the gaps in which its scan would start. */
+    synchronized KeyRange skip(KeyRange range, boolean isAscending, long version) {
+        List<Gap> passed = new ArrayList<>();
+        KeyRange rest = range;
+        while (!rest.isEmpty()) {
+            Gap gap = isAscending ? containing(rest.from) : containingEndOf(rest);
+            if (gap == null || gap.since > version) {
+                break;
+            }
+            leastRecentFirst.remove(gap);
+            leastRecentFirst.add(gap);
+            passed.add(gap);
+            rest = rest.after(gap.range, isAscending);
+        }
+        if (passed.size() > MAX_ADJACENT) {
+            merge(passed.subList(0, passed.size() - MAX_ADJACENT / 2), isAscending);
+        }
+        return rest;
+    }
+
+    /** Returns the part of a range that its scan passes before it enters another gap. */
+    synchronized KeyRange untilNext(KeyRange range, boolean isAscending) {
+        if (isAscending) {
+            byte[] start = byStart.higherKey(range.from);
+            return start != null && range.contains(start) ? new KeyRange(range.from, start) : range;
+        }
+        Gap current = containingEndOf(range);
+        Gap next = lastBelow(current == null ? range.to : current.range.from);
+        byte[] end = next == null ? null : next.range.to;
+        return end != null && range.contains(end) ? new KeyRange(end, range.to) : range;
+    }
+
+    private void merge(List<Gap> adjacent, boolean isAscending) {
+        KeyRange first = adjacent.get(0).range;
+        KeyRange last = adjacent.get(adjacent.size() - 1).range;
+        long since = adjacent.stream().mapToLong(Gap::since).max().orElseThrow();
+        adjacent.forEach(this::remove);
+        add(new Gap(isAscending ? new KeyRange(first.from, last.to) : new KeyRange(last.from, first.to), since, 0));
+    }
+
+    private void split(byte[] key) {
+        Gap gap = containing(key);
+        if (gap == null) {
+            return;
+        }
+        remove(gap);
+        KeyRange below = gap.range.after(key, false);
+        KeyRange above = gap.range.after(key, true);
+        if (gap.splits < MAX_SPLITS || below.isEmpty() || above.isEmpty()) {
+            int splits = Math.min(gap.splits + 1, MAX_SPLITS);
+            add(new Gap(below, gap.since, splits));
+            add(new Gap(above, gap.since, splits));
+        } else {
+            KeyRange wider = below.commonPrefixLength() <= above.commonPrefixLength() ? below : above;
+            add(new Gap(wider, gap.since, MAX_SPLITS));
+        }
+    }
+
+    private @Nullable Gap containing(byte[] key) {
+        Map.Entry<byte[], Gap> floor = byStart.floorEntry(key);
+        return floor != null && floor.getValue().range.endsAfter(key) ? floor.getValue() : null;
+    }
+
+    private @Nullable Gap containingEndOf(KeyRange range) {
+        Gap gap = lastBelow(range.to);
+        return gap != null && (gap.range.to == null || !range.endsAfter(gap.range.to)) ? gap : null;
+    }
+
+    /** Returns the last gap that starts below an upper bound. */
+    private @Nullable Gap lastBelow(byte @Nullable [] bound) {
+        Map.Entry<byte[], Gap> last = bound == null ? byStart.lastEntry() : byStart.lowerEntry(bound);
+        return last == null ? null : last.getValue();
+    }
+
+    private void add(Gap gap) {
+        if (gap.range.isEmpty()) {
+            return;
+        }
+        byStart.put(gap.range.from, gap);
+        leastRecentFirst.add(gap);
+        bytes += gap.range.bytes() + GAP_BYTES;
+        while (bytes > MAX_BYTES) {
+            remove(leastRecentFirst.iterator().next());
+        }
+    }
+
+    private void remove(Gap gap) {
+        byStart.remove(gap.range.from);
+        leastRecentFirst.remove(gap);
+        bytes -= gap.range.bytes() + GAP_BYTES;
+    }
+}

@@ -1,0 +1,107 @@
+package dev.pando.rocksdb;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
+
+/** The open scopes of a database: any number of queries, and at most one transaction. Thread-safe. */
+final class Scopes {
+    private static final ThreadLocal<Boolean> IS_IN_QUERY = ThreadLocal.withInitial(() -> false);
+
+    private final Path directory;
+    private final Set<PinnedRead> reads = new HashSet<>();
+    private @Nullable Transaction transaction;
+
+    /** Why the database holds a part of a command, if it does. */
+    private @Nullable Throwable brokenBy;
+
+    private volatile boolean isClosed;
+
+    Scopes(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Keeps this thread from using a transaction, so that its query cannot disturb a command. */
+    static void enterQuery() {
+        IS_IN_QUERY.set(true);
+    }
+
+    static void leaveQuery() {
+        IS_IN_QUERY.remove();
+    }
+
+    static void checkNotInQuery() {
+        if (IS_IN_QUERY.get()) {
+            throw new IllegalStateException("A query cannot use a batch, inspect() or another method of"
+                    + " RocksStateMachine. In a query, use only the reader that it receives.");
+        }
+    }
+
+    /** Waits while another thread inspects the database, because that thread must not make a command fail. */
+    synchronized void begin(Transaction next) {
+        checkNotInQuery();
+        while (transaction != null) {
+            if (transaction.isCommand || transaction.thread.equals(next.thread)) {
+                throw new IllegalStateException("The database is in use by a command or inspect()."
+                        + " In a command or query, use only the batch or reader that it receives.");
+            }
+            try {
+                wait();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CancellationException("The thread was interrupted while another one was in inspect().");
+            }
+        }
+        checkOpen();
+        transaction = next;
+    }
+
+    synchronized void end() {
+        transaction = null;
+        notifyAll();
+    }
+
+    /** Rejects all further scopes. */
+    synchronized void markBroken(Throwable cause) {
+        brokenBy = cause;
+    }
+
+    synchronized void register(PinnedRead read) {
+        checkOpen();
+        reads.add(read);
+    }
+
+    synchronized void unregister(PinnedRead read) {
+        reads.remove(read);
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    private void checkOpen() {
+        if (isClosed) {
+            throw new IllegalStateException("The state machine in " + directory + " is closed.");
+        }
+        if (brokenBy != null) {
+            throw new IllegalStateException(
+                    "The database in " + directory + " holds a part of a command that failed: " + brokenBy, brokenBy);
+        }
+    }
+
+    void close() {
+        List<Scope> open = new ArrayList<>();
+        synchronized (this) {
+            isClosed = true;
+            if (transaction != null) {
+                open.add(transaction); // first, because it may be creating a read
+            }
+            open.addAll(reads);
+        }
+        open.forEach(Scope::close);
+    }
+}

@@ -1,0 +1,145 @@
+package dev.pando.rocksdb;
+
+import static dev.pando.rocksdb.Scripted.all;
+import static dev.pando.rocksdb.Scripted.putKeys;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.pando.CorruptStoreException;
+import dev.pando.testsupport.RealClock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("slow")
+@Tag("real-clock")
+final class RocksCorruptionTest {
+    @TempDir
+    Path dir;
+
+    private Scripted.Context context;
+
+    private Scripted open(String name) {
+        context = new Scripted.Context(dir.resolve(name));
+        return new Scripted(context, (family, options) -> options.setEnableBlobFiles(true).setWriteBufferSize(1));
+    }
+
+    /** Leaves a checkpoint in {@code copy}, whose files {@code first} shares as a snapshot would. */
+    private void createCopy() throws Exception {
+        try (Scripted machine = open("first")) {
+            machine.run(batch -> putKeys(batch, 0, 2000));
+            machine.checkpointTo(dir.resolve("copy"));
+        }
+    }
+
+    private void corrupt(String part, String fault) throws IOException {
+        Path copy = dir.resolve("copy");
+        Path file = copy.resolve(ExistingFiles.list(copy).stream()
+                .filter(name -> name.contains(part))
+                .max(Comparator.naturalOrder())
+                .orElseThrow());
+        byte[] data = Files.readAllBytes(file);
+        switch (fault) {
+            case "delete" -> Files.delete(file);
+            case "truncate" -> Files.write(file, Arrays.copyOf(data, data.length / 2));
+            default -> {
+                data[data.length / 3] ^= 1;
+                Files.write(file, data);
+            }
+        }
+    }
+
+    private void assertReported(Throwable thrown) {
+        assertThat(thrown).isInstanceOf(CorruptStoreException.class);
+        assertThat(context.corruption()).isCompleted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        ".sst,flip", ".sst,truncate", ".sst,delete",
+        ".blob,flip", ".blob,truncate", ".blob,delete",
+        "MANIFEST,flip", "MANIFEST,truncate", "MANIFEST,delete"
+    })
+    void checkpointVerifiesFilesThatNoSnapshotHasAdoptedEvenIfTheyAreCached(String part, String fault) throws Exception {
+        try (Scripted machine = open("copy")) {
+            machine.run(batch -> putKeys(batch, 0, 2000));
+            for (Path file : machine.checkpointTo(dir.resolve("failed"))) {
+                Files.delete(file);
+            }
+            assertThat(machine.contents()).hasSize(2000);
+            corrupt(part, fault);
+            assertReported(catchThrowable(() -> machine.checkpointTo(dir.resolve("next"))));
+        }
+    }
+
+    @Test
+    void inheritedFilesAreVerifiedOnlyWithoutTheMarker() throws Exception {
+        createCopy();
+        corrupt(".sst", "flip");
+        try (Scripted machine = open("copy")) {
+            machine.checkpointTo(dir.resolve("trusting"));
+        }
+        corrupt(CheckpointVerifier.MARKER, "delete");
+        try (Scripted machine = open("copy")) {
+            assertReported(catchThrowable(() -> machine.checkpointTo(dir.resolve("verifying"))));
+        }
+    }
+
+    @Test
+    void manifestOfManyBlocksIsIntact() throws Exception {
+        try (Scripted machine = open("live")) {
+            IntStream.range(0, 3).forEach(i -> machine.put(i + "k".repeat(50_000), ""));
+            assertThat(machine.checkpointTo(dir.resolve("copy"))).isNotEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        ".sst,flip", ".sst,truncate", ".sst,delete",
+        ".blob,flip", ".blob,truncate", ".blob,delete",
+        "MANIFEST,flip", "MANIFEST,delete", "CURRENT,flip", "CURRENT,delete"
+    })
+    void openingOrMultiGetReportsCorruption(String part, String fault) throws Exception {
+        createCopy();
+        corrupt(part, fault);
+        List<byte[]> keys = IntStream.range(0, 2000).mapToObj(Scripted::key).toList();
+        assertReported(catchThrowable(() -> {
+            try (Scripted machine = open("copy")) {
+                machine.read(reader -> reader.multiGet(keys));
+            }
+        }));
+    }
+
+    @Test
+    void queryCannotHideCorruption() throws Exception {
+        createCopy();
+        corrupt(".sst", "flip");
+        try (Scripted machine = open("copy")) {
+            assertReported((Throwable) machine.read(reader -> catchThrowable(() -> all(reader))));
+        }
+    }
+
+    @Test
+    void compactionReportsCorruptionWithoutAFurtherCall() throws Exception {
+        createCopy();
+        corrupt(".sst", "flip");
+        context = new Scripted.Context(dir.resolve("copy"));
+        try (Scripted machine = new Scripted(
+                context, (family, options) -> options.setWriteBufferSize(1).setLevel0FileNumCompactionTrigger(2))) {
+            machine.run(batch -> putKeys(batch, 5, 6));
+            machine.endBatch();
+            assertThat(context.corruption().get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS))
+                    .hasMessageContaining(".sst");
+        }
+    }
+}
