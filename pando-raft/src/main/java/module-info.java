@@ -39,6 +39,8 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.internal.command to
             dev.pando.testkit;
+    exports dev.pando.internal.evolution to
+            dev.pando.testkit;
     exports dev.pando.internal.format to
             dev.pando.testkit;
     exports dev.pando.internal.limit to

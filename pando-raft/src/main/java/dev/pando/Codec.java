@@ -49,9 +49,12 @@ public interface Codec<T> {
 
     /**
      * Returns the checksum by which members compare a command's result, to detect {@linkplain MemberEvent.Kind#DIVERGED
-     * divergence}. By default it covers all bytes. Override this method if equal results can have different encodings,
-     * for example in different JVMs or in two versions of the application: return a checksum of what must be equal, or
+     * divergence}. By default it covers all bytes. Override this method if equal results can have different encodings
+     * within one release, for example in different JVMs: return a checksum of what must be equal, or
      * a constant to compare only whether commands were rejected. An exception halts the state machine.
+     *
+     * <p>If a release changes an encoding other than by adding, removing or moving JSON fields, or changes this method,
+     * raise the state machine's {@linkplain MachineType#withVersion version}.
      *
      * @param encoded what {@link #encode} returned for the result; must not be modified
      */

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import dev.pando.Codec;
+import dev.pando.internal.evolution.ResultFormat;
 import java.io.IOException;
 
 /** Implements {@link JsonCodec} with Jackson 2. Loaded only if the application has Jackson 2. Thread-safe. */
@@ -23,6 +24,7 @@ final class Jackson2Codec<T> implements Codec<T> {
         this.typeName = type.toCanonical();
         this.writer = mapper.writerFor(type);
         this.reader = mapper.readerFor(type);
+        ResultFormat.registerJson(this, type.getRawClass(), ResultFormat.Kind.JACKSON_2, mapper == DEFAULT);
     }
 
     static <T> Codec<T> withDefaults(Class<T> type) {

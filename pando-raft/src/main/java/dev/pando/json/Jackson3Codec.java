@@ -1,6 +1,7 @@
 package dev.pando.json;
 
 import dev.pando.Codec;
+import dev.pando.internal.evolution.ResultFormat;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JavaType;
@@ -27,6 +28,9 @@ public final class Jackson3Codec<T> implements Codec<T> {
         this.typeName = type.toCanonical();
         this.writer = mapper.writerFor(type);
         this.reader = mapper.readerFor(type);
+        boolean isDefault = mapper == Jackson3Defaults.MAPPER;
+        ResultFormat.Kind kind = isDefault ? ResultFormat.Kind.JACKSON_2 : ResultFormat.Kind.JACKSON_3;
+        ResultFormat.registerJson(this, type.getRawClass(), kind, isDefault);
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.pando.json;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.Codec;
+import dev.pando.internal.evolution.ResultFormat;
 
 /**
  * A codec that encodes values as JSON with Jackson. The application must add {@code jackson-databind} 2 or 3 itself;
@@ -22,6 +23,7 @@ public final class JsonCodec<T> implements Codec<T> {
 
     private JsonCodec(Codec<T> codec) {
         this.codec = codec;
+        ResultFormat.registerWrapper(this, codec);
     }
 
     /**

@@ -12,6 +12,7 @@ import dev.pando.compatibility.mistakes.MixedLogCheck;
 import dev.pando.compatibility.storage.FleetDataCheck;
 import dev.pando.compatibility.storage.StoredDataCheck;
 import dev.pando.compatibility.surface.SurfaceCheck;
+import dev.pando.compatibility.upgrade.ApplicationUpgradeCheck;
 import dev.pando.compatibility.upgrade.LockUpgradeCheck;
 import dev.pando.compatibility.upgrade.LogWorkload;
 import dev.pando.compatibility.upgrade.MapWorkload;
@@ -99,6 +100,7 @@ public final class Gate implements Callable<Integer> {
         checks.put("surface", new SurfaceCheck());
         checks.put("stored-data", new StoredDataCheck());
         checks.put("host-data", new HostDataCheck());
+        checks.put("upgrade-application", new ApplicationUpgradeCheck());
         checks.put("upgrade-rocksdb", new RocksUpgradeCheck());
         checks.put("mismatched-join", new MismatchedJoinCheck());
         checks.put("mixed-log", new MixedLogCheck());

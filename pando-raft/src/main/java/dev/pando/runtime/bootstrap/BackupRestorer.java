@@ -12,7 +12,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.internal.format.CommandRandom;
+import dev.pando.internal.evolution.CommandRandom;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.Environment;

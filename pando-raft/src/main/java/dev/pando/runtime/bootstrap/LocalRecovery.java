@@ -22,7 +22,7 @@ import dev.pando.core.membership.Server;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.call.Interrupts;
-import dev.pando.internal.format.CommandRandom;
+import dev.pando.internal.evolution.CommandRandom;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;

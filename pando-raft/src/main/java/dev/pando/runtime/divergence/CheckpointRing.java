@@ -1,6 +1,5 @@
 package dev.pando.runtime.divergence;
 
-import dev.pando.transport.Packet.Checkpoint;
 import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,10 +9,14 @@ final class CheckpointRing {
     /** A checkpoint takes three slots: its index, its result and its sum. */
     private static final int SLOTS = 3;
 
+    /** From the first JSON result on, it takes four more: the shape and outline of the result and of the sum. */
+    private static final int JSON_SLOTS = 7;
+
     private static final int FIRST_CAPACITY = 4;
 
     private final int capacity;
-    private long[] slots = new long[SLOTS * FIRST_CAPACITY];
+    private int width = SLOTS;
+    private long[] slots = new long[width * FIRST_CAPACITY];
 
     /** The number of checkpoints added, less those that {@link #keepNewest} forgot. */
     private long added;
@@ -26,11 +29,33 @@ final class CheckpointRing {
     void add(long index, long result, long sum) {
         int slot = slotOf(added++);
         if (slot == slots.length) {
-            slots = Arrays.copyOf(slots, Math.min(4 * slot, SLOTS * capacity));
+            slots = Arrays.copyOf(slots, Math.min(4 * slot, width * capacity));
         }
         slots[slot] = index;
         slots[slot + 1] = result;
         slots[slot + 2] = sum;
+    }
+
+    /** Completes the checkpoint that was added last. Once called, it must be called for every checkpoint. */
+    void addJson(long shape, long outline, long shapeSum, long outlineSum) {
+        if (width == SLOTS) {
+            widen();
+        }
+        int slot = slotOf(added - 1);
+        slots[slot + 3] = shape;
+        slots[slot + 4] = outline;
+        slots[slot + 5] = shapeSum;
+        slots[slot + 6] = outlineSum;
+    }
+
+    private void widen() {
+        int count = slots.length / SLOTS;
+        long[] wide = new long[JSON_SLOTS * count];
+        for (int i = 0; i < count; i++) {
+            System.arraycopy(slots, SLOTS * i, wide, JSON_SLOTS * i, SLOTS);
+        }
+        slots = wide;
+        width = JSON_SLOTS;
     }
 
     int size() {
@@ -40,9 +65,9 @@ final class CheckpointRing {
     /** Forgets the older checkpoints, and shrinks the ring. The count must not exceed the capacity. */
     void keepNewest(int count) {
         int kept = (int) Math.min(added, count);
-        long[] newest = new long[SLOTS * Math.max(kept, FIRST_CAPACITY)];
+        long[] newest = new long[width * Math.max(kept, FIRST_CAPACITY)];
         for (int i = 0; i < kept; i++) {
-            System.arraycopy(slots, slotOf(added - kept + i), newest, SLOTS * i, SLOTS);
+            System.arraycopy(slots, slotOf(added - kept + i), newest, width * i, width);
         }
         slots = newest;
         added = kept;
@@ -76,10 +101,16 @@ final class CheckpointRing {
 
     private Checkpoint get(long number) {
         int slot = slotOf(number);
-        return new Checkpoint(slots[slot], slots[slot + 1], slots[slot + 2]);
+        if (width == SLOTS) {
+            return new Checkpoint(slots[slot], new Digest(slots[slot + 1], 0, 0), new Digest(slots[slot + 2], 0, 0));
+        }
+        return new Checkpoint(
+                slots[slot],
+                new Digest(slots[slot + 1], slots[slot + 3], slots[slot + 4]),
+                new Digest(slots[slot + 2], slots[slot + 5], slots[slot + 6]));
     }
 
     private int slotOf(long number) {
-        return SLOTS * (int) (number & (capacity - 1));
+        return width * (int) (number & (capacity - 1));
     }
 }

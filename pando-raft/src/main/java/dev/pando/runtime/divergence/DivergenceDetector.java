@@ -258,7 +258,7 @@ public final class DivergenceDetector {
     private RoundOutput runRound(RoundInput input) {
         trackInstances(input.configuration());
         for (Addressed next : input.received()) {
-            MachineComparison machine = machines.get(next.packet().machine());
+            MachineComparison machine = machines.get(ChecksumReport.machineOf(next.packet()));
             if (machine != null) {
                 machine.receive(next.member(), next.packet());
             }
@@ -278,6 +278,7 @@ public final class DivergenceDetector {
             if (divergence != null) {
                 divergences.add(divergence);
             }
+            logOtherEncodings(machine);
             diverged += machine.hasDiverged() ? 1 : 0;
             hasUnreported |= machine.hasUnreported();
             machine.markOutvotedPeers(input.configuration(), node.self());
@@ -286,6 +287,18 @@ public final class DivergenceDetector {
         }
         return new RoundOutput(
                 toSend, divergences, Set.copyOf(unresolved), diverged, hasUnreported, areAllConfirmed || input.isOverdue());
+    }
+
+    private void logOtherEncodings(MachineComparison machine) {
+        for (MemberId member : machine.takeOtherEncodings()) {
+            node.log()
+                    .warn(
+                            "Member {} encodes results of state machine {} differently, so they are compared only in part."
+                                    + " That is expected during an upgrade. If both members run the same release, their"
+                                    + " states may have diverged.",
+                            member.brief(),
+                            machine.own().machine());
+        }
     }
 
     /** Halts a state machine whose results are wrong. Returns whether a voter has confirmed them. */

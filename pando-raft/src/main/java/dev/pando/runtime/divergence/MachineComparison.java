@@ -35,6 +35,9 @@ final class MachineComparison {
     /** The members whose results have differed. Equal results later do not show that their state is equal again. */
     private final Set<MemberId> diverged = new TreeSet<>();
 
+    /** The members whose other encoding has been logged. */
+    private List<MemberId> otherEncodings = List.of();
+
     private ResultChecksums own;
 
     /** Identifies {@link #own} to other members. */
@@ -90,7 +93,7 @@ final class MachineComparison {
             peers.put(from, peer);
             resendTo(from); // its new instance has not seen this member's checkpoints
         }
-        peer.receive(packet.checkpoints());
+        peer.receive(ChecksumReport.of(packet));
     }
 
     long sentIndex(MemberId member) {
@@ -105,7 +108,7 @@ final class MachineComparison {
     Packet.Checksums takeUnsent(MemberId member) {
         long sentIndex = sentIndex(member);
         sentIndexes.put(member, own.lastIndex());
-        return new Packet.Checksums(own.machine(), instance, sentIndex == 0, own.after(sentIndex));
+        return own.reportAfter(sentIndex).toPacket(own.machine(), instance, sentIndex == 0);
     }
 
     /** Compares what has been received, once per round. Returns a divergence if a report is due. */
@@ -142,6 +145,16 @@ final class MachineComparison {
         });
         differing.forEach(unreported::remove);
         return new Divergence(own.machine(), earliest, agreeing, differing);
+    }
+
+    /** Returns the members whose results have come to differ in a way that proves nothing, since the last call. */
+    List<MemberId> takeOtherEncodings() {
+        List<MemberId> logged = otherEncodings;
+        otherEncodings = peers.entrySet().stream()
+                .filter(peer -> peer.getValue().hasOtherEncoding())
+                .map(Map.Entry::getKey)
+                .toList();
+        return otherEncodings.stream().filter(member -> !logged.contains(member)).toList();
     }
 
     ResultChecksums own() {

@@ -1,16 +1,17 @@
 package dev.pando.runtime.divergence;
 
-import dev.pando.transport.Packet.Checkpoint;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares one state machine instance on this member with one instance on another. While their results are equal, their
- * sums differ by a constant offset. Runs on the state machine loop.
+ * sums grow alike. A difference counts only if the {@link Evidence} rules out another encoding.
+ * Runs on the state machine loop.
  */
 final class PeerComparison {
     /** The most checkpoints that wait for this member to catch up. */
@@ -24,20 +25,29 @@ final class PeerComparison {
     private final List<Checkpoint> pending = new ArrayList<>();
 
     private long receivedIndex;
+    private long peerFormat;
+
+    /** The JSON fields of the peer's result at {@link #receivedIndex}, until it has been compared. */
+    private Map<Long, Long> lastFields = Map.of();
+
+    private boolean hasOtherEncoding;
 
     /** The last index at which both sums were known; 0 if there is none. */
     private long comparedIndex;
 
-    /** The peer's sum minus this member's, at {@link #comparedIndex}. */
-    private long offset;
+    /** Both sums at {@link #comparedIndex}. */
+    private Digest ourSum = new Digest(0, 0, 0);
+
+    private Digest theirSum = ourSum;
 
     /** All results from this index to {@link #comparedIndex} are equal. */
     private long agreedFromIndex;
 
-    /** The first index at which both sums were known, and the offset just before it. */
+    /** The first index at which both sums were known. */
     private long firstIndex;
 
-    private long firstOffset;
+    /** The total of the mismatches since {@link #firstIndex}. */
+    private long totalDifference;
 
     private @Nullable Mismatch firstMismatch;
 
@@ -58,10 +68,12 @@ final class PeerComparison {
         return peerInstance;
     }
 
-    void receive(List<Checkpoint> checkpoints) {
-        for (Checkpoint checkpoint : checkpoints) {
+    void receive(ChecksumReport report) {
+        peerFormat = report.format();
+        for (Checkpoint checkpoint : report.checkpoints()) {
             if (checkpoint.index() > receivedIndex) { // the peer repeats itself after it has reconnected
                 receivedIndex = checkpoint.index();
+                lastFields = report.lastFields();
                 pending.add(checkpoint);
             }
         }
@@ -77,39 +89,77 @@ final class PeerComparison {
         for (; count < pending.size() && pending.get(count).index() <= own.lastIndex(); count++) {
             Checkpoint theirs = pending.get(count);
             Checkpoint ours = own.find(theirs.index());
-            Mismatch found = ours == null ? null : compare(ours, theirs);
+            Mismatch found = ours == null ? null : compare(own, ours, theirs);
             first = first == null ? found : first;
         }
         pending.subList(0, count).clear();
+        if (pending.isEmpty()) {
+            lastFields = Map.of();
+        }
         return first;
     }
 
-    private @Nullable Mismatch compare(Checkpoint ours, Checkpoint theirs) {
+    private @Nullable Mismatch compare(ResultChecksums own, Checkpoint ours, Checkpoint theirs) {
         long index = ours.index();
-        long difference = theirs.result() - ours.result();
-        long offsetBefore = theirs.sum() - ours.sum() - difference;
-        Mismatch found = null;
+        Evidence evidence = new Evidence(own.format(), peerFormat, theirs.sum().hasJson());
+        Mismatch inGap = null;
         if (comparedIndex == 0) {
             firstIndex = index;
-            firstOffset = offsetBefore;
             agreedFromIndex = index;
-        } else if (offsetBefore != offset) {
-            found = new Mismatch(comparedIndex + 1, index - 1, offsetBefore - offset);
-            agreedFromIndex = index;
+        } else {
+            inGap = compareGap(evidence, index, ours.sumBefore().minus(ourSum), theirs.sumBefore().minus(theirSum));
         }
-        if (difference != 0) {
-            found = found == null ? new Mismatch(index, index, difference) : found;
-            agreedFromIndex = index + 1;
-        }
+        Mismatch inResult = compareResults(evidence, own, ours, theirs);
         comparedIndex = index;
-        offset = offsetBefore + difference;
-        if (found != null) {
-            firstMismatch = firstMismatch == null ? found : firstMismatch;
-            remember(totalDifferences, offsetBefore - firstOffset);
-            remember(totalDifferences, offset - firstOffset);
-            remember(resultDifferences, difference);
+        ourSum = ours.sum();
+        theirSum = theirs.sum();
+        return inGap != null ? inGap : inResult;
+    }
+
+    /** Compares the results after {@link #comparedIndex} and before an index. */
+    private @Nullable Mismatch compareGap(Evidence evidence, long index, Digest ours, Digest theirs) {
+        long gapDifference = theirs.checksum() - ours.checksum();
+        if (gapDifference == 0) {
+            return null;
         }
-        return found;
+        agreedFromIndex = index;
+        if (!evidence.provesDivergence(ours, theirs)) {
+            hasOtherEncoding = true;
+            return null;
+        }
+        return record(new Mismatch(comparedIndex + 1, index - 1, gapDifference));
+    }
+
+    private @Nullable Mismatch compareResults(Evidence evidence, ResultChecksums own, Checkpoint ours, Checkpoint theirs) {
+        long index = ours.index();
+        long difference = theirs.result().checksum() - ours.result().checksum();
+        if (difference == 0) {
+            return null;
+        }
+        agreedFromIndex = index + 1;
+        boolean isLastOnBoth = index == own.lastIndex() && index == receivedIndex;
+        boolean isProven = ours.isRejection()
+                || theirs.isRejection()
+                || evidence.provesDivergence(ours.result(), theirs.result())
+                || (isLastOnBoth && Evidence.contradict(own.lastFields(), lastFields));
+        if (!isProven) {
+            hasOtherEncoding = true;
+            return null;
+        }
+        remember(resultDifferences, difference);
+        return record(new Mismatch(index, index, difference));
+    }
+
+    private Mismatch record(Mismatch mismatch) {
+        firstMismatch = firstMismatch == null ? mismatch : firstMismatch;
+        totalDifference += mismatch.difference();
+        remember(totalDifferences, totalDifference);
+        return mismatch;
+    }
+
+    /** Returns whether checksums have differed in a way that another encoding may explain. */
+    boolean hasOtherEncoding() {
+        return hasOtherEncoding;
     }
 
     private static void remember(Set<Long> differences, long difference) {
@@ -131,7 +181,7 @@ final class PeerComparison {
         return firstMismatch;
     }
 
-    /** Returns whether the results have been compared up to an index, and were all equal. */
+    /** Returns whether the results have been compared up to an index, and none is known to differ. */
     boolean agreesUpTo(long index) {
         return firstMismatch == null && comparedIndex >= index;
     }

@@ -1,7 +1,8 @@
 package dev.pando.runtime.divergence;
 
 import dev.pando.internal.format.Checksums;
-import dev.pando.transport.Packet.Checkpoint;
+import dev.pando.internal.evolution.JsonStructure;
+import dev.pando.internal.evolution.ResultFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,7 +32,7 @@ public final class ResultChecksums {
     private static final int KEPT_WINDOWS = 256;
 
     /** The most memory that the checkpoints of recent commands take. */
-    public static final int RECENT_BYTES = 3 * Long.BYTES * KEPT_COMMANDS;
+    public static final int RECENT_BYTES = 7 * Long.BYTES * KEPT_COMMANDS;
 
     private static final int FEW_COMMANDS = 16;
 
@@ -41,33 +42,85 @@ public final class ResultChecksums {
     /** Enough windows to span one window of the next level. */
     private static final int SENT_WINDOWS = 1 << BITS_PER_LEVEL;
 
+    /** The largest result that is kept, so that its fields can be compared. */
+    private static final int MAX_KEPT_BYTES = 1_024;
+
     private final String machine;
+    private final ResultFormat format;
     private final CheckpointRing[] levels = new CheckpointRing[LEVELS];
 
     private @Nullable Checkpoint first;
     private long lastIndex;
     private long sum;
+    private long shapeSum;
+    private long outlineSum;
+
+    /** The last command's result, if it is JSON and small. */
+    private byte @Nullable [] lastJson;
+
     private boolean isWrong;
 
-    public ResultChecksums(String machine) {
+    public ResultChecksums(String machine, ResultFormat format) {
+        this.format = format;
         this.machine = machine;
         for (int level = 0; level < LEVELS; level++) {
             levels[level] = new CheckpointRing(level == 0 ? KEPT_COMMANDS : KEPT_WINDOWS);
         }
     }
 
-    /** Adds the checksum of the next command's result. Allocates nothing once the rings have grown. */
+    /** Adds the next command's result. Unless that is JSON, this allocates nothing once the rings have grown. */
+    public void add(long index, long checksum, byte[] encoded) {
+        JsonStructure json = JsonStructure.of(encoded, format);
+        if (json == null) {
+            add(index, checksum);
+        } else {
+            add(index, checksum, json.shape(), json.outline());
+            lastJson = encoded.length <= MAX_KEPT_BYTES ? encoded : null;
+        }
+    }
+
+    /** Adds the next command's rejection, or a result that is not JSON. */
     public void add(long index, long checksum) {
-        long result = Checksums.extend(Checksums.extend(0, index), checksum); // so that swapped results do not cancel
+        add(index, checksum, 0, 0);
+        lastJson = null;
+    }
+
+    private void add(long index, long checksum, long shape, long outline) {
+        long result = withIndex(index, checksum);
+        shapeSum += shape;
+        outlineSum += outline;
         sum += result;
         if (first == null) {
-            first = new Checkpoint(index, result, sum);
+            Digest digest = new Digest(result, shape, outline);
+            first = new Checkpoint(index, digest, digest);
         }
         long changedBits = index ^ lastIndex;
         for (int level = 0; level < LEVELS && changedBits != 0; level++, changedBits >>>= BITS_PER_LEVEL) {
             levels[level].add(index, result, sum);
+            if (outlineSum != 0) {
+                levels[level].addJson(shape, outline, shapeSum, outlineSum);
+            }
         }
         lastIndex = index;
+    }
+
+    /** Mixes the index into a checksum, so that swapped results do not cancel. */
+    static long withIndex(long index, long checksum) {
+        return Checksums.extend(Checksums.extend(0, index), checksum);
+    }
+
+    public ResultFormat format() {
+        return format;
+    }
+
+    /** Returns the JSON fields of the last command's result; empty if they are unknown. */
+    Map<Long, Long> lastFields() {
+        return lastJson == null ? Map.of() : JsonStructure.fieldsOf(lastJson, format);
+    }
+
+    /** Returns what to send to a member that has been sent the checkpoints up to an index. */
+    ChecksumReport reportAfter(long index) {
+        return new ChecksumReport(format.id(), after(index), lastFields());
     }
 
     /** Forgets the recent commands other than those that members at the same index send. The windows cover them. */

@@ -13,7 +13,7 @@ import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.command.CommandOutcome;
-import dev.pando.internal.format.CatalogHistory;
+import dev.pando.internal.evolution.CatalogHistory;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.MachineRegistry;

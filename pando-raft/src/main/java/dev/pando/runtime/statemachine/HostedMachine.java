@@ -19,7 +19,8 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.command.CommandOutcome;
-import dev.pando.internal.format.CatalogHistory;
+import dev.pando.internal.evolution.CatalogHistory;
+import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.divergence.ResultChecksums;
 import dev.pando.storage.snapshot.LocalFiles;
@@ -77,7 +78,7 @@ final class HostedMachine<C, R> {
         this.machine = machine;
         this.record = InstanceRecord.of(machine);
         this.needsReset = record.isUsed();
-        this.checksums = new ResultChecksums(type.name());
+        this.checksums = new ResultChecksums(type.name(), ResultFormat.of(type));
     }
 
     /** @param context null unless the state machine is registered with a directory */
@@ -234,7 +235,11 @@ final class HostedMachine<C, R> {
         try {
             byte[] content = outcome.content(codec);
             calls.moveTo(MachineCall.RESULT_CHECKSUM);
-        checksums.add(index, outcome.value() == null ? ResultChecksums.REJECTED : codec.resultChecksum(content));
+        if (outcome.value() == null) {
+                checksums.add(index, ResultChecksums.REJECTED);
+            } else {
+                checksums.add(index, codec.resultChecksum(content), content);
+            }
             return outcome.encodeWith(content);
         } catch (Throwable thrown) {
             throw Failures.rethrowContained(thrown);
@@ -248,7 +253,7 @@ final class HostedMachine<C, R> {
     }
 
     void restartChecksums() {
-        checksums = new ResultChecksums(type.name());
+        checksums = new ResultChecksums(type.name(), checksums.format());
     }
 
     /** Applies a timer entry. Any exception comes from the state machine. */

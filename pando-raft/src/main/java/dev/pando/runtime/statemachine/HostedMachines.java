@@ -8,7 +8,7 @@ import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.internal.LongMap;
 import dev.pando.internal.argument.DirectoryFactory;
-import dev.pando.internal.format.CatalogHistory;
+import dev.pando.internal.evolution.CatalogHistory;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.MachineRegistry;

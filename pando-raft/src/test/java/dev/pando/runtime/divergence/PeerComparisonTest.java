@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Codec;
+import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,8 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two instances are compared correctly wherever they start and however far one lags. */
 final class PeerComparisonTest {
-    private final ResultChecksums own = new ResultChecksums("m");
-    private final ResultChecksums peer = new ResultChecksums("m");
+    private final ResultChecksums own = new ResultChecksums("m", ResultFormat.STABLE);
+    private final ResultChecksums peer = new ResultChecksums("m", ResultFormat.STABLE);
     private final PeerComparison comparison = new PeerComparison(1);
     private final List<Mismatch> found = new ArrayList<>();
     private long sentIndex;
@@ -27,10 +29,10 @@ final class PeerComparisonTest {
     }
 
     private void exchange() {
-        List<Packet.Checkpoint> checkpoints = peer.after(sentIndex);
+        List<Checkpoint> checkpoints = peer.after(sentIndex);
         assertThat(checkpoints).hasSizeLessThanOrEqualTo(Packet.Checksums.MAX_CHECKPOINTS);
         sentIndex = peer.lastIndex();
-        comparison.receive(checkpoints);
+        comparison.receive(new ChecksumReport(0, checkpoints, Map.of()));
         Mismatch mismatch = comparison.compare(own);
         if (mismatch != null) {
             found.add(mismatch);
@@ -88,17 +90,17 @@ final class PeerComparisonTest {
     void theChecksumsNeverChange() {
         own.add(7, Codec.strings().resultChecksum("more than eight bytes".getBytes(UTF_8)));
         own.add(9, ResultChecksums.REJECTED);
-        assertThat(own.after(0))
+        assertThat(own.reportAfter(0).toPacket("m", 1, true).checkpoints())
                 .containsExactly(
                         new Packet.Checkpoint(7, 0x29F8387078FE387L, 0x29F8387078FE387L),
                         new Packet.Checkpoint(9, 0x846BA898023AD881L, 0x870B2C1F09CABC08L));
     }
 
     private PeerComparison compareWithOwn(long from, long to, long wrongIndex) {
-        ResultChecksums other = new ResultChecksums("m");
+        ResultChecksums other = new ResultChecksums("m", ResultFormat.STABLE);
         apply(other, from, to, wrongIndex);
         PeerComparison result = new PeerComparison(1);
-        result.receive(other.after(0));
+        result.receive(other.reportAfter(0));
         result.compare(own);
         return result;
     }

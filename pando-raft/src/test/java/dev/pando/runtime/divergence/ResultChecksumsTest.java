@@ -2,14 +2,15 @@ package dev.pando.runtime.divergence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.internal.evolution.ResultFormat;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ResultChecksumsTest {
-    private final ResultChecksums trimmed = new ResultChecksums("m");
-    private final ResultChecksums whole = new ResultChecksums("m");
+    private final ResultChecksums trimmed = new ResultChecksums("m", ResultFormat.STABLE);
+    private final ResultChecksums whole = new ResultChecksums("m", ResultFormat.STABLE);
 
     private void add(int count) {
         for (int i = 0; i < count; i++) {

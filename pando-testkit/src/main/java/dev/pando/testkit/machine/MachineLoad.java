@@ -7,7 +7,7 @@ import dev.pando.RaftOptions;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
-import dev.pando.internal.format.CatalogHistory;
+import dev.pando.internal.evolution.CatalogHistory;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;

@@ -2,7 +2,7 @@ package dev.pando.testkit.machine;
 
 import dev.pando.CommandContext;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.internal.format.CatalogHistory;
+import dev.pando.internal.evolution.CatalogHistory;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 

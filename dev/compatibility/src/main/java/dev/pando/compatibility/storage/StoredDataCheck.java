@@ -8,6 +8,7 @@ import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.harness.Sandbox;
 import dev.pando.compatibility.harness.Transcripts;
 import dev.pando.compatibility.programs.LogData;
+import dev.pando.compatibility.programs.RandomData;
 import dev.pando.compatibility.programs.RecipeData;
 import dev.pando.compatibility.programs.StoredData;
 import java.io.IOException;
@@ -39,6 +40,7 @@ public final class StoredDataCheck implements Check {
             new Scenario("compacted-log", "0.1", LogData.class, "write-compacted", List.of("read")),
             new Scenario("compacted-backup", "0.2", LogData.class, "write-compacted-backup", List.of("restore")),
             new Scenario("recipes", "0.1", RecipeData.class, "write level-1", List.of("read level-1")),
+            new Scenario("random-numbers", "0.3", RandomData.class, "write", List.of("read", "restore", "restore-advanced", "recover")),
             new Scenario("level-2-recipes", "0.2", RecipeData.class, "write level-2", List.of("read level-2")),
             new Scenario(
                     "quotas-and-sessions",

@@ -1,8 +1,9 @@
-package dev.pando.internal.format;
+package dev.pando.internal.evolution;
 
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.internal.LongMap;
+import dev.pando.internal.format.MachineIds;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 

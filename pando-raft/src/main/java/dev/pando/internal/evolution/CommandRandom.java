@@ -1,7 +1,8 @@
-package dev.pando.internal.format;
+package dev.pando.internal.evolution;
 
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.format.Checksums;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;

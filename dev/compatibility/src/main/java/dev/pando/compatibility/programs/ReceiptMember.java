@@ -1,0 +1,96 @@
+package dev.pando.compatibility.programs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.MachineType;
+import dev.pando.Member;
+import dev.pando.RaftOptions;
+import dev.pando.StateMachine;
+import dev.pando.json.JsonCodec;
+import java.io.BufferedReader;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.function.LongFunction;
+
+/**
+ * A member of an application whose second release adds a field to a JSON result and declares a version. Arguments: the
+ * release (1 or 2), {@code start}, {@code join} or {@code resume}, the data directory, the address to listen on, and for
+ * a join a member's address. Prints its address, and then one line for each request on standard input.
+ */
+public final class ReceiptMember {
+    /** Members compare results once a second, and nothing tells when they have found no difference. */
+    private static final long COMPARISON_MS = 3_000;
+
+    private ReceiptMember() {}
+
+    public record Receipt(long sum) {}
+
+    public record NewReceipt(long sum, String currency) {}
+
+    private static final class Sum<R> implements StateMachine<Long, R> {
+        private final LongFunction<R> receipt;
+        private long sum;
+
+        Sum(LongFunction<R> receipt) {
+            this.receipt = receipt;
+        }
+
+        @Override
+        public R apply(CommandContext context, Long amount) {
+            sum += amount;
+            return receipt.apply(sum);
+        }
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            new DataOutputStream(out).writeLong(sum);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            sum = new DataInputStream(in).readLong();
+        }
+    }
+
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        if (arguments[0].equals("1")) {
+            run(new MachineType<>("sum", Codec.longs(), JsonCodec.of(Receipt.class)), Receipt::new, arguments);
+        } else {
+            MachineType<Long, NewReceipt> type = new MachineType<>("sum", Codec.longs(), JsonCodec.of(NewReceipt.class));
+            run(type.withVersion(1), sum -> new NewReceipt(sum, "EUR"), arguments);
+        }
+    }
+
+    private static <R> void run(MachineType<Long, R> type, LongFunction<R> receipt, String[] arguments)
+            throws IOException, InterruptedException {
+        RaftOptions options = StoredData.options(Path.of(arguments[2])).machine(type, () -> new Sum<>(receipt));
+        try (Member member = switch (arguments[1]) {
+            case "start" -> options.start(arguments[3]);
+            case "join" -> options.join(arguments[3], arguments[4]);
+            default -> options.resume(arguments[3]);
+        }) {
+            System.out.println(member.self().address());
+            BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+            for (String request = requests.readLine(); request != null; request = requests.readLine()) {
+                member.machine(type).submit(1L, StoredData.TIMEOUT);
+                if (request.equals("compare")) {
+                    Thread.sleep(COMPARISON_MS);
+                } else if (request.equals("await-version")) {
+                    StoredData.await("version 1", () -> activeVersion(member) == 1);
+                }
+                System.out.println("done");
+            }
+        }
+    }
+
+    private static int activeVersion(Member member) {
+        return member.status().machines().orElseThrow().details().get(0).versions().active();
+    }
+}

@@ -1,0 +1,83 @@
+package dev.pando.internal.evolution;
+
+import dev.pando.Codec;
+import dev.pando.MachineType;
+import dev.pando.internal.format.Checksums;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.WeakHashMap;
+
+/**
+ * What Pando knows about the code that encodes a state machine's results. Members use it to tell another encoding from
+ * another result. Immutable.
+ *
+ * @param id differs between members whose codec or declared version differs; 0 if nothing sets the codec apart
+ * @param isClosed whether members with this id always encode equal results with the same JSON fields
+ */
+public record ResultFormat(long id, Kind kind, boolean isClosed) {
+    /** The format of results whose encoding never changes. */
+    public static final ResultFormat STABLE = new ResultFormat(0, Kind.STABLE, true);
+
+    /** Pando's JSON codecs. They are public, so an accessor for their types would become part of the API. */
+    private static final Map<Codec<?>, JsonSource> JSON_CODECS = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** How results are written and checksummed. JSON values of two kinds cannot be compared. */
+    public enum Kind {
+        STABLE(0),
+        /** The checksum covers all bytes. */
+        BYTES(1),
+        /** The application's codec overrides {@link Codec#resultChecksum}. */
+        OWN_CHECKSUM(2),
+        /** A JSON codec of Pando, with the default mapper or a mapper of Jackson 2. */
+        JACKSON_2(3),
+        /** A JSON codec of Pando with the application's mapper of Jackson 3, which writes some values differently. */
+        JACKSON_3(4);
+
+        /** Part of what members compare, so it never changes. */
+        final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
+    }
+
+    private record JsonSource(Class<?> type, Kind kind, boolean hasDefaultMapper) {}
+
+    /** Records what one of Pando's JSON codecs encodes. */
+    public static void registerJson(Codec<?> codec, Class<?> type, Kind kind, boolean hasDefaultMapper) {
+        JSON_CODECS.put(codec, new JsonSource(type, kind, hasDefaultMapper));
+    }
+
+    /** Records that a codec passes its calls on to a registered one. */
+    public static void registerWrapper(Codec<?> wrapper, Codec<?> codec) {
+        JSON_CODECS.put(wrapper, Objects.requireNonNull(JSON_CODECS.get(codec)));
+    }
+
+    /** Calls no code of the application. Reads class files the first time that it meets a class. */
+    public static ResultFormat of(MachineType<?, ?> type) {
+        Class<?> codec = type.results().getClass();
+        if (type.kind().startsWith("pando/") || codec == Codec.longs().getClass()) {
+            return STABLE;
+        }
+        JsonSource json = codec.getPackageName().equals("dev.pando.json") ? JSON_CODECS.get(type.results()) : null;
+        if (json != null) {
+            TypeFingerprint result = TypeFingerprint.of(json.type());
+            long id = Checksums.extend(result.value(), json.hasDefaultMapper() ? 0 : json.kind().code);
+            return new ResultFormat(id + type.version(), json.kind(), json.hasDefaultMapper() && result.isClosed());
+        }
+        if (overridesChecksum(codec)) {
+            return new ResultFormat(type.version(), Kind.OWN_CHECKSUM, false);
+        }
+        long id = codec.getNestHost() == Codec.class ? 0 : TypeFingerprint.of(codec).value();
+        return new ResultFormat(id + type.version(), Kind.BYTES, false);
+    }
+
+    private static boolean overridesChecksum(Class<?> codec) {
+        try {
+            return codec.getMethod("resultChecksum", byte[].class).getDeclaringClass() != Codec.class;
+        } catch (NoSuchMethodException | LinkageError e) { // reflection is unavailable for this class
+            return false;
+        }
+    }
+}

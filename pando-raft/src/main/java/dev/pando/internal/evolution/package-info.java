@@ -1,0 +1,5 @@
+/** What keeps results the same across releases: versions, random numbers and the formats of results. */
+@NullMarked
+package dev.pando.internal.evolution;
+
+import org.jspecify.annotations.NullMarked;

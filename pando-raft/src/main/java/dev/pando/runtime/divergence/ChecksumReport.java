@@ -1,0 +1,95 @@
+package dev.pando.runtime.divergence;
+
+import dev.pando.internal.evolution.JsonStructure;
+import dev.pando.transport.Packet;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The content of a {@link Packet.Checksums} ({@code docs/reference/wire-format.md}).
+ *
+ * <p>Older versions of Pando take any difference between checksums for a divergence, but ignore a packet for a state
+ * machine that they do not know. A report whose encoding may differ therefore has a suffix on its name. Unlike a new
+ * frame type, this also works between new members whose protocol level is capped.
+ *
+ * @param format the id of the sender's result format
+ * @param lastFields the JSON fields of the last checkpoint's result; may be empty
+ */
+record ChecksumReport(long format, List<Checkpoint> checkpoints, Map<Long, Long> lastFields) {
+    /** The name, the format, and the number of checkpoints if they have JSON digests. */
+    private static final Pattern WITH_SUFFIX = Pattern.compile("(?s)(.*)\\x00([0-9a-f]{16})([0-9a-f]{2})");
+
+    /** A checkpoint with JSON digests takes three rows of the packet. */
+    private static final int ROWS = 3;
+
+    private static final int MAX_WITH_JSON = (Packet.Checksums.MAX_CHECKPOINTS - JsonStructure.MAX_FIELDS) / ROWS;
+
+    /** The report must have a checkpoint. */
+    Packet.Checksums toPacket(String machine, long instance, boolean isFromStart) {
+        List<Checkpoint> sent = new ArrayList<>(checkpoints);
+        Checkpoint last = sent.get(sent.size() - 1);
+        boolean hasJson = last.sum().hasJson();
+        if (hasJson && sent.size() > MAX_WITH_JSON) { // the sums on both sides of the gap still cover it
+            sent.subList(1, 1 + sent.size() - MAX_WITH_JSON).clear();
+        }
+        List<Packet.Checkpoint> rows = new ArrayList<>();
+        for (Checkpoint each : sent) {
+            rows.add(new Packet.Checkpoint(each.index(), each.result().checksum(), each.sum().checksum()));
+            if (hasJson) {
+                rows.add(new Packet.Checkpoint(each.index(), each.result().shape(), each.sum().shape()));
+                rows.add(new Packet.Checkpoint(each.index(), each.result().outline(), each.sum().outline()));
+            }
+        }
+        lastFields.forEach((path, value) -> rows.add(new Packet.Checkpoint(last.index(), path, value)));
+        String name = machine;
+        if (hasJson || format != 0) {
+            byte count = (byte) (hasJson ? sent.size() : 0);
+            name += '\0' + HexFormat.of().toHexDigits(format) + HexFormat.of().toHexDigits(count);
+        }
+        return new Packet.Checksums(name, instance, isFromStart, rows);
+    }
+
+    static String machineOf(Packet.Checksums packet) {
+        Matcher name = WITH_SUFFIX.matcher(packet.machine());
+        return name.matches() ? name.group(1) : packet.machine();
+    }
+
+    static ChecksumReport of(Packet.Checksums packet) {
+        List<Packet.Checkpoint> rows = packet.checkpoints();
+        Matcher name = WITH_SUFFIX.matcher(packet.machine());
+        if (!name.matches()) {
+            return withoutJson(0, rows);
+        }
+        long format = HexFormat.fromHexDigitsToLong(name.group(2));
+        int count = HexFormat.fromHexDigits(name.group(3));
+        return count == 0 ? withoutJson(format, rows) : withJson(format, rows, Math.min(count, rows.size() / ROWS));
+    }
+
+    private static ChecksumReport withoutJson(long format, List<Packet.Checkpoint> rows) {
+        List<Checkpoint> checkpoints = rows.stream()
+                .map(row -> new Checkpoint(row.index(), new Digest(row.result(), 0, 0), new Digest(row.sum(), 0, 0)))
+                .toList();
+        return new ChecksumReport(format, checkpoints, Map.of());
+    }
+
+    private static ChecksumReport withJson(long format, List<Packet.Checkpoint> rows, int count) {
+        List<Checkpoint> checkpoints = new ArrayList<>();
+        for (int row = 0; row < ROWS * count; row += ROWS) {
+            Packet.Checkpoint checksum = rows.get(row);
+            Packet.Checkpoint shape = rows.get(row + 1);
+            Packet.Checkpoint outline = rows.get(row + 2);
+            checkpoints.add(new Checkpoint(
+                    checksum.index(),
+                    new Digest(checksum.result(), shape.result(), outline.result()),
+                    new Digest(checksum.sum(), shape.sum(), outline.sum())));
+        }
+        Map<Long, Long> fields = new TreeMap<>();
+        rows.subList(ROWS * count, rows.size()).forEach(row -> fields.put(row.result(), row.sum()));
+        return new ChecksumReport(format, checkpoints, fields);
+    }
+}

@@ -1,0 +1,133 @@
+package dev.pando;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.testsupport.RealClock;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Versions and random seeds in restores, recoveries and fleets, on real disks and sockets. */
+@Tag("slow")
+@Tag("real-clock")
+final class ApplicationUpgradeTest {
+    private static final MachineType<String, String> TYPE = new MachineType<>("ids", Codec.strings(), Codec.strings());
+    private static final String LISTEN = "127.0.0.1:0";
+
+    @TempDir
+    private Path dir;
+
+    /** Records a random id for each command. */
+    private static final class Ids implements StateMachine<String, String> {
+        private String ids = "";
+
+        @Override
+        public String apply(CommandContext context, String command) {
+            String id = "v" + context.version() + " " + context.random().nextLong() + ";";
+            ids += id;
+            return id;
+        }
+
+        @Override
+        public String query(String query) {
+            return ids;
+        }
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            new DataOutputStream(out).writeUTF(ids);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            ids = new DataInputStream(in).readUTF();
+        }
+    }
+
+    private static RaftOptions code(int version) {
+        return Raft.options().segmentBytes(64 << 10).machine(TYPE.withVersion(version), Ids::new);
+    }
+
+    private RaftOptions options(String name, int version) {
+        return code(version).dataDir(dir.resolve(name)).electionTimeout(RealClock.ELECTION_TIMEOUT);
+    }
+
+    /** Applies one command below protocol level 4 and one at version 1, and makes a backup. Returns the state. */
+    private String writeHistory() throws IOException {
+        try (Member member = options("data", 0).maxProtocolLevel(3).start(LISTEN)) {
+            assertThat(member.machine(TYPE).submit("")).startsWith("v0");
+        }
+        try (Member member = options("data", 1).resume(LISTEN);
+                PandoClient client = PandoClient.connect(List.of(member.self().address()), RealClock.TIMEOUT);
+                OutputStream out = Files.newOutputStream(dir.resolve("backup"))) {
+            assertThat(member.machine(TYPE).submit("")).startsWith("v1");
+            client.backup(out);
+            return member.machine(TYPE).read("");
+        }
+    }
+
+    private static String checkAndContinue(Member member, String state) {
+        try (member) {
+            assertThat(member.machine(TYPE).read("")).isEqualTo(state);
+            return member.machine(TYPE).submit("");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1_000})
+    void restoredClustersReplayOldIdsAndGetTheirOwnNewOnes(long advanceBy) throws IOException {
+        String state = writeHistory();
+        Path backup = dir.resolve("backup");
+
+        assertThatThrownBy(() -> options("a", 0).restore(LISTEN, backup, advanceBy))
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContaining("version 1 of state machine 'ids', but this member supports only version 0");
+        String first = checkAndContinue(options("a", 1).restore(LISTEN, backup, advanceBy), state);
+        String second = checkAndContinue(options("b", 1).restore(LISTEN, backup, advanceBy), state);
+        assertThat(first).startsWith("v1").isNotEqualTo(second);
+    }
+
+    @Test
+    void recoveredClusterReplaysOldIds() throws IOException {
+        String state = writeHistory();
+        try (Recovery recovery = options("data", 1).recovery()) {
+            recovery.run();
+        }
+
+        assertThat(checkAndContinue(options("data", 1).resume(LISTEN), state)).startsWith("v1");
+    }
+
+    private Host host(String name, int level, int version) {
+        return Raft.options()
+                .dataDir(dir.resolve(name))
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                .maxProtocolLevel(level)
+                .host(LISTEN, group -> code(version).maxProtocolLevel(level));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, v0", "4, v1"})
+    void groupOnMixedHostsStartsAtWhatAllSupport(int level, String version) {
+        try (Host newer = host("a", 4, 2);
+                Host older = host("b", level, 1);
+                PandoClient client = PandoClient.connect(List.of(newer.address(), older.address()), RealClock.TIMEOUT)) {
+            for (String group : List.of("first", "second")) {
+                client.groups().create(group, 2);
+
+                assertThat(client.group(group).machine(TYPE).submit("")).startsWith(version);
+            }
+        }
+    }
+}

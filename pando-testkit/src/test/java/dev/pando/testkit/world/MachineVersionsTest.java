@@ -1,0 +1,261 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.InvalidDataException;
+import dev.pando.JoinException;
+import dev.pando.MachineHaltedException;
+import dev.pando.MachineType;
+import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.MachinesStatus.Versions;
+import dev.pando.NotDoneException;
+import dev.pando.RaftOptions;
+import dev.pando.StateMachine;
+import dev.pando.client.ThreadlessClient;
+import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A state machine's version and random seed change at one index, and every replay sees them as they were. */
+final class MachineVersionsTest {
+    private static final MachineType<String, String> OLD = new MachineType<>("trail", Codec.strings(), Codec.strings());
+    private static final MachineType<String, String> NEW = new MachineType<>(
+                    "trail", Codec.strings().withRequiredVersion(command -> command.equals("new") ? 2 : 0), Codec.strings())
+            .withVersion(2);
+    private static final String OUTDATED = "version 2 of state machine 'trail', but this member supports only version 0";
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final Map<SimulatedMachine, Trail> instances = new HashMap<>();
+    private final List<SimulatedMachine> all = new ArrayList<>();
+    private boolean isSnapshotDue;
+
+    /** Records the version and a random number of each command. */
+    private static final class Trail implements StateMachine<String, String> {
+        private String trail = "";
+
+        @Override
+        public String apply(CommandContext context, String command) {
+            if (command.equals("throw")) {
+                throw new IllegalStateException("Poison.");
+            }
+            String result = "v" + context.version() + " " + context.random().nextLong() + ";";
+            trail += result;
+            return result;
+        }
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            new DataOutputStream(out).writeUTF(trail);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            trail = new DataInputStream(in).readUTF();
+        }
+    }
+
+    private UnaryOperator<RaftOptions> code(SimulatedMachine host, MachineType<String, String> type) {
+        return options -> options.segmentBytes(8192).compaction(situation -> isSnapshotDue).machine(type, () -> {
+            Trail instance = new Trail();
+            instances.put(host, instance);
+            return instance;
+        });
+    }
+
+    private void grow(int members, int level, MachineType<String, String> type) {
+        for (int i = 0; i < members; i++) {
+            SimulatedMachine host = cluster.machine();
+            host.setHighestLevel(level);
+            host.tune(code(host, type));
+            cluster.up(host, all.isEmpty() ? Intent.START : Intent.JOIN, all.toArray(SimulatedMachine[]::new));
+            all.add(host);
+        }
+    }
+
+    private void upgrade(SimulatedMachine host) {
+        host.setHighestLevel(4);
+        cluster.restart(host, code(host, NEW));
+        cluster.runFor(5_000);
+    }
+
+    private CompletableFuture<String> submitAsync(SimulatedMachine host, MachineType<String, String> type, String command) {
+        return member(host).machine(type).submitAsync(command);
+    }
+
+    private String submit(MachineType<String, String> type, String command) {
+        return cluster.await(submitAsync(all.get(0), type, command));
+    }
+
+    private static MachineStatus statusOf(SimulatedMachine host) {
+        return member(host).status().machines().orElseThrow().details().get(0);
+    }
+
+    @Test
+    void newClusterStartsAtTheDeclaredVersion() {
+        grow(1, 4, NEW);
+
+        assertThat(submit(NEW, "new")).startsWith("v2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 4})
+    void newCommandRightAfterTheLastUpgradeWaitsForTheActivation(int level) {
+        grow(1, level, OLD);
+        submit(OLD, "");
+        all.get(0).setHighestLevel(4);
+        cluster.restart(all.get(0), code(all.get(0), NEW));
+
+        assertThat(submit(NEW, "new")).startsWith("v2");
+    }
+
+    @Test
+    void readReplicaHoldsAVersionBackAlsoWhileItIsDown() {
+        grow(2, 4, OLD);
+        SimulatedMachine replica = cluster.machine();
+        replica.tune(options -> code(replica, OLD).apply(options).readReplica());
+        cluster.up(replica, Intent.JOIN, all.get(0));
+        Versions waiting = new Versions(2, 0, List.of(member(replica).self().id()));
+
+        all.forEach(this::upgrade);
+        assertThat(statusOf(cluster.leader()).versions()).isEqualTo(waiting);
+        replica.kill();
+        cluster.runFor(5_000);
+        assertThat(statusOf(cluster.leader()).versions()).isEqualTo(waiting);
+
+        replica.tune(code(replica, NEW));
+        cluster.up(replica, Intent.RESUME);
+        cluster.runFor(5_000);
+        assertThat(statusOf(replica).versions()).isEqualTo(new Versions(2, 2, List.of()));
+    }
+
+    @Test
+    void cappedMemberKeepsTheLevelAndTheVersion() {
+        grow(2, 3, OLD);
+        SimulatedMachine capped = all.get(1);
+        capped.setHighestLevel(4);
+        cluster.restart(capped, options -> code(capped, NEW).apply(options).maxProtocolLevel(3));
+        upgrade(all.get(0));
+
+        assertThat(submit(NEW, "")).startsWith("v0");
+        assertThat(member(capped).status().protocolLevel()).isEqualTo(2);
+        assertThat(statusOf(all.get(0)).versions().awaited()).containsExactly(member(capped).self().id());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void earlyCommandFailsAloneAlthoughTheOldLeaderCanDecodeIt(boolean isThroughClient) {
+        grow(3, 4, OLD);
+        upgrade(all.get(2));
+        ThreadlessClient client = AwaitTest.clientOf(cluster, all.get(0));
+        Function<String, CompletableFuture<String>> submit =
+                command -> isThroughClient ? client.submit(NEW, command) : submitAsync(all.get(2), NEW, command);
+
+        CompletableFuture<String> early = submit.apply("new");
+        CompletableFuture<String> next = submit.apply("");
+        assertThat(cluster.failureOf(early))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("needs version 2 of state machine 'trail', but version 0 is active");
+        assertThat(cluster.await(next)).startsWith("v0");
+
+        all.forEach(this::upgrade);
+        assertThat(cluster.await(submit.apply("new"))).startsWith("v2");
+    }
+
+    @Test
+    void upgradedLeaderRejectsAnEarlyCommandThatItsSenderDidNotCheck() {
+        grow(2, 4, OLD);
+        upgrade(all.get(1));
+        cluster.await(member(all.get(1)).transferLeadershipAsync(member(all.get(1)).self().id()));
+
+        assertThat(cluster.failureOf(submitAsync(all.get(0), OLD, "new"))).isInstanceOf(NotDoneException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restartJoinAndRebuildReplayEachEntryAsItWasApplied(boolean hasSnapshot) {
+        grow(3, 3, OLD);
+        String trail = submit(OLD, "");
+        all.forEach(this::upgrade);
+        isSnapshotDue = hasSnapshot;
+        trail += submit(NEW, "new");
+        cluster.runFor(3_000);
+        isSnapshotDue = false;
+        trail += submit(NEW, "");
+        assertThat(trail).matches("v0 .*;v2 .*;v2 .*;");
+
+        upgrade(all.get(1));
+        grow(1, 4, NEW);
+        assertThat(instances.values()).extracting(instance -> instance.trail).containsOnly(trail);
+
+        List<Trail> before = List.copyOf(instances.values());
+        assertThat(cluster.failureOf(submitAsync(all.get(0), NEW, "throw"))).isInstanceOf(MachineHaltedException.class);
+        cluster.runFor(3_000);
+        assertThat(instances.values())
+                .doesNotContainAnyElementsOf(before)
+                .extracting(instance -> instance.trail)
+                .containsOnly(trail);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void memberThatRollsBackDuringTheActivationHalts(boolean getsSnapshot) {
+        grow(3, 4, OLD);
+        upgrade(all.get(0));
+        upgrade(all.get(1));
+        cluster.await(member(all.get(0)).transferLeadershipAsync(member(all.get(0)).self().id()));
+        SimulatedMachine victim = all.get(1);
+        cluster.whenConfigurationIsAppended(all.get(0), victim::kill);
+        upgrade(all.get(2));
+        isSnapshotDue = getsSnapshot;
+        for (int i = 0; i < 20; i++) {
+            assertThat(submit(NEW, "x".repeat(4_000))).startsWith("v2");
+        }
+        cluster.runFor(3_000);
+
+        victim.tune(code(victim, OLD));
+        assertThat(victim.start(Intent.RESUME, List.of())).isNull();
+        cluster.runFor(5_000);
+        assertThat(cluster.sources(victim).isEmpty()).isNotEqualTo(getsSnapshot);
+        assertThat(statusOf(victim).trouble()).contains(OUTDATED);
+        assertThat(instances.get(victim).trail).isEmpty();
+
+        upgrade(victim);
+        assertThat(instances.get(victim).trail).isEqualTo(instances.get(all.get(0)).trail);
+    }
+
+    @Test
+    void olderCodeCanNeitherResumeNorJoin() {
+        grow(3, 4, NEW);
+        SimulatedMachine host = all.get(2);
+        host.kill();
+        host.tune(code(host, OLD));
+        assertThat(host.start(Intent.RESUME, List.of())).isInstanceOf(InvalidDataException.class).hasMessageContaining(OUTDATED);
+
+        CompletableFuture<Throwable> rejection = new CompletableFuture<>();
+        SimulatedMachine joiner = cluster.machine(new SimulatedMachine.Owner() {
+            @Override
+            public void notReady(SimulatedMachine machine, Throwable cause) {
+                rejection.complete(cause);
+            }
+        });
+        joiner.tune(code(joiner, OLD));
+        assertThat(joiner.start(Intent.JOIN, List.of(all.get(1).address()))).isNull();
+        assertThat(cluster.await(rejection)).isInstanceOf(JoinException.class).hasMessageContaining(OUTDATED);
+    }
+}
