@@ -3,6 +3,7 @@ package dev.pando;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.format.OperatorEntries;
+import dev.pando.internal.format.Postponement;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -97,6 +98,11 @@ public record Entry(LogEntry encoded) {
             return Optional.empty();
         }
         ByteBuffer payload = payloadBuffer();
+        Postponement postponement = Postponement.decode(payload);
+        if (postponement != null) {
+            return Optional.of("request to postpone the deadline at entry " + postponement.index() + " by "
+                    + postponement.delayMs() + " ms");
+        }
         long skipped = OperatorEntries.skippedIndex(payload);
         return Optional.of(
                 skipped != 0

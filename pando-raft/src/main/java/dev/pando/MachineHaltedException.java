@@ -8,7 +8,8 @@ package dev.pando;
  * <p>If the cause is local to this member (a missing file, an older version), close the member, fix the cause and
  * resume it; it then retries the entry. If the command itself is the cause, the state machine halts at the same index
  * on every member. Resume the members with a state machine that can handle the command, {@linkplain Member#skip skip}
- * the command, or {@linkplain Member#retire retire} the state machine.
+ * the command, or {@linkplain Member#retire retire} the state machine. A deadline that fails can be
+ * {@linkplain Member#postponeDeadline postponed}.
  *
  * @apiNote Application API.
  * @since 0.1

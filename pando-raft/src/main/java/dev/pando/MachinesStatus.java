@@ -40,12 +40,16 @@ public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble
      * @param haltedIndex the index of the entry that it could not apply, or 0 if it is not halted
      * @param trouble the reason for the halt, or empty if it is not halted
      * @param versions its supported and active versions
+     * @param remedy what ends the halt, or empty if there is none: {@code skip} for {@link Member#skip};
+     *     {@code postpone-deadline} for {@link Member#postponeDeadline}; {@code restart} with the cause removed;
+     *     {@code await-snapshot} after a divergence; or {@code await-snapshot-or-skip} if the member had applied a
+     *     skipped command. A member of a version before 0.4 has {@code skip} for every halt
      * @since 0.2
      */
-    public record MachineStatus(String name, String kind, String state, long haltedIndex, String trouble, Versions versions) {
+    public record MachineStatus(String name, String kind, String state, long haltedIndex, String trouble, Versions versions, String remedy) {
         /** Creates the status of a state machine that declares no version. */
         public MachineStatus(String name, String kind, String state, long haltedIndex, String trouble) {
-            this(name, kind, state, haltedIndex, trouble, Versions.NONE);
+            this(name, kind, state, haltedIndex, trouble, Versions.NONE, haltedIndex == 0 ? "" : "skip");
         }
     }
 

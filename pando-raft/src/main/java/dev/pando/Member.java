@@ -71,18 +71,41 @@ public interface Member extends AutoCloseable {
     ClientSession clientSession(String id);
 
     /**
+     * Ends a halt that a failing deadline has caused, without dropping a command or the deadline. From that entry on, no
+     * member calls {@link StateMachine#onDeadline} until the delay has passed, or a command has moved
+     * {@link StateMachine#nextDeadlineMs} past the deadline that failed. Deploy a fix meanwhile, or the state machine
+     * halts again. The call needs protocol level 4, and has the conditions and exceptions of {@link #skip}.
+     *
+     * @param index the index of the halt, from {@link Status#machines}
+     * @param delay the replicated time from now: 1 ms to 365 days
+     * @since 0.4
+     */
+    default void postponeDeadline(long index, Duration delay) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement postponeDeadline().");
+    }
+
+    /**
+     * Asynchronous form of {@link #postponeDeadline}.
+     *
+     * @since 0.4
+     */
+    default CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement postponeDeadlineAsync().");
+    }
+
+    /**
      * Makes all members skip the command that halted a state machine, and waits until this member has applied the
      * request. The command takes effect nowhere and is rejected if it is retried.
      *
      * <p>This is for an operator who has diagnosed a command that halts every member. The request is rejected unless
-     * the leader is halted at the same index. A member that did apply the command rebuilds its state machine without
-     * it, and so does any member that joins later.
+     * the leader is halted at the same index, and every responsive member has halted without applying the command. An
+     * unresponsive member that did apply it rebuilds its state machine without it, and so does any member that joins later.
      *
      * @param index the index of the command, from {@link Status#machines}
-     * @throws IllegalArgumentException if this member is not halted at that index; nothing has changed
+     * @throws IllegalArgumentException if the command at that index has not halted this member; nothing has changed
      * @throws OutcomeUnknownException if no response arrives in time, the member is closed, or the thread is
      *     interrupted. The command may have been skipped; retry if the state machine is still halted
-     * @throws NotDoneException if the leader is not halted at that index, there is no leader, or the member was closed
+     * @throws NotDoneException if a member has applied the command or still may, there is no leader, or the member was closed
      *     before the request was sent; the command was not skipped
      */
     void skip(long index);

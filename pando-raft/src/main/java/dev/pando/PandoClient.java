@@ -387,6 +387,25 @@ public interface PandoClient extends AutoCloseable {
     CompletableFuture<Void> transferLeadershipAsync(MemberId target);
 
     /**
+     * Like {@link Member#postponeDeadline} on the member that this client is connected to, with the exceptions of
+     * {@link #skip}. Succeeds, and keeps the earlier delay, if the deadline at that index is already postponed.
+     *
+     * @since 0.4
+     */
+    default void postponeDeadline(long index, Duration delay) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement postponeDeadline().");
+    }
+
+    /**
+     * Asynchronous form of {@link #postponeDeadline}.
+     *
+     * @since 0.4
+     */
+    default CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement postponeDeadlineAsync().");
+    }
+
+    /**
      * Makes all members skip the command that halted a state machine, like {@link Member#skip} on the member that this
      * client is connected to. Succeeds if the command is already skipped.
      *

@@ -159,6 +159,7 @@ final class BlockingCallsTest {
         calls.put("poll", () -> member.log().listen(1_000).poll(Duration.ofHours(1)));
         calls.put("hasNext", () -> member.log().listen(1_000).iterator().hasNext());
         calls.put("skip", () -> member.skip(1));
+        calls.put("postponeDeadline", () -> member.postponeDeadline(1, Duration.ofHours(1)));
         calls.put("retire", () -> member.retire("words"));
         calls.put("remove", () -> member.remove(UNKNOWN));
         calls.put("reconfigure", () -> member.reconfigure(Reconfiguration.of(new Change.Promote(UNKNOWN))));

@@ -4,18 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.runtime.bootstrap.LocalRecovery;
+import dev.pando.runtime.bootstrap.OfflineBackup;
+import dev.pando.storage.offline.OfflineDirectory;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Instances that a factory returns again, and diverged data, on real sockets and files. */
+/** Instances that a factory returns again, contested skips and diverged data, on real sockets and files. */
 @Tag("real-clock")
 @Tag("slow")
 final class FaultyStateTest {
@@ -28,7 +32,7 @@ final class FaultyStateTest {
     private Path dir;
 
     /** Throws after it has added a negative number. */
-    private static final class Sum implements StateMachine<Long, Long> {
+    private static class Sum implements StateMachine<Long, Long> {
         private long sum;
 
         Sum(long initial) {
@@ -126,6 +130,22 @@ final class FaultyStateTest {
     }
 
     @Test
+    void backupIsReplayedIntoAnInstanceOnlyOnce() throws IOException {
+        Path backup = dir.resolve("backup");
+        try (Member member = fresh("a", 0).start(ANY);
+                PandoClient client = PandoClient.connect(member.self().address());
+                OutputStream out = Files.newOutputStream(backup)) {
+            member.machine(SUM).submit(100L);
+            client.backup(out);
+        }
+        try (Member restored = held("b").restore(ANY, backup, 1_000)) {
+            assertThat(restored.machine(SUM).read(0L)).isEqualTo(100);
+        }
+
+        assertThatThrownBy(() -> held("c").restore(ANY, backup, 1_000)).hasMessageContaining("already applied");
+    }
+
+    @Test
     void instanceThatTwoGroupsShareServesOnlyTheFirst() {
         try (Host host = bare("host").host(ANY, name -> TestOptions.realClock().machine(SUM, () -> bean))) {
             Member first = host.start("first");
@@ -138,7 +158,30 @@ final class FaultyStateTest {
     }
 
     @Test
-    void divergedDataIsRecoveredOnlyIfTheOperatorAcceptsIt() {
+    void commandThatAMemberIsStillApplyingIsNotSkipped() {
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        Duration timeout = Duration.ofSeconds(2);
+        RaftOptions slow = bare("b").electionTimeout(timeout).machine(SUM, () -> new Sum(0) {
+            @Override
+            public Long apply(CommandContext context, Long number) {
+                released.join();
+                return number;
+            }
+        });
+        try (Member first = fresh("a", 0).electionTimeout(timeout).start(ANY);
+                Member second = slow.join(ANY, first.self().address())) {
+            long index = poison(first);
+            try {
+                assertThatThrownBy(() -> first.skip(index)).isInstanceOf(NotDoneException.class);
+            } finally {
+                released.complete(null);
+            }
+            assertThat(second.machine(SUM).submit(1L)).isOne();
+        }
+    }
+
+    @Test
+    void divergedDataIsRecoveredOnlyIfTheOperatorAcceptsIt() throws IOException {
         try (Member first = fresh("a", 0).start(ANY);
                 Member second = fresh("b", 0).join(ANY, first.self().address());
                 Member odd = fresh("c", 7).join(ANY, first.self().address())) {
@@ -152,6 +195,10 @@ final class FaultyStateTest {
             halted.join();
         }
 
+        try (OfflineDirectory data = OfflineDirectory.open(dir.resolve("c"))) {
+            assertThatThrownBy(() -> OfflineBackup.write(data, OutputStream.nullOutputStream()))
+                    .hasMessageContaining("has diverged");
+        }
         try (Recovery recovery = LocalRecovery.open(bare("c"))) {
             assertThat(recovery.divergedMachines()).containsExactly("sum");
             assertThatThrownBy(recovery::run).hasMessageContaining("has diverged");

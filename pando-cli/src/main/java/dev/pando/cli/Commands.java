@@ -27,6 +27,7 @@ import dev.pando.cli.remote.BackupCommand;
 import dev.pando.cli.remote.CompactCommand;
 import dev.pando.cli.remote.LeaveCommand;
 import dev.pando.cli.remote.MembersCommand;
+import dev.pando.cli.remote.PostponeDeadlineCommand;
 import dev.pando.cli.remote.ReconfigureCommand;
 import dev.pando.cli.remote.RemoveCommand;
 import dev.pando.cli.remote.RetireCommand;
@@ -52,7 +53,8 @@ final class Commands {
     /** The built-in commands. A new one also needs a line in {@link Overview}. */
     private static final List<String> NAMES = List.of("""
         run start resume join host append tail get put delete list watch quota lock locks unlock elect queue
-        counter status members leave remove transfer reconfigure skip retire groups replace recover backup
+        counter status members leave remove transfer reconfigure skip postpone-deadline
+        retire groups replace recover backup
         compact verify dump export repair certs shell completion version help
         """.split("\\s"));
 
@@ -117,6 +119,7 @@ final class Commands {
             case "transfer" -> new TransferCommand(environment);
             case "reconfigure" -> new ReconfigureCommand(environment);
             case "skip" -> new SkipCommand(environment);
+            case "postpone-deadline" -> new PostponeDeadlineCommand(environment);
             case "retire" -> new RetireCommand(environment);
             case "groups" -> new GroupsCommand();
             case "replace" -> new MemberCommand.Replace(environment);

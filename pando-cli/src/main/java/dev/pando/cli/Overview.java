@@ -51,6 +51,7 @@ final class Overview {
           quota        Show or change the size limit of a map, lock table or queue
           backup       Back up the cluster to a file
           skip         Skip the command that halted a state machine
+          postpone-deadline  Postpone the deadline that halted a state machine
           retire       Retire a state machine permanently
           groups       List, create, delete, rebalance and drain the groups of hosts
           certs        Create a certificate authority and TLS certificates

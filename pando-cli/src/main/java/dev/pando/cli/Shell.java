@@ -13,6 +13,7 @@ import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.remote.BackupCommand;
 import dev.pando.cli.remote.CompactCommand;
 import dev.pando.cli.remote.MembersCommand;
+import dev.pando.cli.remote.PostponeDeadlineCommand;
 import dev.pando.cli.remote.ReconfigureCommand;
 import dev.pando.cli.remote.RemoveCommand;
 import dev.pando.cli.remote.RetireCommand;
@@ -121,6 +122,7 @@ final class Shell implements AutoCloseable {
                 .addSubcommand(new RemoveCommand(environment))
                 .addSubcommand(new ReconfigureCommand(environment))
                 .addSubcommand(new SkipCommand(environment))
+                .addSubcommand(new PostponeDeadlineCommand(environment))
                 .addSubcommand(new RetireCommand(environment))
                 .addSubcommand(new BackupCommand(environment))
                 .addSubcommand(new CompactCommand(environment))

@@ -85,9 +85,9 @@ final class MachineCommandsTest {
         assertThat(Json.parse(cli.out()).at("/machines/details"))
                 .isEqualTo(Json.parse("""
                 [{"name": "ledger", "kind": "echo", "state": "halted", "haltedIndex": %d, "trouble": "%s",
-                  "skipCommand": "%s"},
+                  "remedy": "skip", "skipCommand": "%s"},
                  {"name": "ö \\u001b[2J", "kind": "", "state": "running", "haltedIndex": 0, "trouble": "",
-                  "skipCommand": null}]
+                  "remedy": "", "skipCommand": null}]
                 """.formatted(halt.index(), halt.getMessage(), skip)));
     }
 
@@ -127,6 +127,21 @@ final class MachineCommandsTest {
                 .as(cli.err())
                 .isZero();
         assertThat(cli.out()).isEqualTo("{\"skipped\":" + index + "}\n");
+    }
+
+    @Test
+    void failingDeadlineIsPostponedAndNotSkipped() {
+        member.close();
+        member = Raft.options().ephemeral().machine(LEDGER, BrokenAlarm::new).start("127.0.0.1:0");
+        member.machine(LEDGER).submit("set");
+        String target = halt().index() + " --via " + member.self().address();
+        String postpone = "postpone-deadline " + target + " --for 1h";
+
+        assertThat(cli.run("status", "--via", member.self().address())).isZero();
+        assertThat(cli.out()).contains(postpone).doesNotContain("skip");
+        assertThat(cli.run(("skip " + target).split(" "))).isOne();
+        assertThat(cli.run(postpone.split(" "))).as(cli.err()).isZero();
+        assertThat(member.machine(LEDGER).submit("after")).isEqualTo("after");
     }
 
     @Test
@@ -214,5 +229,34 @@ final class MachineCommandsTest {
 
         @Override
         public void restore(InputStream in) {}
+    }
+
+    /** Has a deadline from its first command on, and cannot handle it. */
+    private static final class BrokenAlarm implements StateMachine<String, String> {
+        private boolean isSet;
+
+        @Override
+        public String apply(CommandContext context, String command) {
+            isSet = true;
+            return command;
+        }
+
+        @Override
+        public long nextDeadlineMs() {
+            return isSet ? 0 : NO_DEADLINE;
+        }
+
+        @Override
+        public void onDeadline(CommandContext context) {
+            throw new IllegalStateException("a bug");
+        }
+
+        @Override
+        public void snapshot(OutputStream out) {}
+
+        @Override
+        public void restore(InputStream in) {
+            isSet = true;
+        }
     }
 }

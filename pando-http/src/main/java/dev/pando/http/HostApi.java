@@ -13,7 +13,7 @@ final class HostApi implements Api {
 
     /** The paths that a client of a single member might try. */
     private static final Pattern OF_GROUP_ONLY = Pattern.compile("/(log|map|keys|transaction|events|reconfiguration"
-            + "|leadership|skip|retirement|compaction|quota|(sessions|members|locks|elections|queues|counters)(/.*)?)");
+            + "|leadership|skip|postponement|retirement|compaction|quota|(sessions|members|locks|elections|queues|counters)(/.*)?)");
 
     private final GroupApis groups;
     private final Optional<HostsClient> hosts;

@@ -2,14 +2,18 @@ package dev.pando.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.Member;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 
 /**
- * The endpoints that skip a command and retire a state machine. A name is sent in the body, because clients and proxies
+ * The endpoints that skip a command, postpone a deadline and retire a state machine. A name is sent in the body, because clients and proxies
  * rewrite some valid names in a path, such as {@code ..}.
  */
 final class MachineEndpoints {
+    private static final long MAX_DELAY_MS = Duration.ofDays(365).toMillis();
+
     private final ServerContext service;
     private final Member member;
 
@@ -19,20 +23,32 @@ final class MachineEndpoints {
     }
 
     List<Route> routes() {
-        return List.of(Route.guarded("POST", "/skip", this::skip), Route.guarded("POST", "/retirement", this::retire));
+        return List.of(Route.guarded("POST", "/skip", this::skip), Route.guarded("POST", "/postponement", this::postpone), Route.guarded("POST", "/retirement", this::retire));
     }
 
     private void skip(Exchange exchange) {
-        CompletableFuture<Void> skipped = exchange.jsonBody("index").thenCompose(body -> skip(body.path("index")));
+        CompletableFuture<Void> skipped = exchange.jsonBody("index").thenCompose(body -> endHalt(body.path("index"), member::skipAsync));
         exchange.then(skipped, done -> exchange.respond(204));
     }
 
-    private CompletableFuture<Void> skip(JsonNode index) {
+    private void postpone(Exchange exchange) {
+        CompletableFuture<Void> postponed = exchange.jsonBody("index", "delayMs").thenCompose(body -> {
+            JsonNode delayMs = body.path("delayMs");
+            if (!Json.isLongAtLeast(delayMs, 1) || delayMs.longValue() > MAX_DELAY_MS) {
+                throw ProblemException.invalid("'delayMs' must be an integer from 1 to " + MAX_DELAY_MS + ".");
+            }
+            Duration delay = Duration.ofMillis(delayMs.longValue());
+            return endHalt(body.path("index"), index -> member.postponeDeadlineAsync(index, delay));
+        });
+        exchange.then(postponed, done -> exchange.respond(204));
+    }
+
+    private CompletableFuture<Void> endHalt(JsonNode index, LongFunction<CompletableFuture<Void>> request) {
         if (!Json.isLongAtLeast(index, 1)) {
             throw ProblemException.invalid("'index' must be an integer from 1 to 2^63 - 1; see `machines` in /status.");
         }
         try {
-            return service.within(member.skipAsync(index.longValue()));
+            return service.within(request.apply(index.longValue()));
         } catch (IllegalArgumentException e) { // the request is valid, but this member is not halted at that index
             throw new ProblemException(Problem.NOT_DONE, String.valueOf(e.getMessage()));
         }

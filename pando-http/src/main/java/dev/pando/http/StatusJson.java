@@ -65,9 +65,10 @@ final class StatusJson {
                 .put("state", machine.state())
                 .put("haltedIndex", machine.haltedIndex())
                 .put("trouble", machine.trouble())
+                .put("remedy", machine.remedy())
                 .put(
                         "skipCommand",
-                        machine.haltedIndex() == 0 ? null : skipCommand(status, group, machine.haltedIndex()));
+                        machine.remedy().equals("skip") ? skipCommand(status, group, machine.haltedIndex()) : null);
     }
 
     private static String skipCommand(Status status, Optional<String> group, long index) {

@@ -46,9 +46,9 @@ class MachineEndpointsTest {
             assertThat(OpenApi.of(client).violations("Status", status)).isEmpty();
             assertThat(status.at("/machines/details")).isEqualTo(Client.json("""
                     [{"name": "../<b>ö?#%%", "kind": "ledger", "state": "halted", "haltedIndex": %1$d, "trouble": "%2$s",
-                      "skipCommand": "pando skip %1$d --via %3$s"},
+                      "remedy": "skip", "skipCommand": "pando skip %1$d --via %3$s"},
                      {"name": "settings", "kind": "pando/map", "state": "running", "haltedIndex": 0, "trouble": "",
-                      "skipCommand": null}]
+                      "remedy": "", "skipCommand": null}]
                     """.formatted(
                             halt.index(), halt.getMessage(), member.self().address())));
             assertProblem(client.get("/health/ready"), Problem.HALTED, false);
@@ -60,6 +60,22 @@ class MachineEndpointsTest {
             assertThat(member.machine(LEDGER).submit("after")).isEqualTo("done");
             assertThat(client.get("/log").lines().stream().flatMap(entry -> entry.findValuesAsText("note").stream()))
                     .containsExactly("request to skip entry " + halt.index());
+        }
+    }
+
+    @Test
+    void failingDeadlineIsPostponedAndNotSkipped() {
+        try (Member member = Raft.options().ephemeral().machine(LEDGER, BrokenAlarm::new).start("127.0.0.1:0");
+                HttpServer server = HttpServer.options().start(member, "127.0.0.1:0")) {
+            Client client = new Client(server);
+            member.machine(LEDGER).submit("set");
+            String index = "{\"index\": " + halt(member).index();
+
+            assertThat(client.get("/status").json().at("/machines/details/0/skipCommand").isNull()).isTrue();
+            assertProblem(client.postJson("/skip", index + "}"), Problem.NOT_DONE, false);
+            assertProblem(client.postJson("/postponement", index + ", \"delayMs\": 0}"), Problem.INVALID_REQUEST, false);
+            assertThat(client.postJson("/postponement", index + ", \"delayMs\": 3600000}").status()).isEqualTo(204);
+            assertThat(member.machine(LEDGER).submit("after")).isEqualTo("after");
         }
     }
 
@@ -239,5 +255,34 @@ class MachineEndpointsTest {
 
         @Override
         public void restore(InputStream in) {}
+    }
+
+    /** Has a deadline from its first command on, and cannot handle it. */
+    private static final class BrokenAlarm implements StateMachine<String, String> {
+        private boolean isSet;
+
+        @Override
+        public String apply(CommandContext context, String command) {
+            isSet = true;
+            return command;
+        }
+
+        @Override
+        public long nextDeadlineMs() {
+            return isSet ? 0 : NO_DEADLINE;
+        }
+
+        @Override
+        public void onDeadline(CommandContext context) {
+            throw new IllegalStateException("a bug");
+        }
+
+        @Override
+        public void snapshot(OutputStream out) {}
+
+        @Override
+        public void restore(InputStream in) {
+            isSet = true;
+        }
     }
 }

@@ -36,6 +36,7 @@ final class MainTest {
             "remove",
             "transfer",
             "skip",
+            "postpone-deadline",
             "retire",
             "compact",
             "verify",

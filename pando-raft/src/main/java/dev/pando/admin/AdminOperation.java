@@ -7,7 +7,9 @@ import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.internal.format.Postponement;
 import dev.pando.transport.Packet;
+import java.time.Duration;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +68,19 @@ public record AdminOperation(
                 "Entry " + index + " was not skipped", true, false, false, id -> new Packet.Skip(id, index));
     }
 
+    public static AdminOperation postponement(long index, Duration delay) {
+        long delayMs = Postponement.toDelayMs(delay);
+        if (index < 1) {
+            throw new IllegalArgumentException("The index of the halt must be at least 1, not " + index + ".");
+        }
+        return new AdminOperation(
+                "The deadline at entry " + index + " was not postponed",
+                true,
+                false,
+                false,
+                id -> new Packet.PostponeDeadline(id, index, delayMs));
+    }
+
     public static AdminOperation retirement(String machine) {
         // Validates the name, which must fit in a packet.
         String name = new MachineType<>(machine, Codec.bytes(), Codec.bytes()).name();
@@ -79,6 +94,9 @@ public record AdminOperation(
 
     /** Returns the protocol level that a connection needs for a request. */
     public static int levelOf(Packet request) {
+        if (request instanceof Packet.PostponeDeadline) {
+            return FeatureLevel.DEADLINE_POSTPONEMENT;
+        }
         return request instanceof Packet.Skip || request instanceof Packet.Retire
                 ? FeatureLevel.MACHINE_ADMINISTRATION
                 : ProtocolLevel.LOWEST;

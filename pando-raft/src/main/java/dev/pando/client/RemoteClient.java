@@ -308,6 +308,16 @@ public final class RemoteClient implements PandoClient {
     }
 
     @Override
+    public void postponeDeadline(long index, Duration delay) {
+        awaitAdminOperation(AdminOperation.postponement(index, delay));
+    }
+
+    @Override
+    public CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay) {
+        return runAdmin(AdminOperation.postponement(index, delay));
+    }
+
+    @Override
     public void retire(String machine) {
         guards.machineCalls.check();
         awaitAdminOperation(AdminOperation.retirement(machine));

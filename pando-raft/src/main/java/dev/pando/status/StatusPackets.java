@@ -4,6 +4,8 @@ import dev.pando.MachinesStatus;
 import dev.pando.MemberEvent;
 import dev.pando.Status;
 import dev.pando.Vitals;
+import dev.pando.internal.format.MachineIds;
+import dev.pando.internal.format.Remedy;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,6 +31,9 @@ public final class StatusPackets {
 
     /** The name of the metric behind {@link #isForwarding}. It is left out when false. */
     private static final String FORWARDING = "forwarding";
+
+    /** Followed by the id of a halted state machine. It is left out for a skip, which older versions always offer. */
+    private static final String REMEDY_PREFIX = "remedy.";
 
     private StatusPackets() {}
 
@@ -75,6 +80,9 @@ public final class StatusPackets {
             Status status, boolean isComplete, boolean isForwarding, Map<String, Long> health) {
         Map<String, Long> metrics = new LinkedHashMap<>(isComplete ? StatusMetrics.of(status.vitals()) : Map.of());
         metrics.putAll(health);
+        if (isComplete) {
+            status.machines().ifPresent(machines -> addRemedies(machines, metrics));
+        }
         metrics.put(SPARE_VOTERS, (long) status.spareVoters());
         if (isForwarding) {
             metrics.put(FORWARDING, 1L);
@@ -82,6 +90,21 @@ public final class StatusPackets {
         return new Packet.Vitals(
                 metrics,
                 isComplete ? status.events().stream().map(StatusPackets::packet).toList() : List.of());
+    }
+
+    private static void addRemedies(MachinesStatus machines, Map<String, Long> metrics) {
+        for (MachinesStatus.MachineStatus machine : machines.details()) {
+            Remedy remedy = Remedy.ofText(machine.remedy());
+            if (machine.haltedIndex() != 0 && remedy != Remedy.SKIP && metrics.size() < Packet.Vitals.MAX_FIGURES / 2) {
+                metrics.put(REMEDY_PREFIX + MachineIds.of(machine.name()), (long) remedy.code());
+            }
+        }
+    }
+
+    private static String remedy(Packet.MachineStatus status, Map<String, Long> metrics) {
+        String name = REMEDY_PREFIX + MachineIds.of(status.machine().name());
+        long code = metrics.getOrDefault(name, (long) Remedy.SKIP.code());
+        return status.haltedIndex() == 0 ? "" : Remedy.ofCode(code).text();
     }
 
     private static Packet.MemberStatus packet(Status.MemberStatus member) {
@@ -167,7 +190,7 @@ public final class StatusPackets {
                         .map(member -> member(member, reply.lastIndex()))
                         .sorted(Comparator.comparing(Status.MemberStatus::id))
                         .toList(),
-                machines(reply.machines()),
+                machines(reply.machines(), reply.vitals().figures()),
                 reply.obstacle(),
                 StatusMetrics.as(Vitals.class, reply.vitals().figures()),
                 events(reply.vitals().events()));
@@ -186,23 +209,24 @@ public final class StatusPackets {
                 member.level() == 0 ? -1 : member.level());
     }
 
-    private static Optional<MachinesStatus> machines(Packet.@Nullable MachinesStatus machines) {
+    private static Optional<MachinesStatus> machines(Packet.@Nullable MachinesStatus machines, Map<String, Long> metrics) {
         return Optional.ofNullable(machines)
                 .map(m -> new MachinesStatus(
                         m.appliedIndex(),
                         m.haltedIndex(),
                         m.trouble(),
-                        m.details().stream().map(StatusPackets::machine).toList()));
+                        m.details().stream().map(each -> machine(each, metrics)).toList()));
     }
 
-    private static MachinesStatus.MachineStatus machine(Packet.MachineStatus status) {
+    private static MachinesStatus.MachineStatus machine(Packet.MachineStatus status, Map<String, Long> metrics) {
         return new MachinesStatus.MachineStatus(
                 status.machine().name(),
                 status.machine().kind(),
                 status.state(),
                 status.haltedIndex(),
                 status.trouble(),
-                new MachinesStatus.Versions(status.machine().version(), status.activeVersion(), status.awaited()));
+                new MachinesStatus.Versions(status.machine().version(), status.activeVersion(), status.awaited()),
+                remedy(status, metrics));
     }
 
     /** Converts the events, dropping kinds that this version does not know. */

@@ -373,6 +373,9 @@ public sealed interface Packet {
      */
     record Skip(long requestId, long index) implements Packet {}
 
+    /** Like {@link Skip}, but postpones the deadline that has failed at the entry. Needs protocol level 4. */
+    record PostponeDeadline(long requestId, long index, long delayMs) implements Packet {}
+
     /** Retires a state machine. Safe to retry. Answered by {@link Done} or {@link Refused}. Needs protocol level 2. */
     record Retire(long requestId, String machine, boolean forwarded) implements Packet {}
 

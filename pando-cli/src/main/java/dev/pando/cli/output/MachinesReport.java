@@ -36,7 +36,8 @@ final class MachinesReport {
                     .put("state", machine.state())
                     .put("haltedIndex", machine.haltedIndex())
                     .put("trouble", machine.trouble())
-                    .put("skipCommand", machine.haltedIndex() == 0 ? null : skipCommand(machine));
+                    .put("remedy", machine.remedy())
+                    .put("skipCommand", machine.remedy().equals("skip") ? command(machine) : null);
         }
         return node;
     }
@@ -62,19 +63,29 @@ final class MachinesReport {
                 table.row(List.of(name, kind, machine.state()));
             } else {
                 table.row(List.of(name, kind, Colours.ofThisProcess().error("halted at " + machine.haltedIndex())));
-                halts.append("%s: %s%nIf a command causes this on every member, skip it with `%s`.%n%n"
-                        .formatted(name, TerminalText.escape(machine.trouble()), skipCommand(machine)));
+                halts.append("%s: %s%n%s%n%n"
+                        .formatted(name, TerminalText.escape(machine.trouble()), advice(machine)));
             }
         }
         return table + System.lineSeparator() + halts;
     }
 
-    private String skipCommand(MachineStatus machine) {
+    private String advice(MachineStatus machine) {
+        return switch (machine.remedy()) {
+            case "skip" -> "If a command causes this on every member, skip it with `" + command(machine) + "`.";
+            case "postpone-deadline" -> "If the deadline fails on every member, gain time for a fix with `"
+                    + command(machine) + " --for 1h`.";
+            case "restart" -> "Remove the cause, and restart the member.";
+            default -> "The member resumes once it has copied a healthy leader's snapshot.";
+        };
+    }
+
+    private String command(MachineStatus machine) {
         String via = status.members().stream()
                 .filter(member -> member.id().equals(status.self()))
                 .map(MemberStatus::address)
                 .findAny()
                 .orElse("HOST:PORT");
-        return "pando skip " + machine.haltedIndex() + (group == null ? "" : " --group " + group) + " --via " + via;
+        return "pando " + machine.remedy() + " " + machine.haltedIndex() + (group == null ? "" : " --group " + group) + " --via " + via;
     }
 }

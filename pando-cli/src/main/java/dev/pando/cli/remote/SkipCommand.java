@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
         name = "skip",
         description = {
             "Makes all members skip the command that halted a state machine. The leader and the member at --via"
-                    + " must both be halted at it.",
+                    + " must both be halted at it, and no responsive member may have applied it.",
             "With --json: one object with skipped (the index)."
         })
 public final class SkipCommand extends RemoteCommand {

@@ -57,6 +57,9 @@ public final class FeatureLevel {
     /** A snapshot may have checkpoint files. */
     public static final int CHECKPOINTS = 3;
 
+    /** An operator can postpone a deadline that has halted a state machine. */
+    public static final int DEADLINE_POSTPONEMENT = 4;
+
     /** A fleet's metadata group records deletions, recoveries and lost hosts. */
     public static final int FLEET_LEDGER = 4;
 

@@ -99,9 +99,22 @@ function halted(machines, called) {
         level: "bad",
         title: `${machine.name ? `State machine '${printable(machine.name)}'` : "A state machine"} has halted on ${called.get(id) ?? "a member"}`,
         detail: `At entry ${machine.haltedIndex}: ${printable(machine.trouble)}`,
-        remedy: `Restart the member with an application version that can apply this entry. If all members halt at this entry, you can skip it instead${machine.skipCommand ? `: ${machine.skipCommand}` : "."}`,
+        remedy: haltRemedy(machine),
       }));
   });
+}
+
+function haltRemedy(machine) {
+  if (machine.skipCommand) {
+    return `Restart the member with an application version that can apply this entry. If all members halt at this entry, you can skip it instead: ${machine.skipCommand}`;
+  }
+  if (machine.remedy === "postpone-deadline") {
+    return "Restart the member with an application version that can handle the deadline. If all members halt at this entry, pando postpone-deadline gains time for that.";
+  }
+  if (machine.remedy?.startsWith("await-snapshot")) {
+    return "The member resumes once it has copied a healthy leader's snapshot.";
+  }
+  return "Remove the cause, and restart the member.";
 }
 
 /** Reports results that have differed between the member that serves the page and another. */
@@ -115,7 +128,7 @@ function diverged(own, events) {
       level: "bad",
       title: "Members have diverged",
       detail: latest === undefined ? "A command's result has differed between members." : printable(latest.detail),
-      remedy: "Members may return different data until the diverged ones are replaced. Each member's log names them.",
+      remedy: "A member that a majority contradicts repairs itself; fix the cause. Otherwise members may return different data until the diverged ones are replaced. Each member's log names them.",
     },
   ];
 }

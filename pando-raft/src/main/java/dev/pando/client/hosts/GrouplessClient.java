@@ -132,6 +132,16 @@ abstract class GrouplessClient implements PandoClient {
     }
 
     @Override
+    public final void postponeDeadline(long index, Duration delay) {
+        throw noGroup();
+    }
+
+    @Override
+    public final CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay) {
+        return CompletableFuture.failedFuture(noGroup());
+    }
+
+    @Override
     public final void retire(String machine) {
         throw noGroup();
     }

@@ -36,6 +36,12 @@ public final class OperatorEntries {
         return payload.remaining() == Long.BYTES ? payload.getLong(payload.position()) : 0;
     }
 
+    /** Returns the index that a skip request or a {@link Postponement} refers to; 0 for a rejection entry. */
+    public static long targetIndex(ByteBuffer payload) {
+        Postponement postponement = Postponement.decode(payload);
+        return postponement == null ? skippedIndex(payload) : postponement.index();
+    }
+
     /** Returns the message of a rejection entry. */
     public static String reason(ByteBuffer payload) {
         int start = Math.min(payload.limit(), payload.position() + Long.BYTES);

@@ -163,7 +163,7 @@ final class AppendAdmission {
         }
         Refusal unusable = validator.checkMachine(append.machine(), append.target(), session.owner());
         for (int i = 0; append.machine() == OperatorEntries.MACHINE && unusable == null && i < fresh.size(); i++) {
-            unusable = validator.skipCheck().check(OperatorEntries.skippedIndex(ByteBuffer.wrap(fresh.get(i))));
+            unusable = validator.skipCheck().check(ByteBuffer.wrap(fresh.get(i)));
         }
         if (unusable != null && unusable.code() != Refusal.Code.INVALID) {
             reject.accept(rejection(append, unusable, next));

@@ -134,7 +134,8 @@ public final class MachineVersions {
                         machine.state(),
                         machine.haltedIndex(),
                         machine.trouble(),
-                        versions.getOrDefault(machine.name(), Versions.NONE)))
+                        versions.getOrDefault(machine.name(), Versions.NONE),
+                        machine.remedy()))
                 .toList();
         return new MachinesStatus(status.appliedIndex(), status.haltedIndex(), status.trouble(), details);
     }

@@ -229,6 +229,16 @@ public final class ClusterHealth {
         return report;
     }
 
+    /** Returns what a member has done with an entry, by a status that arrived after a time. Polls if that is open. */
+    EntryFate awaitFate(MemberId member, int machine, long index, long sinceNanos) {
+        Packet.StatusReply status = poller.since(member, sinceNanos);
+        EntryFate fate = status == null ? EntryFate.NOT_REACHED : EntryFate.of(status, machine, index);
+        if (fate == EntryFate.NOT_REACHED) {
+            poller.pollSoon(member);
+        }
+        return fate;
+    }
+
     private static @Nullable HealthReport parse(Packet.@Nullable StatusReply status) {
         return status == null ? null : HealthReport.of(status);
     }

@@ -12,7 +12,7 @@ import dev.pando.runtime.context.NodeContext;
 public final class HaltLimit {
     public static final String MESSAGE = RejectionMarks.HALT_LIMIT
             + ", because a halted state machine prevents snapshots. Commands are rejected until the halt ends: deploy"
-            + " a fix, skip the failing command, or retire the state machine. The cluster's status names it.";
+            + " a fix, retire the state machine, or skip the failing command if the cluster's status offers that.";
 
     /** For how many election timeouts past the limit a leader waits for a healthy voter to take over. */
     private static final int TRANSFER_TIMEOUTS = 10;

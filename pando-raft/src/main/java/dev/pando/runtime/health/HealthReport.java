@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param isLogAtLimit whether the member is a leader that rejects commands: see {@link HaltLimit}
  */
 record HealthReport(String state, @Nullable String problem, long checkedIndex, long haltedIndex, boolean isLogAtLimit) {
-    private static final String CHECKED_INDEX = "health.checkedIndex";
-    private static final String HALTED_INDEX = "health.haltedIndex";
+    static final String CHECKED_INDEX = "health.checkedIndex";
+    static final String HALTED_INDEX = "health.haltedIndex";
     private static final String LOG_AT_LIMIT = "health.logAtLimit";
     private static final String NO_QUORUM = "health.noQuorum";
     private static final String STORING = "health.storing";
@@ -29,6 +29,7 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
         metrics.put(CHECKED_INDEX, progress.index());
         if (progress.isHalted()) {
             metrics.put(HALTED_INDEX, progress.haltedIndex());
+            EntryFate.addMetrics(progress, metrics);
         }
         if (isLogAtLimit) {
             metrics.put(LOG_AT_LIMIT, 1L);

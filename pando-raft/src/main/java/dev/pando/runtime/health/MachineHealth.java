@@ -1,6 +1,7 @@
 package dev.pando.runtime.health;
 
 import dev.pando.Readiness;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What a member's health depends on in its state machines. Called on the node's event loop, except where stated. */
@@ -11,9 +12,10 @@ public interface MachineHealth {
      *
      * @param haltedIndex the lowest index at which a state machine is halted; 0 if none is
      * @param resumedIndex the applied index when the last halt ended; 0 if none has
+     * @param appliedByHalted by id, the index up to which each halted state machine's entries have taken effect
      */
-    record Progress(long index, long haltedIndex, long resumedIndex) {
-        public static final Progress NONE = new Progress(0, 0, 0);
+    record Progress(long index, long haltedIndex, long resumedIndex, Map<Integer, Long> appliedByHalted) {
+        public static final Progress NONE = new Progress(0, 0, 0, Map.of());
 
         public boolean isHalted() {
             return haltedIndex != 0;
@@ -45,8 +47,5 @@ public interface MachineHealth {
     /** Whether a halt has prevented snapshots for so long that the log must not grow further. */
     boolean isLogAtLimit();
 
-    /** Returns why an entry cannot be skipped through this member, or null if it can. Called by any thread. */
-    @Nullable String whyNotSkippable(long index);
-
-    boolean isSkipped(long index);
+    SkipCheck.Targets skipTargets();
 }

@@ -1,17 +1,26 @@
 package dev.pando.runtime.health;
 
 import dev.pando.core.FollowerStatus;
+import dev.pando.internal.format.OperatorEntries;
+import dev.pando.internal.format.Postponement;
+import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.transport.Packet.Refusal;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a leader from appending a request to skip an entry that a voter has applied, and may have acknowledged. Runs on
- * the node's event loop.
+ * Keeps a leader from appending a skip or postponement for an entry that a responsive member has applied, and may have
+ * acknowledged. A member that has not reached the entry could apply it before the request commits, so every responsive
+ * member must report, after the request has arrived, that it halted without applying the entry. Runs on the node's event
+ * loop.
  */
 public final class SkipCheck {
-    private static final Refusal UNDECIDED = Rejections.busy("Not all voters have reached the entry to skip; retry.");
+    private static final Refusal UNDECIDED = Rejections.busy("Not all members have reached the entry; retry.");
+
+    /** For how many election timeouts a request waits for members. Its sender's commands wait behind it. */
+    private static final int WAIT_TIMEOUTS = 3;
 
     private final NodeContext node;
     private final ClusterHealth health;
@@ -21,38 +30,75 @@ public final class SkipCheck {
 
     private long term;
 
+    /** Whether a request waits for the members' reports, since when, and when it was last retried. */
+    private boolean isWaiting;
+
+    private long waitStartNanos;
+    private long retriedNanos;
+
+    /** What this member knows of the entry that a skip or postponement refers to. */
+    public interface Targets {
+        /** Returns why the request cannot be made through this member, or null if it can. */
+        @Nullable String obstacle(Remedy remedy, long index);
+
+        /** Returns the id of the state machine that the entry has halted; 0 if there is none. */
+        int machineHaltedAt(long index);
+
+        boolean isDone(Remedy remedy, long index);
+    }
+
     public SkipCheck(NodeContext node, ClusterHealth health) {
         this.node = node;
         this.health = health;
     }
 
-    /** Returns null if the request may be appended. */
-    public @Nullable Refusal check(long target) {
+    /** Returns null if an operator entry with this payload may be appended. */
+    public @Nullable Refusal check(ByteBuffer request) {
         if (term != node.term()) {
             appended();
         }
         MachineHealth own = health.machines();
-        if (hasUnapplied() || health.progress().index() < Math.min(target, node.commitIndex())) {
-            return own == null ? null : UNDECIDED;
-        } else if (own == null || own.isSkipped(target)) {
+        if (own == null) {
             return null;
-        } else if (own.whyNotSkippable(target) != null) {
-            return rejection("the leader", target);
         }
+        long target = OperatorEntries.targetIndex(request);
+        Remedy remedy = Postponement.decode(request) == null ? Remedy.SKIP : Remedy.POSTPONE_DEADLINE;
+        if (hasUnapplied() || health.progress().index() < Math.min(target, node.commitIndex())) {
+            return UNDECIDED;
+        }
+        Targets targets = own.skipTargets();
+        if (targets.isDone(remedy, target)) {
+            return null;
+        }
+        int machine = targets.machineHaltedAt(target);
+        if (machine == 0) {
+            return rejection(remedy, "the leader " + describe(EntryFate.APPLIED, target));
+        }
+        String obstacle = targets.obstacle(remedy, target);
+        if (obstacle != null) {
+            return rejection(remedy, "the leader reports for entry " + target + " that " + obstacle);
+        }
+        return checkFollowers(remedy, machine, target);
+    }
+
+    private @Nullable Refusal checkFollowers(Remedy remedy, int machine, long target) {
+        long now = node.loop().nanoTime();
+        long maxWaitNanos = WAIT_TIMEOUTS * node.config().electionTimeoutNanos();
+        if (!isWaiting || now - retriedNanos > maxWaitNanos) {
+            isWaiting = true;
+            waitStartNanos = now;
+        }
+        retriedNanos = now;
         Refusal result = null;
         for (FollowerStatus follower : node.core().followers()) {
-            if (node.configuration().isVoter(follower.member())
-                    && node.isResponsive(follower.member())
-                    && follower.matchIndex() >= target) {
-                HealthReport report = health.await(
-                        follower.member(),
-                        target,
-                        node.loop().nanoTime() - node.config().electionTimeoutNanos());
-                if (report == null) {
-                    result = UNDECIDED;
-                } else if (report.problem() == null && report.checkedIndex() != Long.MAX_VALUE) {
-                    return rejection("member " + follower.member().brief(), target);
-                }
+            if (!node.isResponsive(follower.member())) {
+                continue;
+            }
+            EntryFate fate = health.awaitFate(follower.member(), machine, target, waitStartNanos);
+            if (fate == EntryFate.NOT_REACHED && now - waitStartNanos < maxWaitNanos) {
+                result = UNDECIDED;
+            } else if (fate != EntryFate.NOT_APPLIED) {
+                return rejection(remedy, "member " + follower.member().brief() + " " + describe(fate, target));
             }
         }
         return result;
@@ -62,6 +108,12 @@ public final class SkipCheck {
     public void appended() {
         requestIndex = node.core().lastIndex();
         term = node.term();
+        isWaiting = false;
+    }
+
+    /** Reads wait meanwhile, because a member that restarts with a fix applies the entry until it gets the request. */
+    public boolean hasUncommitted() {
+        return term == node.term() && node.commitIndex() < requestIndex;
     }
 
     /** The caller of such a request may get its response before this leader has applied it. */
@@ -69,8 +121,21 @@ public final class SkipCheck {
         return term == node.term() && health.progress().index() < requestIndex;
     }
 
-    private static Refusal rejection(String member, long target) {
-        return Rejections.invalid("Nothing was skipped, because " + member + " has passed entry " + target
-                + ". Fix the cause on the halted members, and restart them.");
+    private static String describe(EntryFate fate, long target) {
+        return switch (fate) {
+            case NOT_REACHED -> "has not reached entry " + target
+                    + ", and may still apply it. Retry when that member has caught up, or stop it.";
+            case UNKNOWN -> "is halted earlier, and its version does not report whether it has applied entry " + target
+                    + ". End that halt first.";
+            default -> "has passed entry " + target + ". Fix the cause on the halted members, and restart them.";
+        };
+    }
+
+    private static Refusal rejection(Remedy remedy, String reason) {
+        return Rejections.invalid(rejectionPrefix(remedy) + reason);
+    }
+
+    public static String rejectionPrefix(Remedy remedy) {
+        return "Nothing was " + (remedy == Remedy.SKIP ? "skipped" : "postponed") + ", because ";
     }
 }

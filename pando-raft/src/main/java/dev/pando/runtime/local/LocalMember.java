@@ -28,6 +28,8 @@ import dev.pando.internal.argument.CompactionIndex;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.PendingCalls;
+import dev.pando.internal.format.Postponement;
+import dev.pando.internal.format.Remedy;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
@@ -43,6 +45,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,33 +157,53 @@ public final class LocalMember implements Member {
     @Override
     public void skip(long index) {
         loops.guard.check();
-        Futures.await(
-                skipAsync(index),
-                2 * node.config().appendTimeoutMs(),
-                () -> new OutcomeUnknownException(
-                        "The skip request timed out; the command may still be skipped. Check the status, and"
-                                + " retry if the state machines are still halted."),
-                e -> new OutcomeUnknownException(
-                        "The thread was interrupted while waiting; the command may still be skipped.", e));
+        awaitHaltRequest(skipAsync(index));
     }
 
     @Override
     public CompletableFuture<Void> skipAsync(long index) {
-        String obstacle = components.skips.whyNotSkippable(index);
+        String obstacle = components.skips.obstacle(Remedy.SKIP, index);
         if (obstacle != null) {
             throw new IllegalArgumentException("Cannot skip entry " + index + ": " + obstacle);
         }
-        CompletableFuture<Void> skipped = loops.guard.newFuture();
+        return runHaltRequest(() -> components.skips.skip(index));
+    }
+
+    private void awaitHaltRequest(CompletableFuture<Void> request) {
+        Futures.await(
+                request,
+                2 * node.config().appendTimeoutMs(),
+                () -> new OutcomeUnknownException("The request timed out, and may still take effect. Check the status,"
+                        + " and retry if the state machines are still halted."),
+                e -> new OutcomeUnknownException(
+                        "The thread was interrupted while waiting; the request may still take effect.", e));
+    }
+
+    private CompletableFuture<Void> runHaltRequest(Supplier<CompletableFuture<String>> request) {
+        CompletableFuture<Void> done = loops.guard.newFuture();
         closer.failOnStop(
-                skipped,
+                done,
                 cause -> new OutcomeUnknownException(Failures.withStopCause(
-                        "The member was closed before the skip request completed; the command may still be skipped.",
-                        cause)));
-        node.loop().execute(() -> components
-                .skips
-                .skip(index)
-                .whenComplete((result, failure) -> callbacks.execute(() -> Futures.complete(skipped, null, failure))));
-        return skipped;
+                        "The member was closed before the request completed; it may still take effect.", cause)));
+        node.loop().execute(() -> request.get()
+                .whenComplete((result, failure) -> callbacks.execute(() -> Futures.complete(done, null, failure))));
+        return done;
+    }
+
+    @Override
+    public void postponeDeadline(long index, Duration delay) {
+        loops.guard.check();
+        awaitHaltRequest(postponeDeadlineAsync(index, delay));
+    }
+
+    @Override
+    public CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay) {
+        long delayMs = Postponement.toDelayMs(delay);
+        String obstacle = components.skips.obstacle(Remedy.POSTPONE_DEADLINE, index);
+        if (obstacle != null) {
+            throw new IllegalArgumentException("Cannot postpone a deadline at entry " + index + ": " + obstacle);
+        }
+        return runHaltRequest(() -> components.skips.postpone(index, delayMs));
     }
 
     @Override

@@ -164,6 +164,8 @@ final class PacketRouter {
             components.snapshots.serveRepair(connection, caller.process(), packet);
         } else if (packet instanceof Packet.Skip skip) {
             components.skips.fromClient(skip, response -> node.respond(connection, response));
+        } else if (packet instanceof Packet.PostponeDeadline postponement) {
+            components.skips.fromClient(postponement, response -> node.respond(connection, response));
         } else if (packet instanceof Packet.Compact compact) {
             components.compactions.fromClient(connection, compact);
         } else if (packet instanceof Packet.Leave request) {

@@ -152,24 +152,25 @@ public final class BackupReplay {
 
     /** Reads the skip requests ahead, because each follows the entry that it skips, which may be another request. */
     private void findSkips() throws IOException {
-        TreeMap<Long, Long> targets = new TreeMap<>();
+        TreeMap<Long, Request> requests = new TreeMap<>();
         try (BackupReader reader = BackupReader.open(source)) {
             for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
-                long target = entry.machine() == OperatorEntries.MACHINE
-                        ? OperatorEntries.skippedIndex(ByteBuffer.wrap(entry.payload()))
-                        : 0;
-                if (target != 0) {
-                    targets.put(entry.index(), target);
+                if (entry.machine() == OperatorEntries.MACHINE
+                        && OperatorEntries.targetIndex(ByteBuffer.wrap(entry.payload())) != 0) {
+                    requests.put(entry.index(), new Request(ByteBuffer.wrap(entry.payload()), entry.timeMs()));
                 }
             }
         }
-        targets.descendingMap().forEach((request, target) -> {
-            if (!skips.isSkipped(request)) {
-                skips.skip(target);
+        requests.descendingMap().forEach((index, request) -> {
+            if (!skips.isSkipped(index)) {
+                skips.add(request.payload(), request.timeMs());
             }
         });
-        skipRequests.addAll(targets.keySet());
+        skipRequests.addAll(requests.keySet());
     }
+
+    /** A request to skip an entry or postpone a deadline. */
+    private record Request(ByteBuffer payload, long timeMs) {}
 
     private void restore(BackupReader reader) throws IOException {
         long index = reader.snapshot().index();
@@ -250,7 +251,7 @@ public final class BackupReplay {
                 machine.applyTimer(entry, catalogs);
             }
         } catch (Exception | Error e) {
-            throw machineFailed(machine, "apply entry " + entry.index(), e);
+            throw machineFailed(machine, "apply entry " + entry.index() + " in " + machine.lastCall(), e);
         }
     }
 
@@ -291,6 +292,7 @@ public final class BackupReplay {
                 if (!isAcquired) {
                     throw unusable(machine, InstanceRecord.SHARED);
                 }
+                machine.setPostponed(skips.postponed());
                 machines.put(id, machine);
                 return machine;
             }
@@ -311,8 +313,8 @@ public final class BackupReplay {
     private InvalidDataException machineFailed(HostedMachine<?, ?> machine, String task, Throwable cause) {
         HostedMachine.rethrowFatal(cause);
         String reason = "state machine " + machine.type().name() + " failed to " + task + ": "
-                + cause + ". Correct the state machine. To skip an entry instead, restore the backup without advancing"
-                + " the index, skip the entry, and make a new backup.";
+                + cause + ". Correct the state machine. Alternatively, restore the backup without advancing"
+                + " the index, end the halt as the status says, and make a new backup.";
         return new InvalidDataException(message(reason), cause);
     }
 

@@ -11,6 +11,7 @@ import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.AppliedState;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -171,7 +172,10 @@ final class EntryApplier {
                 position += run.lengthAt(position);
             }
         } catch (Exception | Error e) { // Exception, because other JVM languages throw checked exceptions freely
-            halt = haltAfterFailure(id, first.index() + count, first.kind() != EntryKind.DATA, e);
+            halt = haltAfterFailure(Objects.requireNonNull(machine), first.index() + count, e);
+        }
+        if (count > 0) {
+            halts.applied(id, first.index() + count - 1);
         }
         if (halt == null || machines.isStopped()) {
             return count;
@@ -224,15 +228,14 @@ final class EntryApplier {
     }
 
     /** Halts a state machine that threw. Its partial effects must not be visible, so its instance is discarded. */
-    private Halt haltAfterFailure(int id, long index, boolean isTimer, Throwable cause) {
+    private Halt haltAfterFailure(HostedMachine<?, ?> machine, long index, Throwable cause) {
+        int id = machine.id();
         if (HostedMachine.isFatal(cause)) {
             machines.invalidate();
             HostedMachine.rethrowFatal(cause);
         }
-        String message = "State machine " + machines.nameOf(id)
-                + (isTimer ? " failed to handle its deadline at entry " : " failed to apply entry ") + index
-                + ", and is halted before it on this member: " + cause;
-        Halt halt = halt(id, index, Halt.Reason.ENTRY, message, cause);
+        Halt halt = Halt.afterFailure(machine, index, cause);
+        halts.add(halt);
         machines.discard(id);
         return halt;
     }
@@ -268,35 +271,35 @@ final class EntryApplier {
         return !machines.configuration().machines().isEmpty();
     }
 
-    /** Applies skip requests and rejection entries, up to the first new skip. */
+    /** Applies operator entries, up to the first new skip or postponement. */
     private boolean applyOperatorEntries(EntryRun run, AppliedState state) {
         LogEntry first = run.first();
         machines.used().add(OperatorEntries.MACHINE);
-        long skipped = 0;
+        ByteBuffer request = null;
         int count = 0;
-        for (int position = 0; count < run.size() && skipped == 0; count++) {
+        for (int position = 0; count < run.size() && request == null; count++) {
             ByteBuffer payload = payloads.of(run, position);
             position += run.lengthAt(position);
-            long target = OperatorEntries.skippedIndex(payload);
+            long target = OperatorEntries.targetIndex(payload);
             CommandOutcome<String> outcome = SKIP_DONE;
             if (machines.skips().isSkipped(first.index() + count)) {
                 outcome = SKIPPED;
             } else if (target == 0) {
                 outcome = CommandOutcome.notDone(OperatorEntries.reason(payload));
-            } else if (!machines.skips().isSkipped(target)) {
+            } else if (!machines.skips().contains(payload)) {
                 if (!skips.canSkip(target)) {
                     break;
                 }
-                skipped = target;
+                request = payload;
             }
             report(first, count, outcome, false);
         }
         if (count > 0) {
             advance(run.part(0, count), state);
         }
-        if (skipped != 0) {
-            skips.skip(skipped, state.index());
+        if (request != null) {
+            skips.apply(request, state.index(), first.timeMs());
         }
-        return skipped == 0 && count == run.size();
+        return request == null && count == run.size();
     }
 }

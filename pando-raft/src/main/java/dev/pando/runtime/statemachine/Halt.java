@@ -1,8 +1,10 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.MachineHaltedException;
+import dev.pando.StateMachine;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.format.RejectionMarks;
+import dev.pando.internal.format.Remedy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param name its name; empty if this member does not know it
  * @param index the first entry that it has not applied, or the index at which its state is missing or wrong
  * @param cause the exception from the application's code, if there is one
+ * @param deadlineMs the deadline that failed, if that is the reason
  */
 record Halt(
         int machine,
@@ -19,7 +22,8 @@ record Halt(
         long index,
         Reason reason,
         String message,
-        @Nullable Throwable cause) {
+        @Nullable Throwable cause,
+        long deadlineMs) {
     /** The part of the message that is cached with each command that waits for the halt to end. */
     private static final int MAX_CACHED_CHARS = 500;
 
@@ -30,6 +34,8 @@ record Halt(
     enum Reason {
         /** The state machine could not apply the entry, or is not registered. */
         ENTRY,
+        /** The state machine could not handle a deadline that was due at the entry. */
+        DEADLINE,
         /** The entry is raw, and the cluster has not decided yet that its log belongs to state machines. */
         RAW_ENTRY,
         /** The state machine has no state to read: it could not be created, or could not restore the snapshot. */
@@ -38,6 +44,27 @@ record Halt(
         DIVERGED,
         /** The entry is a request to skip a command whose effect is already in this member's snapshot. */
         LATE_SKIP
+    }
+
+    Halt(int machine, String name, long index, Reason reason, String message, @Nullable Throwable cause) {
+        this(machine, name, index, reason, message, cause, StateMachine.NO_DEADLINE);
+    }
+
+    /** Returns the halt of a state machine that has just thrown at an entry. */
+    static Halt afterFailure(HostedMachine<?, ?> machine, long index, Throwable cause) {
+        Reason reason = Reason.ENTRY;
+        String task = "apply entry ";
+        if (machine.hasDeadlineFailed()) {
+            reason = Reason.DEADLINE;
+            task = "handle its deadline at entry ";
+        } else if (machine.lastCall() == MachineCall.END_BATCH) {
+            reason = Reason.NO_STATE;
+            task = "store the commands that precede entry ";
+        }
+        String name = machine.type().name();
+        String message = "State machine " + name + " failed to " + task + index
+                + ", and is halted before it on this member: " + machine.lastCall() + " threw " + cause;
+        return new Halt(machine.id(), name, index, reason, message, cause, machine.deadlineMs());
     }
 
     /** Returns a new exception, so that each caller can add its own stack trace. */
@@ -72,7 +99,22 @@ record Halt(
         return reason == Reason.LATE_SKIP || reason == Reason.DIVERGED;
     }
 
-    boolean isSkippable() {
-        return reason == Reason.ENTRY || reason == Reason.RAW_ENTRY || reason == Reason.LATE_SKIP;
+    Remedy remedy() {
+        return switch (reason) {
+            case ENTRY, RAW_ENTRY -> Remedy.SKIP;
+            case DEADLINE -> Remedy.POSTPONE_DEADLINE;
+            case DIVERGED -> Remedy.AWAIT_SNAPSHOT;
+            case LATE_SKIP -> Remedy.AWAIT_SNAPSHOT_OR_SKIP;
+            case NO_STATE -> Remedy.RESTART;
+        };
+    }
+
+    boolean isFailureAtEntry() {
+        return reason == Reason.ENTRY || reason == Reason.DEADLINE;
+    }
+
+    /** Returns whether a committed request for the entry ends the halt. Older versions also skipped at a deadline. */
+    boolean endsOnRequest() {
+        return isFailureAtEntry() || reason == Reason.RAW_ENTRY || reason == Reason.LATE_SKIP;
     }
 }

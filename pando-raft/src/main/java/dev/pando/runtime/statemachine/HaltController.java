@@ -1,10 +1,14 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.core.membership.CatalogEntry;
+import dev.pando.internal.LongMap;
+import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.metrics.NodeMonitor;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,6 +28,9 @@ public final class HaltController {
 
     /** The divergences that become halts once they are on disk. Used on the state machine loop. */
     private int recordings;
+
+    /** By id, the last entry that any instance has applied, in a mutable cell. Used on the state machine loop. */
+    private final LongMap<long[]> highestApplied = new LongMap<>();
 
     private final RepairBackoff backoff = new RepairBackoff();
 
@@ -119,16 +126,55 @@ public final class HaltController {
         return ended;
     }
 
-    /** Returns why the entry at an index cannot be skipped through this member, or null if it can. */
-    public @Nullable String whyNotSkippable(long index) {
-        List<Halt> current = halts;
-        List<Halt> there =
-                current.stream().filter(halt -> halt.index() == index).toList();
-        if (there.stream().anyMatch(Halt::isSkippable)) {
-            return null;
+    /** Notes that an instance of a state machine has applied an entry. */
+    void applied(int machine, long index) {
+        long[] highest = highestApplied.get(machine);
+        if (highest == null) {
+            highestApplied.put(machine, new long[] {index});
+        } else {
+            highest[0] = Math.max(highest[0], index);
         }
-        if (!there.isEmpty()) {
-            return "the halt is not caused by that entry. " + there.get(0).message();
+    }
+
+    /** Returns, by id, the index up to which each halted state machine's entries have taken effect on this member. */
+    Map<Integer, Long> appliedByHalted(long snapshotIndex) {
+        if (halts.isEmpty()) {
+            return Map.of();
+        }
+        Map<Integer, Long> applied = new TreeMap<>();
+        for (Halt halt : halts) {
+            long[] highest = highestApplied.get(halt.machine());
+            long inEarlierRuns = Math.max(snapshotIndex, halt.reason() == Halt.Reason.DIVERGED ? halt.index() : 0);
+            applied.put(halt.machine(), Math.max(inEarlierRuns, highest == null ? 0 : highest[0]));
+        }
+        return applied;
+    }
+
+    /** Returns the halt that the entry at an index has caused, or null if there is none. */
+    @Nullable Halt causedBy(long index) {
+        return halts.stream()
+                .filter(halt -> halt.index() == index && halt.endsOnRequest())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns why a skip or postponement would not end a halt at an index, or null if it would. */
+    @Nullable String whyUseless(Remedy remedy, long index) {
+        Halt caused = causedBy(index);
+        if (caused != null && caused.reason() == Halt.Reason.DEADLINE) {
+            return remedy == Remedy.POSTPONE_DEADLINE
+                    ? null
+                    : "a deadline has failed there, and would fail again at the next entry. Deploy a fix, or postpone"
+                            + " the deadline with postponeDeadline() (pando postpone-deadline).";
+        }
+        if (caused != null) {
+            return remedy == Remedy.SKIP ? null : "the halt is not caused by a deadline. " + caused.message();
+        }
+        List<Halt> current = halts;
+        for (Halt halt : current) {
+            if (halt.index() == index) {
+                return "the halt is not caused by that entry. " + halt.message();
+            }
         }
         return current.isEmpty()
                 ? "this member's state machines are not halted."

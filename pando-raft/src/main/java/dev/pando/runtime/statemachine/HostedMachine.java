@@ -44,6 +44,10 @@ final class HostedMachine<C, R> {
     private final Context context = new Context();
     private final InstanceRecord record;
     private ResultChecksums checksums;
+    private @Nullable PostponedDeadlines postponed;
+
+    /** Whether the last entry made the deadline due. */
+    private boolean wasDeadlineDue;
 
     /** Whether the instance has state from an earlier use, which {@link #restore} has not replaced yet. */
     private boolean needsReset;
@@ -132,6 +136,21 @@ final class HostedMachine<C, R> {
     /** Returns the call that has just thrown. */
     MachineCall lastCall() {
         return (MachineCall) calls.lastCall();
+    }
+
+    /** Returns whether the call that has just thrown belongs to a deadline, which would stay due after a skip. */
+    boolean hasDeadlineFailed() {
+        return lastCall() == MachineCall.ON_DEADLINE || (lastCall() == MachineCall.NEXT_DEADLINE && wasDeadlineDue);
+    }
+
+    /** Called before the instance is used. */
+    void setPostponed(PostponedDeadlines deadlines) {
+        postponed = deadlines;
+    }
+
+    /** Returns when the next deadline is due for the entry at an index, after any postponement. Called by any thread. */
+    long dueMs(long index) {
+        return postponed == null ? deadlineMs : postponed.dueMs(id, index, deadlineMs);
     }
 
     InstanceRecord record() {
@@ -273,7 +292,8 @@ final class HostedMachine<C, R> {
         record.markUsed();
         hasState = true;
         changes++;
-        if (deadlineMs <= context.timeMs) {
+        wasDeadlineDue = deadlineMs <= context.timeMs && dueMs(context.index) <= context.timeMs;
+        if (wasDeadlineDue) {
             calls.moveTo(MachineCall.ON_DEADLINE);
             machine.onDeadline(context);
         }

@@ -250,6 +250,7 @@ final class HostedMachines {
     private void adopt(HostedMachine<?, ?> machine) {
         boolean isAcquired = lifecycle.acquire(machine);
         if (isAcquired) {
+            machine.setPostponed(skips.postponed());
             byId.put(machine.id(), machine);
         } else {
             loader.haltAsUnusable(machine, resources.snapshotIndex(), InstanceRecord.SHARED);
@@ -285,7 +286,7 @@ final class HostedMachines {
             HostedMachine.rethrowFatal(e);
             discarded.remove(id);
             if (halts.of(id) == null) {
-                haltWithoutState(id, "could not be created again after its failure: " + e, e);
+                haltWithoutState(id, "could not be created again by its factory: " + e, e);
             }
         }
     }

@@ -51,7 +51,7 @@ final class MachineLoader {
                     || !reader.checkpoints().hasCheckpointOf(id)) {
                 throw e;
             }
-            haltAtRestore(id, spec.type().name(), reader.snapshot().point().index(), e);
+            haltAtRestore(id, spec.type().name(), reader.snapshot().point().index(), MachineCall.FACTORY, e);
             return null;
         }
     }
@@ -143,13 +143,13 @@ final class MachineLoader {
             HostedMachine.rethrowFatal(e);
             rethrowStorageFailure(e);
             content.transferTo(OutputStream.nullOutputStream()); // reports corruption that the exception may hide
-            haltAtRestore(id, name, index, e);
+            haltAtRestore(id, name, index, machine.lastCall(), e);
         }
     }
 
-    private void haltAtRestore(int id, String name, long index, Throwable cause) {
+    private void haltAtRestore(int id, String name, long index, MachineCall call, Throwable cause) {
         String message = "State machine " + name + " failed to restore the snapshot up to index " + index
-                + ", and is halted on this member: " + cause;
+                + ", and is halted on this member: " + call + " threw " + cause;
         halts.add(new Halt(id, name, index, Halt.Reason.NO_STATE, message, cause));
     }
 

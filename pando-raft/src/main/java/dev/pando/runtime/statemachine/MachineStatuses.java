@@ -22,6 +22,7 @@ final class MachineStatuses {
     static MachinesStatus of(
             long appliedIndex,
             List<Halt> halts,
+            SkipTargets targets,
             List<RegisteredMachine<?, ?>> registered,
             Configuration configuration) {
         Map<String, MachinesStatus.MachineStatus> byName = new TreeMap<>();
@@ -41,7 +42,7 @@ final class MachineStatuses {
             String name = halt.name().isEmpty() ? "#" + halt.machine() : halt.name();
             MachinesStatus.MachineStatus known = byName.get(name);
             String kind = known == null ? "" : known.kind();
-            byName.put(name, new MachinesStatus.MachineStatus(name, kind, "halted", halt.index(), halt.message()));
+            byName.put(name, new MachinesStatus.MachineStatus(name, kind, "halted", halt.index(), halt.message(), MachinesStatus.Versions.NONE, targets.remedyFor(halt).text()));
         }
         List<MachinesStatus.MachineStatus> details = List.copyOf(byName.values());
         if (halts.isEmpty()) {

@@ -2,6 +2,7 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.format.OperatorEntries;
+import dev.pando.internal.format.Postponement;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.storage.LogStore;
@@ -11,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies skip requests. A request follows the entry that it skips, so a member with a corrected state machine may have
+ * Applies skips and postponements. A request follows its entry, so a member with a corrected state machine may have
  * applied that entry already. It then rebuilds the state machine without it. Runs on the state machine loop.
  */
 final class SkipApplier {
@@ -42,7 +43,7 @@ final class SkipApplier {
     boolean canSkip(long target) {
         isWaiting = target > durableIndex
                 && halts.all().stream()
-                        .noneMatch(halt -> halt.index() == target && halt.isSkippable() && !halt.awaitsSnapshot());
+                        .noneMatch(halt -> halt.index() == target && halt.endsOnRequest() && !halt.awaitsSnapshot());
         return !isWaiting;
     }
 
@@ -51,16 +52,18 @@ final class SkipApplier {
         return isWaiting;
     }
 
-    /** Skips an entry, and makes the affected state machines catch up. The request must be the last applied entry. */
-    void skip(long target, long requestIndex) {
-        log.warn("Skipping entry {}, as requested by entry {}.", target, requestIndex);
-        machines.skips().skip(target);
+    /** Records a request, and makes the affected state machines catch up. The request must be the last applied entry. */
+    void apply(ByteBuffer request, long requestIndex, long timeMs) {
+        long target = OperatorEntries.targetIndex(request);
+        String action = Postponement.decode(request) == null ? "Skipping" : "Postponing the deadline at";
+        log.warn(action + " entry {}, as requested by entry {}.", target, requestIndex);
+        machines.skips().add(request, timeMs);
         snapshots.skipped(requestIndex);
         // Checksums that have arrived from other members may include the entry.
         machines.all().stream()
                 .filter(machine -> halts.of(machine.id()) != null)
                 .forEach(HostedMachine::restartChecksums);
-        List<Halt> ended = halts.end(halt -> halt.index() == target && halt.isSkippable());
+        List<Halt> ended = halts.end(halt -> halt.index() == target && halt.endsOnRequest());
         if (!ended.isEmpty() && target <= snapshots.latestIndex()) { // a copy from a member that applied the entry
             rebuildFrom(target, requestIndex);
             return;
@@ -70,10 +73,12 @@ final class SkipApplier {
             return;
         }
         LogEntry entry = read(target);
-        long withdrawn = entry != null && entry.machine() == OperatorEntries.MACHINE
-                ? OperatorEntries.skippedIndex(ByteBuffer.wrap(entry.payload()))
-                : 0;
-        machines.skips().withdraw(withdrawn);
+        long withdrawn = 0;
+        if (entry != null && entry.machine() == OperatorEntries.MACHINE) {
+            ByteBuffer earlier = ByteBuffer.wrap(entry.payload());
+            withdrawn = OperatorEntries.targetIndex(earlier);
+            machines.skips().withdraw(earlier);
+        }
         if (ended.isEmpty()) {
             rebuildFrom(withdrawn == 0 ? target : withdrawn, requestIndex);
         } else {
@@ -87,13 +92,13 @@ final class SkipApplier {
         for (HostedMachine<?, ?> machine : machines.all()) {
             int id = machine.id();
             Halt halt = halts.of(id);
-            boolean hasPassed = halt == null || (halt.index() >= index && halt.reason() == Halt.Reason.ENTRY);
+            boolean hasPassed = halt == null || (halt.index() >= index && halt.isFailureAtEntry());
             if (!hasPassed || (entry != null && entry.machine() != id)) {
                 continue;
             }
             if (index <= snapshots.latestIndex()) {
                 String message =
-                        "Entry " + index + " was to be skipped on all members, but this member has already applied it"
+                        "Entry " + index + " was to be skipped, or its deadline postponed, but this member has already applied it"
                                 + " and taken a snapshot. It resumes once it has copied the snapshot of a healthy leader. If all"
                                 + " members halt here, none of them skipped it: skip entry " + requestIndex + ".";
                 halts.add(new Halt(id, machine.type().name(), requestIndex, Halt.Reason.LATE_SKIP, message, null));

@@ -1,24 +1,30 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.Codec;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.Failures;
+import dev.pando.internal.format.Postponement;
+import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.append.PendingBytesLimiter;
 import dev.pando.runtime.append.PendingCommand;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
+import dev.pando.runtime.health.SkipCheck;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles an operator's request to skip an entry. This member and the leader must both be halted at it; the request
- * then enters the log in this member's own session. Runs on the node's event loop.
+ * Handles an operator's request to skip an entry or postpone its deadline. This member and the leader must both be
+ * halted at it; the request then enters the log in this member's own session. Runs on the node's event loop.
  */
 public final class SkipHandler {
     private final NodeContext node;
@@ -27,7 +33,7 @@ public final class SkipHandler {
     private final MemberSession session;
 
     /** Skip requests are tiny and must get through when the application's own appends are backed up. */
-    private final PendingCommand.Target<Long, String> target =
+    private final PendingCommand.Target<byte[], String> target =
             new PendingCommand.Target<>(SkipRegistry.TYPE, new PendingBytesLimiter(Long.MAX_VALUE));
 
     public SkipHandler(
@@ -41,35 +47,48 @@ public final class SkipHandler {
         this.session = session;
     }
 
-    /** Returns why the entry cannot be skipped through this member, or null if it can. Called by any thread. */
-    public @Nullable String whyNotSkippable(long index) {
-        return runner == null ? "this member has no state machines." : runner.whyNotSkippable(index);
+    /** Returns why the request cannot be made through this member, or null if it can. Called by any thread. */
+    public @Nullable String obstacle(Remedy remedy, long index) {
+        return runner == null
+                ? "this member has no state machines."
+                : runner.skipTargets().obstacle(remedy, index);
     }
 
     /** Handles a client's request, which may be a retry. */
     public void fromClient(Packet.Skip request, Consumer<Packet> reply) {
+        serve(request.requestId(), Remedy.SKIP, request.index(), () -> skip(request.index()), reply);
+    }
+
+    /** Handles a client's request, which may be a retry. */
+    public void fromClient(Packet.PostponeDeadline request, Consumer<Packet> reply) {
         long index = request.index();
+        long delayMs = Math.min(request.delayMs(), Postponement.MAX_DELAY.toMillis());
+        serve(request.requestId(), Remedy.POSTPONE_DEADLINE, index, () -> postpone(index, delayMs), reply);
+    }
+
+    private void serve(
+            long requestId, Remedy remedy, long index, Supplier<CompletableFuture<String>> start, Consumer<Packet> reply) {
         boolean isBehind = runner != null && runner.appliedIndex() < Math.min(index, node.commitIndex());
-        String obstacle = whyNotSkippable(index);
-        if (runner != null && runner.isSkipped(index)) {
-            reply.accept(new Packet.Done(request.requestId()));
+        String obstacle = obstacle(remedy, index);
+        if (runner != null && runner.skipTargets().isDone(remedy, index)) {
+            reply.accept(new Packet.Done(requestId));
         } else if (obstacle != null) {
-            reply.accept(Rejections.response(request.requestId(), isBehind ? Code.BUSY : Code.INVALID, obstacle));
+            reply.accept(Rejections.response(requestId, isBehind ? Code.BUSY : Code.INVALID, obstacle));
         } else {
-            skip(index).whenComplete((done, failure) -> node.loop()
-                    .execute(() -> reply.accept(response(request, failure))));
+            start.get().whenComplete((done, failure) -> node.loop()
+                    .execute(() -> reply.accept(response(requestId, failure))));
         }
     }
 
-    private static Packet response(Packet.Skip request, @Nullable Throwable failure) {
+    private static Packet response(long requestId, @Nullable Throwable failure) {
         if (failure == null) {
-            return new Packet.Done(request.requestId());
+            return new Packet.Done(requestId);
         }
         // NO_LEADER makes the client retry, and tells it that this attempt may have taken effect.
         Code code = failure instanceof NotDoneException notDone
                 ? notDone.getCause() == null ? Code.INVALID : Code.BUSY
                 : Code.NO_LEADER;
-        return Rejections.response(request.requestId(), code, Failures.messageOf(failure));
+        return Rejections.response(requestId, code, Failures.messageOf(failure));
     }
 
     /**
@@ -77,17 +96,36 @@ public final class SkipHandler {
      * {@link NotDoneException} has a cause if a retry may succeed.
      */
     public CompletableFuture<String> skip(long index) {
-        PendingCommand<String> command = target.pending(index);
+        return submit(Remedy.SKIP, index, Codec.longs().encode(index));
+    }
+
+    /** Like {@link #skip}, but postpones the deadline that has failed at the entry. */
+    public CompletableFuture<String> postpone(long index, long delayMs) {
+        Remedy remedy = Remedy.POSTPONE_DEADLINE;
+        Halt halt = runner == null ? null : runner.halts().causedBy(index);
+        if (halt == null || halt.remedy() != remedy) {
+            return CompletableFuture.failedFuture(new NotDoneException(
+                    SkipCheck.rejectionPrefix(remedy) + "the halt at " + index + " has just ended."));
+        }
+        return submit(remedy, index, new Postponement(index, halt.machine(), halt.deadlineMs(), delayMs).encode());
+    }
+
+    private CompletableFuture<String> submit(Remedy remedy, long index, byte[] request) {
+        String rejected = SkipCheck.rejectionPrefix(remedy);
+        PendingCommand<String> command = target.pending(request);
         leaderRequests.handle(new Packet.Status(node.nextRequestId(), false), response -> {
             if (!(response instanceof Packet.StatusReply status)
                     || !status.self().equals(status.leader())) {
                 command.fail(new NotDoneException(
-                        "No leader could be reached, so entry " + index + " was not skipped. Try again.",
+                        rejected + "no leader could be reached. Try again.",
                         new NoLeaderException("The leader did not report its status.")));
             } else if (!isHaltedAt(status, index)) {
-                command.fail(new NotDoneException("Nothing was skipped, because the leader's state machines are not"
+                command.fail(new NotDoneException(rejected + "the leader's state machines are not"
                         + " halted at " + index + ". The failure may be local to this member. Fix the cause and resume"
                         + " the member, or replace it."));
+            } else if (remedy == Remedy.POSTPONE_DEADLINE && status.level() < FeatureLevel.DEADLINE_POSTPONEMENT) {
+                command.fail(new NotDoneException(rejected + "that needs protocol level "
+                        + FeatureLevel.DEADLINE_POSTPONEMENT + ". Upgrade all members, or deploy a fix."));
             } else {
                 session.add(List.of(command));
             }

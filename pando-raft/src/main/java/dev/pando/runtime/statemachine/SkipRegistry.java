@@ -4,43 +4,72 @@ import dev.pando.Codec;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
 import dev.pando.internal.format.OperatorEntries;
+import dev.pando.internal.format.Postponement;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * The indexes of the entries that an operator has skipped, which snapshots store like a state machine's state.
+ * The entries that an operator has skipped and the postponed deadlines, which snapshots store like a state machine's state.
  * {@link SkipApplier} decides whether a skip request adds one. Runs on the state machine loop.
  */
 final class SkipRegistry {
     /** The name and codecs of {@link OperatorEntries}. */
-    static final MachineType<Long, String> TYPE =
-            new MachineType<>(OperatorEntries.NAME, Codec.longs(), Codec.strings());
+    static final MachineType<byte[], String> TYPE =
+            new MachineType<>(OperatorEntries.NAME, Codec.bytes(), Codec.strings());
 
     /** The indexes of all skipped commands. They are few. Read by any thread. */
     private final SortedSet<Long> skipped = new ConcurrentSkipListSet<>();
+
+    private final PostponedDeadlines postponed = new PostponedDeadlines();
 
     boolean isSkipped(long index) {
         return !skipped.isEmpty() && skipped.contains(index);
     }
 
-    void skip(long index) {
-        skipped.add(index);
+    PostponedDeadlines postponed() {
+        return postponed;
     }
 
-    /** Withdraws a skip, because its request was itself skipped. */
-    void withdraw(long index) {
-        skipped.remove(index);
+    /** Returns whether an earlier request has done what the payload of an operator entry asks for. */
+    boolean contains(ByteBuffer request) {
+        long target = OperatorEntries.targetIndex(request);
+        return Postponement.decode(request) == null ? isSkipped(target) : postponed.contains(target);
+    }
+
+    /** @param timeMs the replicated time of the request's entry */
+    void add(ByteBuffer request, long timeMs) {
+        Postponement postponement = Postponement.decode(request);
+        if (postponement == null) {
+            skipped.add(OperatorEntries.skippedIndex(request));
+        } else {
+            postponed.add(postponement, timeMs);
+        }
+    }
+
+    /** Withdraws a request, because it was itself skipped. */
+    void withdraw(ByteBuffer request) {
+        long target = OperatorEntries.targetIndex(request);
+        if (Postponement.decode(request) == null) {
+            skipped.remove(target);
+        } else {
+            postponed.withdraw(target);
+        }
     }
 
     StateMachine.View view() {
         SortedSet<Long> copy = new TreeSet<>(skipped);
-        return out -> write(copy, out);
+        byte[] postponements = postponed.encode();
+        return out -> {
+            write(copy, out);
+            out.write(postponements);
+        };
     }
 
     private static void write(SortedSet<Long> skipped, OutputStream out) throws IOException {
@@ -57,5 +86,6 @@ final class SkipRegistry {
         for (int left = data.readInt(); left > 0; left--) {
             skipped.add(data.readLong());
         }
+        postponed.restore(data);
     }
 }

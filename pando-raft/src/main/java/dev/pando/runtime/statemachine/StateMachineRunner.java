@@ -58,6 +58,7 @@ public final class StateMachineRunner
                 PressureCompaction.Machines {
     private final NodeContext node;
     private final NodeResources resources;
+    private final SkipTargets skipTargets;
     private final DivergenceHalts divergences;
     private final CorruptionListener corruption;
     private final EventLoop loop;
@@ -110,6 +111,7 @@ public final class StateMachineRunner
         this.snapshots = new SnapshotScheduler(
                 node, resources, compactor, machines, halts, indexWaiters, snapshotCopier, this::isReplaying);
         this.divergences = new DivergenceHalts(resources, machines, halts, snapshots, this::recover);
+        this.skipTargets = new SkipTargets(machines.skips(), halts, snapshots, indexWaiters, this::progress);
         this.skips = new SkipApplier(resources, machines, halts, snapshots);
         this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots);
         this.dispatcher = new EntryDispatcher(
@@ -223,7 +225,7 @@ public final class StateMachineRunner
     /** Called by any thread. */
     public MachinesStatus status() {
         long applied = indexWaiters.highestApplied(); // first, so that no halt up to this index is missed
-        return MachineStatuses.of(applied, halts.all(), node.config().options().machines(), machines.configuration());
+        return MachineStatuses.of(applied, halts.all(), skipTargets, node.config().options().machines(), machines.configuration());
     }
 
     /** Called by any thread. */
@@ -262,24 +264,15 @@ public final class StateMachineRunner
     }
 
     @Override
-    public @Nullable String whyNotSkippable(long index) {
-        String obstacle = halts.whyNotSkippable(index);
-        long covered = snapshots.coveredIndex(); // if it is ahead of the applied index, it may include the skip
-        return obstacle == null && index <= covered && covered <= appliedIndex()
-                ? "another member has applied it, and this member has a copy of its snapshot. Restart this member."
-                : obstacle;
-    }
-
-    @Override
-    public boolean isSkipped(long index) {
-        return machines.skips().isSkipped(index);
+    public SkipTargets skipTargets() {
+        return skipTargets;
     }
 
     /** Returns the next deadline of each running state machine that has one, by id. Called by any thread. */
     Map<Integer, Long> deadlines() {
         Map<Integer, Long> deadlines = new TreeMap<>();
         for (HostedMachine<?, ?> machine : machines.all()) {
-            long deadlineMs = machine.deadlineMs();
+            long deadlineMs = machine.dueMs(Long.MAX_VALUE);
             if (deadlineMs != StateMachine.NO_DEADLINE && halts.of(machine.id()) == null) {
                 deadlines.put(machine.id(), deadlineMs);
             }
@@ -481,7 +474,7 @@ public final class StateMachineRunner
         if (machines.isCaughtUp()) {
             long haltedIndex = halts.isEmpty() ? 0 : halts.all().get(0).index();
             boolean hasResumed = progress.isHalted() && haltedIndex == 0;
-            progress = new Progress(state.index(), haltedIndex, hasResumed ? state.index() : progress.resumedIndex());
+            progress = new Progress(state.index(), haltedIndex, hasResumed ? state.index() : progress.resumedIndex(), halts.appliedByHalted(snapshots.coveredIndex()));
             clients.flush();
             indexWaiters.completeUpTo(state.index());
             resultWaiters.completeUpTo(state.index());

@@ -135,7 +135,7 @@ final class QuiescentWorkTest {
     }
 
     @Test
-    void divergenceInAQuiescentGroupMovesTheLeadershipOnce() {
+    void divergenceInAQuiescentGroupMovesTheLeadershipOnceAndIsRepaired() {
         AtomicLong instances = new AtomicLong();
         QuiescentGroup group = new QuiescentGroup(
                 3, 1, Raft.options().machine(ALARM, () -> new Constant(instances.incrementAndGet() == 1 ? 1 : 2)));
@@ -144,7 +144,8 @@ final class QuiescentWorkTest {
         group.scenario.runFor(8_000);
 
         assertThat(replica(group.leader).status().term()).isEqualTo(2);
-        assertThat(replica(group.leader).readiness().isReady()).isFalse();
+        group.scenario.runFor(10_000);
+        assertThat(replica(group.leader).readiness().isReady()).isTrue();
         assertThat(group.stepsDuring(10_000)).isZero();
         assertThat(group.scenario.hosts())
                 .map(host -> replica(host).status().events().stream()

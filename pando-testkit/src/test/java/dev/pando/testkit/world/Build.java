@@ -23,6 +23,9 @@ enum Build implements UnaryOperator<RaftOptions> {
     DIVERGES,
     CANNOT_RESTORE;
 
+    /** A command on which both state machines of every build throw. */
+    static final String FATAL = "fatal";
+
     static final int SNAPSHOT_AFTER_BYTES = 256 << 10;
 
     @Override
@@ -44,7 +47,7 @@ enum Build implements UnaryOperator<RaftOptions> {
         @Override
         public String apply(CommandContext context, String command) {
             sum += command.length() + (build == DIVERGES ? 1 : 0);
-            if (build == THROWS || (build == USUAL && command.equals("!"))) {
+            if (build == THROWS || command.equals(FATAL) || (build == USUAL && command.equals("!"))) {
                 throw new IllegalStateException("a bug");
             }
             return query("");

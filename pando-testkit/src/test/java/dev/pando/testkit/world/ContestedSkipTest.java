@@ -1,6 +1,7 @@
 package dev.pando.testkit.world;
 
 import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.B;
 import static dev.pando.testkit.world.JournalMachine.read;
 import static dev.pando.testkit.world.JournalMachine.status;
 import static dev.pando.testkit.world.JournalMachine.submit;
@@ -8,6 +9,7 @@ import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.ClientSession;
+import dev.pando.NotDoneException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -79,7 +81,10 @@ final class ContestedSkipTest extends BuildsScenario {
         long index = poison();
         cluster.failureOf(session.machine(A, 1).submitAsync("1"));
         write(2);
+        cluster.cutOff(replica, all);
+        cluster.runFor(3_000);
         cluster.await(member(first).skipAsync(index));
+        cluster.network().healAll();
         cluster.runFor(10_000);
         assertThat(cluster.await(read(replica, A))).isEqualTo("1");
 
@@ -89,5 +94,34 @@ final class ContestedSkipTest extends BuildsScenario {
                         .machine(A, 1)
                         .submitAsync("1")))
                 .containsOnly("1");
+    }
+
+    private void assertSkipIsRejected(long index, SimulatedMachine because, String reason) {
+        assertThat(cluster.failureOf(member(first).skipAsync(index)))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining(id(because).brief() + " " + reason);
+    }
+
+    @Test
+    void commandThatAReadReplicaHasAppliedIsNotSkipped() {
+        SimulatedMachine replica = join(Build.CORRECTED, true);
+
+        assertSkipIsRejected(poison(), replica, "has passed entry");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"later", "earlier in another state machine"})
+    void commandThatAHaltedVoterHasAppliedIsNotSkipped(String halt) {
+        cluster.restart(third, Build.CORRECTED);
+        cluster.runFor(3_000);
+        if (!halt.equals("later")) {
+            cluster.failureOf(submit(first, B, Build.FATAL));
+        }
+        long index = poison();
+        cluster.failureOf(submit(first, halt.equals("later") ? A : B, Build.FATAL));
+        cluster.runFor(3_000);
+        cluster.await(member(first).transferLeadershipAsync(id(first)));
+
+        assertSkipIsRejected(index, third, "has passed entry");
     }
 }

@@ -80,8 +80,14 @@ final class PermanentSkipTest extends BuildsScenario {
     @Test
     void memberWhoseSnapshotHasTheCommandHaltsUntilItHasCopiedTheLeaders() {
         SimulatedMachine replica = join(Build.CORRECTED, true);
-        skipAfter(2);
-        cluster.runUntil(() -> status(replica).haltedIndex() != 0, 1_000, "the halt");
+        long index = poison();
+        cluster.failureOf(submit(first, A, "1"));
+        write(2);
+        cluster.cutOff(replica, all);
+        cluster.runFor(3_000);
+        cluster.await(member(first).skipAsync(index));
+        cluster.network().healAll();
+        cluster.runUntil(() -> status(replica).haltedIndex() != 0, 10_000, "the halt");
         assertThat(cluster.failureOf(member(replica).machine(A).readAsync("", Consistency.LOCAL)))
                 .hasMessageContaining("has already applied it");
 

@@ -14,6 +14,7 @@ final class MachineFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(128, Packet.Registered.class, MachineFrames::write, MachineFrames::registered),
             new FrameType<>(129, Packet.Skip.class, MachineFrames::write, MachineFrames::skip),
+            new FrameType<>(132, Packet.PostponeDeadline.class, MachineFrames::write, MachineFrames::postponement),
             new FrameType<>(130, Packet.Retire.class, MachineFrames::write, MachineFrames::retire),
             new FrameType<>(131, Packet.Done.class, MachineFrames::write, MachineFrames::done));
 
@@ -70,6 +71,16 @@ final class MachineFrames {
 
     private static Packet.Skip skip(Input in) throws WireFormatException {
         return new Packet.Skip(in.i64(), in.u63());
+    }
+
+    private static void write(Packet.PostponeDeadline request, Output out) throws IOException {
+        out.u64(request.requestId());
+        out.u64(request.index());
+        out.u64(request.delayMs());
+    }
+
+    private static Packet.PostponeDeadline postponement(Input in) throws WireFormatException {
+        return new Packet.PostponeDeadline(in.i64(), in.u63(), in.u63());
     }
 
     private static void write(Packet.Retire retire, Output out) throws IOException {

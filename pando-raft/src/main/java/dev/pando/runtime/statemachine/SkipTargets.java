@@ -1,0 +1,69 @@
+package dev.pando.runtime.statemachine;
+
+import dev.pando.fleet.metadata.Progress;
+import dev.pando.internal.format.Remedy;
+import dev.pando.runtime.health.MachineHealth;
+import dev.pando.runtime.health.SkipCheck;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Decides from this member's own state whether a skip or postponement is useful and safe. Called by any thread. */
+public final class SkipTargets implements SkipCheck.Targets {
+    private final SkipRegistry registry;
+    private final HaltController halts;
+    private final SnapshotScheduler snapshots;
+    private final AppliedIndexWaiters applied;
+    private final Supplier<MachineHealth.Progress> progress;
+
+    SkipTargets(
+            SkipRegistry registry,
+            HaltController halts,
+            SnapshotScheduler snapshots,
+            AppliedIndexWaiters applied,
+            Supplier<MachineHealth.Progress> progress) {
+        this.registry = registry;
+        this.halts = halts;
+        this.snapshots = snapshots;
+        this.applied = applied;
+        this.progress = progress;
+    }
+
+    @Override
+    public @Nullable String obstacle(Remedy remedy, long index) {
+        String useless = halts.whyUseless(remedy, index);
+        return useless != null ? useless : whyUnsafe(machineHaltedAt(index), index);
+    }
+
+    private @Nullable String whyUnsafe(int machine, long index) {
+        long covered = snapshots.coveredIndex();
+        if (covered > applied.highestApplied()) {
+            return null; // the snapshot is about to be restored, and may include the request
+        }
+        if (index <= covered) {
+            return "another member has applied it, and this member has a copy of its snapshot. Restart this member.";
+        }
+        if (index <= progress.get().appliedByHalted().getOrDefault(machine, 0L)) {
+            return "this member has applied it, and failed only in a replay. Fix the cause, and restart this member.";
+        }
+        return null;
+    }
+
+    @Override
+    public int machineHaltedAt(long index) {
+        Halt halt = halts.causedBy(index);
+        return halt == null ? 0 : halt.machine();
+    }
+
+    @Override
+    public boolean isDone(Remedy remedy, long index) {
+        return remedy == Remedy.SKIP
+                ? registry.isSkipped(index)
+                : registry.postponed().contains(index);
+    }
+
+    /** Returns the remedy that a status offers. */
+    Remedy remedyFor(Halt halt) {
+        boolean isApplied = halt.isFailureAtEntry() && whyUnsafe(halt.machine(), halt.index()) != null;
+        return isApplied ? Remedy.RESTART : halt.remedy();
+    }
+}

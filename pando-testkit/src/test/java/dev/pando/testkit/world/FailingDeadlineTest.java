@@ -1,0 +1,172 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.JournalMachine.status;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.Consistency;
+import dev.pando.MachineType;
+import dev.pando.MachinesStatus;
+import dev.pando.RaftOptions;
+import dev.pando.StateMachine;
+import dev.pando.internal.format.MachineIds;
+import dev.pando.transport.Packet;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** A deadline that fails on every member is postponed, and costs no command. */
+final class FailingDeadlineTest {
+    private static final MachineType<Long, Long> TYPE = new MachineType<>("sum", Codec.longs(), Codec.longs());
+    private static final Duration DELAY = Duration.ofMinutes(1);
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final List<SimulatedMachine> all = cluster.grow(3, 4, build(false));
+    private final SimulatedMachine first = all.get(0);
+    private final SimulatedMachine third = all.get(2);
+
+    /** Adds numbers. The number 0 sets a deadline, which doubles the sum. */
+    private static final class Sum implements StateMachine<Long, Long> {
+        private final boolean isFixed;
+        private long sum;
+        private long dueMs = NO_DEADLINE;
+
+        Sum(boolean isFixed) {
+            this.isFixed = isFixed;
+        }
+
+        @Override
+        public Long apply(CommandContext context, Long number) {
+            if (number == 0) {
+                dueMs = context.timeMs() + 100;
+            }
+            sum = Math.addExact(sum, number);
+            return sum;
+        }
+
+        @Override
+        public long nextDeadlineMs() {
+            return dueMs;
+        }
+
+        @Override
+        public void onDeadline(CommandContext context) {
+            sum *= 2;
+            if (!isFixed) {
+                throw new IllegalStateException("a bug");
+            }
+            dueMs = NO_DEADLINE;
+        }
+
+        @Override
+        public Long query(Long unused) {
+            return sum;
+        }
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            new DataOutputStream(out).writeLong(sum);
+            new DataOutputStream(out).writeLong(dueMs);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            sum = new DataInputStream(in).readLong();
+            dueMs = new DataInputStream(in).readLong();
+        }
+    }
+
+    private static UnaryOperator<RaftOptions> build(boolean isFixed) {
+        return options -> options.machine(TYPE, () -> new Sum(isFixed)).segmentBytes(64 << 10);
+    }
+
+    private CompletableFuture<Long> submit(long number) {
+        return member(first).machine(TYPE).submitAsync(number);
+    }
+
+    /** Leaves a sum of 1, and a command for 10 that waits. Returns the index of the halt. */
+    private long halt() {
+        cluster.await(submit(1));
+        cluster.await(submit(0));
+        cluster.runFor(2_000);
+        cluster.failureOf(submit(10));
+        return status(first).haltedIndex();
+    }
+
+    private void assertSums(long expected) {
+        assertThat(all)
+                .extracting(each -> cluster.await(member(each).machine(TYPE).readAsync(0L, Consistency.LINEARIZABLE)))
+                .containsOnly(expected);
+    }
+
+    private void deployFix() {
+        all.forEach(each -> cluster.restart(each, build(true)));
+        cluster.runFor(5_000);
+    }
+
+    @Test
+    void statusNamesTheCallAndItsRemedyAndASkipIsRejected() {
+        long index = halt();
+
+        MachinesStatus remote = cluster.await(member(third).clusterStatus()).machines().orElseThrow();
+        assertThat(remote.trouble()).contains("onDeadline()");
+        assertThat(remote.details().get(0).remedy()).isEqualTo("postpone-deadline");
+        assertThatThrownBy(() -> member(first).skipAsync(index)).hasMessageContaining("would fail again");
+    }
+
+    @Test
+    void failedCommandCannotBePostponed() {
+        cluster.await(submit(1));
+        cluster.failureOf(submit(Long.MAX_VALUE));
+
+        assertThatThrownBy(() -> member(first).postponeDeadlineAsync(status(first).haltedIndex(), DELAY))
+                .hasMessageContainingAll("not caused by a deadline", "apply()");
+    }
+
+    @Test
+    void postponementHoldsInSnapshotsAndReplaysAndTheFixHandlesTheDeadlineOnce() {
+        third.kill();
+        cluster.await(member(first).postponeDeadlineAsync(halt(), DELAY));
+        cluster.runFor(2_000);
+
+        deployFix();
+
+        assertSums(11);
+        cluster.runFor(DELAY.toMillis());
+        assertSums(22);
+    }
+
+    @Test
+    void clientsPostponementEndsInAnotherHaltWithoutAFix() {
+        long index = halt();
+        Requester client = Requester.sendFrom(cluster.machine(), third, new Packet.PostponeDeadline(1, index, 5_000));
+        cluster.runFor(2_000);
+
+        assertThat(client.responses()).containsExactly(new Packet.Done(1));
+        assertSums(11);
+        cluster.runFor(5_000);
+        assertThat(status(first).haltedIndex()).isGreaterThan(index);
+    }
+
+    @Test
+    void skipsThatAnOlderVersionAppendedAtADeadlineStillApply() {
+        halt();
+        for (int i = 0; i < 2; i++) { // the timer entry, then the command
+            cluster.appendUnchecked(MachineIds.of("pando/operator"), Codec.longs().encode(status(first).haltedIndex()));
+        }
+
+        deployFix();
+
+        assertSums(2);
+    }
+}
