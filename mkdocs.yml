@@ -15,6 +15,7 @@ nav:
       - guide/concepts.md
       - guide/log.md
       - guide/state-machines.md
+      - guide/application-code.md
       - guide/on-disk.md
       - guide/rocksdb.md
       - guide/recipes.md

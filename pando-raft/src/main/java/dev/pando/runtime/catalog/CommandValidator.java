@@ -213,6 +213,10 @@ public final class CommandValidator {
      * @param version the state machine's active version
      */
     public @Nullable String checkPayload(int machine, byte[] payload, int level, int version) {
+        return checkPayload(machine, payload, level, version, CallTracker.onCallerThread());
+    }
+
+    private @Nullable String checkPayload(int machine, byte[] payload, int level, int version, CallTracker tracker) {
         if (payload.length > node.config().maxEntryBytes()) {
             return "A payload has " + payload.length + " bytes; this cluster's limit is "
                     + node.config().maxEntryBytes() + ".";
@@ -221,13 +225,13 @@ public final class CommandValidator {
         if (type == null || TOTAL_CODECS.contains(type.commands().getClass())) {
             return null;
         }
-        calls.enter(type.name(), DECODE);
+        tracker.enter(type.name(), DECODE);
         try {
             return checkCommand(type, payload, level, version);
         } catch (Throwable e) { // decoding changes no state, so even an Error fails only this command
             return "State machine '" + type.name() + "' cannot decode the command, so it was not submitted: " + Failures.describe(e);
         } finally {
-            calls.exit();
+            tracker.exit();
         }
     }
 
@@ -243,7 +247,7 @@ public final class CommandValidator {
 
     /** Returns why this leader must not append a payload to its log as it is now, or null if it may. */
     public @Nullable String checkOnLeader(int machine, byte[] payload) {
-        return checkPayload(machine, payload, node.configuration().level(), latestVersion(machine));
+        return checkPayload(machine, payload, node.configuration().level(), latestVersion(machine), calls);
     }
 
     private int latestVersion(int machine) {
@@ -258,7 +262,7 @@ public final class CommandValidator {
 
     /** Raises the protocol level if a payload lacks nothing else, and all members support it. Returns whether they do. */
     public boolean raiseLevelFor(int machine, byte[] payload) {
-        if (checkPayload(machine, payload, ProtocolLevel.HIGHEST, latestVersion(machine)) != null) {
+        if (checkPayload(machine, payload, ProtocolLevel.HIGHEST, latestVersion(machine), calls) != null) {
             return false;
         }
         MachineType<?, ?> type = Objects.requireNonNull(registry.type(machine));
@@ -290,12 +294,12 @@ public final class CommandValidator {
         int version = type == null || declared == 0 ? 0 : versions.committed(type.name());
         if (node.committedLevel() >= FeatureLevel.REJECTION_ENTRIES && canReplace(machine, null)) {
             // A leader with older code may decode a new command without noticing that it is new.
-            return version < declared ? checkPayload(machine, payload, ProtocolLevel.HIGHEST, version) : null;
+            return version < declared ? checkPayload(machine, payload, ProtocolLevel.HIGHEST, version, calls) : null;
         }
         Refusal rejection = checkMachine(machine, null, node.self());
         return rejection != null && rejection.code() == Refusal.Code.INVALID
                 ? rejection.detail()
-                : checkPayload(machine, payload, node.committedLevel(), version);
+                : checkPayload(machine, payload, node.committedLevel(), version, calls);
     }
 
     /** Returns whether a protocol level or a state machine's version is about to be committed. */
