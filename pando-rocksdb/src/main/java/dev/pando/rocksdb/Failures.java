@@ -42,7 +42,10 @@ final class Failures {
         return corruption;
     }
 
-    /** Returns a listener that reports the corruption that a compaction meets, even if no write follows. */
+    /**
+     * Returns a listener that reports the corruption that a compaction meets, even if no write follows. RocksDB's Java API
+     * cannot pass it the errors of a flush without a write-ahead log, so the next write or checkpoint reports those.
+     */
     AbstractEventListener newListener() {
         return new AbstractEventListener(AbstractEventListener.EnabledEventCallback.ON_BACKGROUND_ERROR) {
             @Override

@@ -10,12 +10,13 @@ import dev.pando.Member;
 import dev.pando.QueryType;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.Readiness;
+import dev.pando.StoreMetrics;
 import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Random;
 
 /** The process of {@link WriteStallTest}: three members, whose first leader has a small disk. */
@@ -23,23 +24,24 @@ final class FullLeaderDisk {
     private static final MachineType<Long, Long> TYPE = new MachineType<>("store", Codec.longs(), Codec.longs());
     private static final QueryType<Long, Long> COUNT = new QueryType<>(Codec.longs(), Codec.longs());
 
+    /** The number of level-0 files that starts a compaction. */
+    private static final int COMPACTION_FILES = 4;
+
     private FullLeaderDisk() {}
 
-    /** A command adds that many KiB under random keys, so each compaction rewrites all data. Each batch is flushed. */
+    /** A command adds one key, with a value of the given size. Each batch is flushed. */
     private static final class Store extends RocksStateMachine<Long, Long, Long, Long> {
         Store(MachineContext context) {
             super(context, COUNT, (family, options) -> options.setWriteBufferSize(1));
         }
 
         @Override
-        protected Long apply(CommandContext context, Long keys, RocksBatch batch) {
-            Random random = new Random(context.index());
-            byte[] value = new byte[1024];
-            for (long i = 0; i < keys; i++) {
-                random.nextBytes(value);
-                batch.put(Arrays.copyOf(value, 16), value);
-            }
-            return keys;
+        protected Long apply(CommandContext context, Long kibibytes, RocksBatch batch) {
+            byte[] value = new byte[Math.toIntExact(kibibytes << 10)];
+            new Random(context.index()).nextBytes(value);
+            batch.delete(new byte[0]); // makes all files overlap
+            batch.put(Codec.longs().encode(context.index()), value);
+            return 1L;
         }
 
         @Override
@@ -61,15 +63,29 @@ final class FullLeaderDisk {
             a.compactAsync().join();
             fill(dir.resolve("small"), 4 << 20);
 
-            while (b.status().leader().filter(leader -> !leader.equals(a.self())).isEmpty()) {
+            // The first compaction fills the disk until it fails. A flush in that moment would halt the state machine.
+            while (metrics(a).backgroundErrors() == 0) {
+                if (metrics(a).level0Files() == keys && keys < COMPACTION_FILES) {
+                    keys += a.machine(TYPE).submit(4L, RealClock.TIMEOUT);
+                }
+            }
+            while (dir.resolve("small").toFile().getUsableSpace() < 1 << 20) {
+                Thread.onSpinWait();
+            }
+
+            while (b.status().leader().filter(leader -> !leader.equals(a.self().id())).isEmpty()) {
                 keys += b.machine(TYPE).submit(4L, RealClock.TIMEOUT);
             }
             keys += c.machine(TYPE).submit(4L, RealClock.TIMEOUT);
 
             assertThat(b.machine(TYPE).queries(COUNT).read(0L)).isEqualTo(keys);
-            assertThat(a.readiness().isReady()).isFalse();
-            assertThat(a.storeMetrics().get(TYPE.name()).isStalled()).isTrue();
+            assertThat(a.readiness().state()).as("%s", a.status().events()).isEqualTo(Readiness.State.STUCK);
+            assertThat(metrics(a).isStalled()).isTrue();
         }
+    }
+
+    private static StoreMetrics metrics(Member member) {
+        return member.storeMetrics().get(TYPE.name());
     }
 
     private static void fill(Path disk, long freeBytes) throws IOException {
