@@ -39,6 +39,7 @@ final class RocksMisuseTest {
     Path dir;
 
     @Test
+    @SuppressWarnings("try") // closing is one of the misuses
     void misuseInAQueryFailsOnlyThatQuery() {
         try (Scripted machine = new Scripted(dir)) {
             List<Consumer<RocksReader>> misuses = List.of(
