@@ -172,11 +172,12 @@ final class ApplicationCallsTest {
             submit();
             query(); // waits for the end of the batch
         }
-        application.arm(row.hook(), fault::inject);
+        arm(row, fault);
 
         Throwable thrown = catchThrowable(() -> row.trigger().run(this));
 
         assertThat(application.reached).succeedsWithin(RealClock.TIMEOUT);
+        application.arm("", () -> {});
         if (effect == Effect.IGNORED) {
             assertThat(thrown).isNull();
         } else if (effect != Effect.HALTS) {
@@ -192,6 +193,15 @@ final class ApplicationCallsTest {
             submit();
             compact();
         }
+    }
+
+    private void arm(Row row, Fault fault) {
+        application.arm(row.hook(), () -> {
+            if (row.effect() == Effect.FAILS_CALL) {
+                arm(row, fault); // a leader checks a failing command twice
+            }
+            fault.inject();
+        });
     }
 
     private Machine<Long, Long> machine() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -77,6 +78,50 @@ final class BlockedCallsTest {
         }
     }
 
+    @Test
+    void leaveInterruptsABlockedCall() {
+        RaftOptions healthy = new HookedApplication().optionsFor("").dataDir(dir.resolve("healthy"));
+        try (Member staying = healthy.start(LISTEN);
+                Member leaving = options("").join(LISTEN, staying.self().address())) {
+            application.arm("StateMachine.apply", this::blockUntilInterrupted);
+            staying.machine(application.type).submit(1L);
+            application.reached.join();
+
+            leaving.leave();
+
+            assertThat(interrupted).isDone();
+        }
+    }
+
+    @Test
+    void groupThatGetsNoThreadOfItsHostIsStuck() {
+        int threads = 17; // one, and those that replace blocked ones
+        RaftOptions group = Raft.options().machine(WordCount.TYPE, () -> new WordCount() {
+            @Override
+            public Long apply(CommandContext context, String word) {
+                blockUntilInterrupted();
+                return 1L;
+            }
+        });
+        try (Host host = TestOptions.shortElections().dataDir(dir).host(LISTEN, name -> group, HostOptions.defaults().threads(1))) {
+            List<Member> members = new ArrayList<>();
+            for (int i = 0; i <= threads; i++) {
+                members.add(host.start("group-" + i));
+            }
+            CompletableFuture<String> starved = new CompletableFuture<>();
+            for (Member member : members) {
+                CompletableFuture<?> unused = failureOf(member).thenAccept(detail -> {
+                    if (detail.contains("other groups of the host")) {
+                        starved.complete(detail);
+                    }
+                });
+                unused = member.machine(WordCount.TYPE).submitAsync("word");
+            }
+
+            assertThat(starved).succeedsWithin(RealClock.TIMEOUT);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"StateMachine.apply", "Codec.decode proposal", "StateMachine.snapshot", "View.writeTo"})
     void closeInterruptsABlockedCallAndDiscardsItsResult(String hook) {
@@ -109,7 +154,7 @@ final class BlockedCallsTest {
             CompletableFuture<?> unused = blocked.machine(application.type).submitAsync(1L);
             application.reached.join();
 
-            for (Runnable stop : List.<Runnable>of(() -> host.delete("blocked"), blocked::close, blocked::leave, host::close)) {
+            for (Runnable stop : List.<Runnable>of(() -> host.delete("blocked"), blocked::close, host::close)) {
                 assertThatThrownBy(stop::run)
                         .isInstanceOf(OutcomeUnknownException.class)
                         .hasMessageContainingAll("group 'blocked'", "State machine 'hooked' has been in apply()");

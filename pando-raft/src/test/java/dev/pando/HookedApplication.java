@@ -29,8 +29,9 @@ final class HookedApplication {
     void hit(String hook) {
         String before = armed.getAndUpdate(current -> current.equals(hook) ? "" : current);
         if (before.equals(hook)) {
+            Runnable armedCode = code;
             reached.complete(null);
-            code.run();
+            armedCode.run();
         }
     }
 

@@ -72,6 +72,10 @@ final class QuiescentHostsTest {
     }
 
     private HostRuntime addHost(Path folder) {
+        return addHost(folder, Raft.options());
+    }
+
+    private HostRuntime addHost(Path folder, RaftOptions groupOptions) {
         RaftOptions options = TestOptions.shortElections().dataDir(folder.resolve("host" + hosts.size()));
         Environment real = MemberLauncher.pooledEnvironment(options, HostOptions.defaults(), LISTEN);
         Environment observed = (Environment) Proxy.newProxyInstance(
@@ -79,7 +83,7 @@ final class QuiescentHostsTest {
                 new Class<?>[] {Environment.class},
                 (proxy, method, arguments) ->
                         method.getName().equals("observer") ? quiescent : method.invoke(real, arguments));
-        HostRuntime host = HostRuntime.open(observed, options, HostOptions.defaults(), LISTEN, group -> Raft.options());
+        HostRuntime host = HostRuntime.open(observed, options, HostOptions.defaults(), LISTEN, group -> groupOptions);
         hosts.add(host);
         return host;
     }
@@ -105,6 +109,27 @@ final class QuiescentHostsTest {
                 .failsWithin(RealClock.TIMEOUT)
                 .withThrowableThat()
                 .withCauseInstanceOf(StorageFailedException.class);
+    }
+
+    @Test
+    @Tag("slow")
+    void aQuiescentReplicaNoticesABlockedLocalReadAndQuiescesAfterIt(@TempDir Path folder) throws Exception {
+        HookedApplication application = new HookedApplication();
+        LocalMember member = addHost(folder, application.optionsFor("")).start(GROUP).get();
+        CompletableFuture<String> reported = new CompletableFuture<>();
+        member.onEvent(event -> {
+            if (event.kind() == MemberEvent.Kind.FAILURE) {
+                reported.complete(event.detail());
+            }
+        });
+        quiescent.awaitLeaderOtherThan(null, List.of(member));
+        application.arm("StateMachine.query", reported::join);
+
+        member.machine(application.type).read(1L, Consistency.LOCAL, RealClock.TIMEOUT);
+
+        assertThat(reported.join()).contains("has been in a query");
+        quiescent.awaitLeaderOtherThan(null, List.of(member));
+        assertThat(member.readiness()).isEqualTo(Readiness.READY);
     }
 
     @Test

@@ -72,6 +72,9 @@ public final class HaltController {
                 .sorted(Comparator.comparingLong(Halt::index))
                 .toList();
         node.loop().execute(() -> {
+            if (node.isStopped()) {
+                return; // the shutdown may have interrupted the call
+            }
             // A member that no longer registers a retired state machine passes its commands in every replay.
             if (node.configuration()
                     .machine(halt.name())

@@ -2,7 +2,6 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.ClosedException;
 import dev.pando.Codec;
-import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
 import dev.pando.FileStateMachine;
 import dev.pando.MachineContext;
@@ -31,7 +30,6 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Wraps an application's state machine with its codecs and command context. Runs on the state machine loop. */
@@ -41,7 +39,7 @@ final class HostedMachine<C, R> {
     private final StateMachine<C, R> machine;
     private final @Nullable Path directory;
     private final CallTracker calls;
-    private final Context context = new Context();
+    private final EntryContext context = new EntryContext();
     private final InstanceRecord record;
     private ResultChecksums checksums;
     private @Nullable PostponedDeadlines postponed;
@@ -292,7 +290,7 @@ final class HostedMachine<C, R> {
         record.markUsed();
         hasState = true;
         changes++;
-        wasDeadlineDue = deadlineMs <= context.timeMs && dueMs(context.index) <= context.timeMs;
+        wasDeadlineDue = deadlineMs <= context.timeMs() && dueMs(context.index()) <= context.timeMs();
         if (wasDeadlineDue) {
             calls.moveTo(MachineCall.ON_DEADLINE);
             machine.onDeadline(context);
@@ -357,7 +355,7 @@ final class HostedMachine<C, R> {
 
     /** Sets the queries that the state machine's commands wake. */
     void setWaiters(WaitLines waiters) {
-        context.waiters = waiters;
+        context.setWaiters(waiters);
     }
 
     /** Returns what the caller of a waiting query leaves to be submitted, if anything. */
@@ -421,83 +419,5 @@ final class HostedMachine<C, R> {
     /** Returns whether a failure affects the whole JVM rather than one state machine. */
     static boolean isFatal(Throwable failure) {
         return failure instanceof VirtualMachineError && !(failure instanceof StackOverflowError);
-    }
-
-    /** The context passed with a command. One instance is reused for all commands. */
-    private static final class Context implements CommandContext {
-        private long index;
-        private long term;
-        private long timeMs;
-        private @Nullable RandomGenerator random;
-        private long session;
-        private int machine;
-        private @Nullable CatalogHistory catalogs;
-        private @Nullable WaitLines waiters;
-
-        void moveTo(long next, LogEntry first, CatalogHistory history) {
-            catalogs = history;
-            machine = first.machine();
-            index = next;
-            term = first.term();
-            timeMs = first.timeMs();
-            session = first.session();
-            random = null;
-        }
-
-        @Override
-        public long index() {
-            return index;
-        }
-
-        @Override
-        public long term() {
-            return term;
-        }
-
-        @Override
-        public long timeMs() {
-            return timeMs;
-        }
-
-        @Override
-        public int version() {
-            return Objects.requireNonNull(catalogs).versionAt(machine, index);
-        }
-
-        @Override
-        public long session() {
-            return session;
-        }
-
-        @Override
-        public void wake(String key) {
-            if (waiters != null) {
-                waiters.wake(key);
-            }
-        }
-
-        @Override
-        public void wakeOne(String key) {
-            if (waiters != null) {
-                waiters.wakeOne(key);
-            }
-        }
-
-        @Override
-        public void wakeAll() {
-            if (waiters != null) {
-                waiters.wakeAll();
-            }
-        }
-
-        @Override
-        public RandomGenerator random() {
-            RandomGenerator generator = random;
-            if (generator == null) {
-                generator = Objects.requireNonNull(catalogs).randomAt(machine, index, term);
-                random = generator;
-            }
-            return generator;
-        }
     }
 }
