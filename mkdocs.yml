@@ -16,6 +16,7 @@ nav:
       - guide/log.md
       - guide/state-machines.md
       - guide/application-code.md
+      - guide/upgrading-applications.md
       - guide/on-disk.md
       - guide/rocksdb.md
       - guide/recipes.md

@@ -1,5 +1,6 @@
 package dev.pando;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
@@ -118,6 +119,12 @@ public record Status(
      * members support it; {@link MemberStatus#protocolLevel} shows which ones do not.
      */
     public int nextProtocolLevel() {
+        boolean hasOwnMachine = machines.stream()
+                .flatMap(all -> all.details().stream())
+                .anyMatch(machine -> !machine.kind().startsWith("pando/"));
+        if (hasOwnMachine && members.stream().anyMatch(member -> member.protocolLevel() >= FeatureLevel.MACHINE_VERSIONS)) {
+            return Math.max(protocolLevel, FeatureLevel.MACHINE_VERSIONS);
+        }
         return members.stream()
                 .mapToInt(member -> Math.min(member.protocolLevel(), ProtocolLevel.AUTOMATIC))
                 .reduce(protocolLevel, Math::max);

@@ -3,6 +3,7 @@ package dev.pando.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.MachinesStatus.Versions;
 import dev.pando.Member;
 import dev.pando.Peer;
 import dev.pando.Roster;
@@ -59,7 +60,7 @@ final class StatusJson {
     }
 
     private static ObjectNode machine(Status status, Optional<String> group, MachineStatus machine) {
-        return Json.object()
+        ObjectNode node = Json.object()
                 .put("name", machine.name())
                 .put("kind", machine.kind())
                 .put("state", machine.state())
@@ -69,6 +70,18 @@ final class StatusJson {
                 .put(
                         "skipCommand",
                         machine.remedy().equals("skip") ? skipCommand(status, group, machine.haltedIndex()) : null);
+        addVersions(node, machine.versions());
+        return node;
+    }
+
+    private static void addVersions(ObjectNode machine, Versions versions) {
+        if (!versions.equals(Versions.NONE)) {
+            ObjectNode node = machine.putObject("versions");
+            node.put("supported", versions.supported());
+            node.put("active", versions.active());
+            ArrayNode awaited = node.putArray("awaited");
+            versions.awaited().forEach(member -> awaited.add(member.toString()));
+        }
     }
 
     private static String skipCommand(Status status, Optional<String> group, long index) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.MachinesStatus.Versions;
 import dev.pando.Status;
 import dev.pando.Status.MemberStatus;
 import dev.pando.cli.support.TerminalText;
@@ -30,7 +31,7 @@ final class MachinesReport {
         node.put("trouble", machines.trouble());
         ArrayNode details = node.putArray("details");
         for (MachineStatus machine : machines.details()) {
-            details.addObject()
+            ObjectNode detail = details.addObject()
                     .put("name", machine.name())
                     .put("kind", machine.kind())
                     .put("state", machine.state())
@@ -38,6 +39,7 @@ final class MachinesReport {
                     .put("trouble", machine.trouble())
                     .put("remedy", machine.remedy())
                     .put("skipCommand", machine.remedy().equals("skip") ? command(machine) : null);
+            addVersions(detail, machine.versions());
         }
         return node;
     }
@@ -67,7 +69,7 @@ final class MachinesReport {
                         .formatted(name, TerminalText.escape(machine.trouble()), advice(machine)));
             }
         }
-        return table + System.lineSeparator() + halts;
+        return table + System.lineSeparator() + versions() + halts;
     }
 
     private String advice(MachineStatus machine) {
@@ -87,5 +89,33 @@ final class MachinesReport {
                 .findAny()
                 .orElse("HOST:PORT");
         return "pando " + machine.remedy() + " " + machine.haltedIndex() + (group == null ? "" : " --group " + group) + " --via " + via;
+    }
+
+    private static void addVersions(ObjectNode machine, Versions versions) {
+        if (!versions.equals(Versions.NONE)) {
+            ObjectNode node = machine.putObject("versions");
+            node.put("supported", versions.supported());
+            node.put("active", versions.active());
+            ArrayNode awaited = node.putArray("awaited");
+            versions.awaited().forEach(member -> awaited.add(member.toString()));
+        }
+    }
+
+    /** Returns a paragraph with a line for each state machine that has a version; empty if none has. */
+    private String versions() {
+        StringBuilder lines = new StringBuilder();
+        for (MachineStatus machine : machines.details()) {
+            Versions versions = machine.versions();
+            if (!versions.equals(Versions.NONE)) {
+                List<String> awaited = versions.awaited().stream().map(member -> StatusReport.named(status, member)).toList();
+                lines.append("%s: version %d is active, and %s supports %d%s.%n".formatted(
+                        TerminalText.escape(machine.name()),
+                        versions.active(),
+                        status.self().brief(),
+                        versions.supported(),
+                        awaited.isEmpty() ? "" : "; waiting for " + String.join(", ", awaited)));
+            }
+        }
+        return lines.isEmpty() ? "" : lines + System.lineSeparator();
     }
 }

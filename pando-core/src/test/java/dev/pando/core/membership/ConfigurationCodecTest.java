@@ -30,6 +30,25 @@ class ConfigurationCodecTest {
     }
 
     @Test
+    void versionAndSeedFollowTheKindFromLevel4() {
+        Configuration versioned = RAW.atLevel(4).withMachines(List.of(new CatalogEntry("m", "map", false, 2, -1)));
+        String suffix = "00" + "30".repeat(7) + "32" + "66".repeat(16);
+        String golden = "04" + "0004" + SERVERS + "0001" + "00016d" + "001c" + "6d6170" + suffix + "00";
+
+        assertThat(HEX.formatHex(versioned.encode())).isEqualTo(golden);
+        assertThat(Configuration.decode(HEX.parseHex(golden))).isEqualTo(versioned);
+    }
+
+    @Test
+    void kindThatEndsLikeAVersionIsKept() {
+        for (int level = 3; level <= 4; level++) {
+            Configuration odd = RAW.atLevel(level).withMachines(List.of(new CatalogEntry("m", '\0' + "1".repeat(24), false)));
+
+            assertThat(Configuration.decode(odd.encode())).isEqualTo(odd);
+        }
+    }
+
+    @Test
     void anEmptyCatalogUsesTheThirdFormat() {
         assertThat(HEX.formatHex(WITH_CATALOG.withMachines(List.of()).encode())).isEqualTo("03" + "0002" + SERVERS);
     }

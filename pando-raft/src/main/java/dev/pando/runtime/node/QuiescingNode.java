@@ -46,6 +46,7 @@ final class QuiescingNode implements Replica {
                 && components.memberSession.isIdle()
                 && components.requests.isIdle()
                 && components.configChanges.isIdle()
+                && components.level.isIdle()
                 && components.lifecycle.isIdle()
                 && components.priorityMonitor.isIdle()
                 && components.snapshots.isIdle()

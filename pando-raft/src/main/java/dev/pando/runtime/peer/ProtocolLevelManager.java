@@ -97,6 +97,11 @@ public final class ProtocolLevelManager {
         }
     }
 
+    /** Returns false if a quiescent group must wake, because its fleet now allows a higher level. */
+    public boolean isIdle() {
+        return current < FeatureLevel.MACHINE_CATALOG || !areVersionsDue();
+    }
+
     private boolean areVersionsDue() {
         return current < FeatureLevel.MACHINE_VERSIONS
                 && highest >= FeatureLevel.MACHINE_VERSIONS
