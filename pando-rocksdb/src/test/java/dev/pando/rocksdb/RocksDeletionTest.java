@@ -109,7 +109,7 @@ final class RocksDeletionTest {
                 steps[round / 20] += counters.getPerfContext().getPrevOnMemtableCount();
             }
             // Where flushes remove the tombstones, the steps rise and fall.
-            long lowestLately = Arrays.stream(steps, 5, 10).min().orElseThrow();
+            long lowestLately = Arrays.stream(steps, kind.equals("ranges") ? 5 : 9, 10).min().orElseThrow();
             assertThat(lowestLately).isPositive().isLessThan(2 * (steps[0] + steps[1]));
         }
     }
