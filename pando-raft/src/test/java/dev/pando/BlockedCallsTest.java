@@ -84,7 +84,7 @@ final class BlockedCallsTest {
         try (Member staying = healthy.start(LISTEN);
                 Member leaving = options("").join(LISTEN, staying.self().address())) {
             application.arm("StateMachine.apply", this::blockUntilInterrupted);
-            staying.machine(application.type).submit(1L);
+            CompletableFuture<?> unused = leaving.machine(application.type).submitAsync(1L);
             application.reached.join();
 
             leaving.leave();
