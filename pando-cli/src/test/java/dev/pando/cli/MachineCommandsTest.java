@@ -112,6 +112,23 @@ final class MachineCommandsTest {
     }
 
     @Test
+    void statusShowsTheSupportedAndActiveVersions(@TempDir Path data) {
+        member.close();
+        member = Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(data)
+                .machine(LEDGER.withVersion(2), Echo::new)
+                .start("127.0.0.1:0");
+        via = member.self().address();
+
+        assertThat(cli.run("status", "--via", via)).isZero();
+        assertThat(cli.out()).contains("ledger: version 2 is active, and " + member.self().id().brief() + " supports 2.");
+        assertThat(cli.run("status", "--via", via, "--json")).isZero();
+        assertThat(Json.parse(cli.out()).at("/machines/details/0/versions"))
+                .isEqualTo(Json.parse("{\"supported\": 2, \"active\": 2, \"awaited\": []}"));
+    }
+
+    @Test
     void aCommandForAHaltedStateMachineHasAnUnknownOutcome() {
         assertThat(ErrorReport.of(halt()).exitCode()).isEqualTo(ExitCode.UNKNOWN);
     }

@@ -7,6 +7,7 @@ import dev.pando.Appended;
 import dev.pando.Fleet;
 import dev.pando.HostOptions;
 import dev.pando.Raft;
+import dev.pando.RaftOptions;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.client.hosts.HostRequests;
 import dev.pando.fleet.metadata.Goal;
@@ -33,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -44,11 +46,14 @@ final class FleetScenario extends HostScenario {
 
     /** Adds hosts without starting them. */
     FleetScenario(int count, long seed) {
+        this(count, seed, group -> Raft.options().segmentBytes(16 << 10));
+    }
+
+    FleetScenario(int count, long seed, Function<String, RaftOptions> groups) {
         super(
                 new World(seed),
                 new SimulatedHosts.Options(
-                        Raft.options().electionTimeout(Duration.ofSeconds(1)), LIMITS, group -> Raft.options()
-                                .segmentBytes(16 << 10)));
+                        Raft.options().electionTimeout(Duration.ofSeconds(1)), LIMITS, groups));
         world().setJournalFileBytes(64 << 10);
         IntStream.range(0, count).forEach(number -> hosts.add());
     }

@@ -85,6 +85,13 @@ final class Samples {
         samples.put("Reconfigured-catalog", new Packet.Reconfigured(21, 15, catalog));
         samples.put("SnapshotOffer-catalog", offer(catalog));
         samples.put("Registered", new Packet.Registered(List.of(map, own)));
+        Packet.MachineRef versioned = new Packet.MachineRef(own.name(), own.kind(), 2);
+        samples.put("Registered-versions", new Packet.Registered(List.of(map, versioned)));
+        samples.put(
+                "StatusReply-versions",
+                status(List.of(
+                        new Packet.MachineStatus(map, "running", 0, ""),
+                        new Packet.MachineStatus(versioned, "halted", 9, "it threw", 1, List.of(B)))));
         samples.put("Registered-none", new Packet.Registered(List.of()));
         samples.put(
                 "Checksums",

@@ -1,0 +1,72 @@
+package dev.pando.testkit.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** How the groups of a fleet activate the version of their state machine. */
+@Tag("slow")
+final class FleetVersionsTest {
+    private final FleetScenario fleet = new FleetScenario(4, 1, group -> code());
+
+    /** The version with which replicas start from now on. */
+    private int version;
+
+    private RaftOptions code() {
+        return Raft.options().segmentBytes(16 << 10).machine(LastValue.TYPE.withVersion(version), LastValue::new);
+    }
+
+    /** Creates an idle group on the first three hosts, beside a drained host at this protocol level. */
+    private void start(int level) {
+        fleet.host(3).machine().setHighestLevel(level);
+        for (SimulatedHost host : fleet.hosts()) {
+            host.setPeers(HostScenario.addresses(fleet.hosts()));
+            fleet.restart(host);
+        }
+        fleet.awaitEnrolled(fleet.hosts());
+        fleet.run(FleetScenario.drain(fleet.host(3)));
+        fleet.run(FleetScenario.creation("a"));
+        fleet.awaitSilence("a");
+    }
+
+    private int activeVersion() {
+        return fleet.group("a").configuration().machines().get(0).version();
+    }
+
+    @Test
+    void idleGroupActivatesAVersionWithItsLastHostAndThenRejectsOlderCode() {
+        start(4);
+        version = 1;
+        for (SimulatedHost host : fleet.voters("a")) {
+            assertThat(activeVersion()).isZero();
+            fleet.restart(host);
+            fleet.runFor(5_000);
+            fleet.awaitSilence("a");
+        }
+        assertThat(activeVersion()).isEqualTo(1);
+
+        version = 0;
+        assertThat(fleet.failureOf(fleet.host(3).runtime().join("a", List.of(fleet.host(0).address()))))
+                .hasMessageContaining("version 1 of state machine 'value', but this member supports only version 0");
+    }
+
+    @Test
+    void groupKeepsItsLevelUntilEveryHostOfTheFleetSupportsVersions() {
+        version = 1;
+        start(3);
+        assertThat(fleet.group("a").configuration().level()).isEqualTo(2);
+
+        fleet.host(3).machine().setHighestLevel(4);
+        fleet.restart(fleet.host(3));
+        fleet.eventually(() -> fleet.state().ledger().isPresent(), "the metadata group's upgrade");
+        fleet.runFor(5_000);
+        fleet.await(HostScenario.member(fleet.host(0), "a").machine(LastValue.TYPE).submitAsync(new byte[1]));
+
+        assertThat(activeVersion()).isEqualTo(1);
+        fleet.awaitSilence("a");
+    }
+}
