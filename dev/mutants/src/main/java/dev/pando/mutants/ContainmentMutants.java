@@ -14,8 +14,8 @@ final class ContainmentMutants {
                     "An undecodable command enters the log.",
                     RAFT.edit(
                             "runtime/catalog/CommandValidator",
-                            "int required = requiredLevel(type.commands(), payload);",
-                            "int required = 1;")),
+                            "return checkCommand(type, payload, level, version);",
+                            "return null;")),
             Mutant.of(
                     "kind-is-not-checked",
                     "A client's command for the wrong kind of state machine enters the log.",
@@ -50,8 +50,8 @@ final class ContainmentMutants {
                     "A state machine is told of a deadline that is not due.",
                     RAFT.edit(
                             "runtime/statemachine/HostedMachine",
-                            "if (deadlineMs <= context.timeMs) {",
-                            "if (deadlineMs - 1_000 <= context.timeMs) {")),
+                            "deadlineMs <= context.timeMs() && dueMs(context.index()) <= context.timeMs();",
+                            "dueMs(context.index()) - 1_000 <= context.timeMs();")),
             Mutant.of(
                     "idle-cluster-writes",
                     "The leader records the time in the log although there is no deadline.",

@@ -278,7 +278,9 @@ public final class LogCompactor {
             return false;
         }
         try (SnapshotStore.Writer writer = snapshots.create(state.point())) {
-            resources.loops().snapshotCalls.run(null, "the events of a compaction", () -> SnapshotCodec.write(writer, state.sessions(), events, resources.loops()::checkNotStopped));
+            resources.loops().snapshotCalls.run(null, "the events of a compaction", () -> {
+                SnapshotCodec.write(writer, state.sessions(), events, resources.loops()::checkNotStopped);
+            });
             return writer.finish();
         }
     }
