@@ -225,9 +225,9 @@ final class MembershipMutants {
                     "Recovery writes the single-member configuration before the new cluster id.",
                     RAFT.edit("runtime/bootstrap/LocalRecovery", """
                             directory.save(recoveredIdentity(cluster, lostAddresses));
-                            store.write(List.of(singleMemberWrite(store)));
+                            store.write(List.of(singleMemberWrite(store, cluster)));
                             """, """
-                            store.write(List.of(singleMemberWrite(store)));
+                            store.write(List.of(singleMemberWrite(store, cluster)));
                             directory.save(recoveredIdentity(cluster, lostAddresses));
                             """)),
             Mutant.of(

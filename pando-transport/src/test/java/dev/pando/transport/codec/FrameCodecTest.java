@@ -180,7 +180,7 @@ final class FrameCodecTest {
 
     @Test
     void aTypeThatIsNotKnownIsAnError() {
-        for (int type : List.of(0, 1, 2, 3, 5, 15, 31, 95, 132, 162, 180, 255)) {
+        for (int type : List.of(0, 1, 2, 3, 5, 15, 31, 95, 143, 162, 180, 255)) {
             byte[] content = new byte[100];
             content[8] = (byte) type;
             assertThatThrownBy(() -> FrameCodec.decode(content))
