@@ -1,5 +1,7 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.internal.argument.DirectoryFactory;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
@@ -259,7 +261,9 @@ public final class MemberBootstrap {
             if (environment.watchesDataDirectory()) {
                 watchdog.schedule();
             }
-            CompletableFuture<Void> ready = launch(node, resources, acceptor, identity, intent);
+            CompletableFuture<Void> ready = bootstrapsWithFiles(identity, store)
+? new InitialCheckpoint(node, resources, acceptor, member).bootstrap()
+: launch(node, resources, acceptor, identity, intent);
             ready.thenRun(
                     () -> FailoverRehearsal.schedule(environment.rehearsalThreads(), loops.reader, closed::isDone));
             return new Started(member, ready, watchdog::checkOnce);
@@ -269,7 +273,14 @@ public final class MemberBootstrap {
         }
     }
 
-    private void checkMachines(LogStore store, Path path, boolean isRestored) {
+    private boolean bootstrapsWithFiles(Identity identity, LogStore store) {
+return identity.state() == Identity.State.FOUNDING
+&& store.lastIndex() == 0
+&& DirectoryFactory.isUsedBy(options)
+&& config.highestLevel() >= FeatureLevel.CHECKPOINTS;
+}
+
+private void checkMachines(LogStore store, Path path, boolean isRestored) {
         List<StoredLog.ConfigurationAt> known = store.recoveredLog().configurations();
         Configuration latest = known.isEmpty()
                 ? Configuration.EMPTY

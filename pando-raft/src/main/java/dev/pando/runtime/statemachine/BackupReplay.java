@@ -1,7 +1,6 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.InvalidDataException;
-import dev.pando.MachineContext;
 import dev.pando.RaftOptions;
 import dev.pando.RegisteredMachine;
 import dev.pando.backup.BackupReader;
@@ -50,7 +49,7 @@ public final class BackupReplay {
     private final MachineDirectories directories;
     private final int level;
     private final CallTracker calls = CallTracker.onCallerThread();
-    private final Map<Integer, MachineContext> contexts = new TreeMap<>();
+    private final Map<Integer, StoreContext> contexts = new TreeMap<>();
     private final RaftOptions options;
     private final boolean ignoresRawEntries;
     private final Map<Integer, CatalogEntry> catalog = new TreeMap<>();
@@ -81,7 +80,7 @@ public final class BackupReplay {
     public void run() throws IOException {
         findSkips();
         for (RegisteredMachine<?, ?> spec : options.machines()) {
-            MachineContext context = directories.prepare(spec);
+            StoreContext context = directories.prepare(spec);
             if (context != null) {
                 contexts.put(spec.type().id(), context);
             }

@@ -1,5 +1,8 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.CorruptStoreException;
+import dev.pando.MachineType;
+import dev.pando.internal.Failures;
 import dev.pando.MachineHaltedException;
 import dev.pando.StateMachine;
 import dev.pando.internal.command.CommandOutcome;
@@ -40,7 +43,9 @@ record Halt(
         RAW_ENTRY,
         /** The state machine has no state to read: it could not be created, or could not restore the snapshot. */
         NO_STATE,
-        /** The state machine's results differ from those of the voters. */
+        /** The state machine's store is corrupt, and {@link StoreRepair} will rebuild it. */
+CORRUPT,
+/** The state machine's results differ from those of the voters. */
         DIVERGED,
         /** The entry is a request to skip a command whose effect is already in this member's snapshot. */
         LATE_SKIP
@@ -52,7 +57,11 @@ record Halt(
 
     /** Returns the halt of a state machine that has just thrown at an entry. */
     static Halt afterFailure(HostedMachine<?, ?> machine, long index, Throwable cause) {
-        Reason reason = Reason.ENTRY;
+        CorruptStoreException corruption = machine.corruption();
+if (corruption != null) {
+return corrupt(machine.type(), index, corruption);
+}
+Reason reason = Reason.ENTRY;
         String task = "apply entry ";
         if (machine.hasDeadlineFailed()) {
             reason = Reason.DEADLINE;
@@ -67,7 +76,14 @@ record Halt(
         return new Halt(machine.id(), name, index, reason, message, cause, machine.deadlineMs());
     }
 
-    /** Returns a new exception, so that each caller can add its own stack trace. */
+    static Halt corrupt(MachineType<?, ?> type, long index, CorruptStoreException cause) {
+String message = "State machine " + type.name() + " is halted on this member, because its store is corrupt: "
++ Failures.sentence(Failures.messageOf(cause))
++ " The member rebuilds the store by itself, and no command is lost. Check the member's disk.";
+return new Halt(type.id(), type.name(), Math.max(1, index), Reason.CORRUPT, message, cause);
+}
+
+/** Returns a new exception, so that each caller can add its own stack trace. */
     MachineHaltedException exception() {
         return cause == null
                 ? new MachineHaltedException(message, index)
@@ -86,7 +102,7 @@ record Halt(
 
     /** Returns the first index that the state machine must not apply; 0 if it has no usable state. */
     long stopIndex() {
-        return reason == Reason.NO_STATE || awaitsSnapshot() ? 0 : index;
+        return reason == Reason.NO_STATE || reason == Reason.CORRUPT || awaitsSnapshot() ? 0 : index;
     }
 
     /** Returns the lowest index of a snapshot that ends the halt. A diverged member may have its own at the halt. */
@@ -103,7 +119,7 @@ record Halt(
         return switch (reason) {
             case ENTRY, RAW_ENTRY -> Remedy.SKIP;
             case DEADLINE -> Remedy.POSTPONE_DEADLINE;
-            case DIVERGED -> Remedy.AWAIT_SNAPSHOT;
+            case DIVERGED, CORRUPT -> Remedy.AWAIT_SNAPSHOT;
             case LATE_SKIP -> Remedy.AWAIT_SNAPSHOT_OR_SKIP;
             case NO_STATE -> Remedy.RESTART;
         };

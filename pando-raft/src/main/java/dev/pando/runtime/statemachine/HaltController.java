@@ -120,7 +120,11 @@ public final class HaltController {
         return recordings > 0;
     }
 
-    /** Ends the halts that match, and returns them. */
+    void reportRepair(String detail) {
+node.loop().execute(() -> monitor.repaired(detail));
+}
+
+/** Ends the halts that match, and returns them. */
     List<Halt> end(Predicate<Halt> which) {
         List<Halt> ended = halts.stream().filter(which).toList();
         if (!ended.isEmpty()) {

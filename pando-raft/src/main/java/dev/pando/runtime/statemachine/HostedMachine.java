@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.CorruptStoreException;
 import dev.pando.ClosedException;
 import dev.pando.Codec;
 import dev.pando.CommandRejectedException;
@@ -37,7 +38,7 @@ final class HostedMachine<C, R> {
     private final MachineType<C, R> type;
     private final int id;
     private final StateMachine<C, R> machine;
-    private final @Nullable Path directory;
+    private final @Nullable StoreContext store;
     private final CallTracker calls;
     private final EntryContext context = new EntryContext();
     private final InstanceRecord record;
@@ -72,9 +73,9 @@ final class HostedMachine<C, R> {
 
     private @Nullable Throwable batchFailure;
 
-    private HostedMachine(MachineType<C, R> type, StateMachine<C, R> machine, @Nullable Path directory, CallTracker calls) {
+    private HostedMachine(MachineType<C, R> type, StateMachine<C, R> machine, @Nullable StoreContext store, CallTracker calls) {
         this.calls = calls;
-        this.directory = directory;
+        this.store = store;
         this.type = type;
         this.id = type.id();
         this.machine = machine;
@@ -85,13 +86,13 @@ final class HostedMachine<C, R> {
 
     /** @param context null unless the state machine is registered with a directory */
     @SuppressWarnings("unchecked") // a registered factory has the types of its state machine
-    static <C, R> HostedMachine<C, R> create(RegisteredMachine<C, R> spec, @Nullable MachineContext context, CallTracker calls) {
+    static <C, R> HostedMachine<C, R> create(RegisteredMachine<C, R> spec, @Nullable StoreContext context, CallTracker calls) {
         StateMachine<C, R> machine = calls.call(spec.type().name(), MachineCall.FACTORY, () -> Failures.callApplication(() -> context == null
                 ? spec.factory().get()
                 : ((DirectoryFactory<C, R>) spec.factory()).function().apply(context)));
         Objects.requireNonNull(machine, "The factory of " + spec.type() + " returned null instead of a state machine.");
         HostedMachine<C, R> hosted =
-                new HostedMachine<>(spec.type(), machine, context == null ? null : context.directory(), calls);
+                new HostedMachine<>(spec.type(), machine, context, calls);
         try {
             if (context == null && machine instanceof FileStateMachine) {
                 throw new IllegalArgumentException(
@@ -103,24 +104,56 @@ final class HostedMachine<C, R> {
             }
             return hosted;
         } catch (RuntimeException | Error e) {
-            try {
-                hosted.close();
-            } catch (Exception | Error another) {
-                Failures.report(another, e::addSuppressed);
-            }
-            throw e;
-        }
-    }
+            hosted.closeAfter(e);
+throw e;
+}
+}
+
+/** Closes an instance that cannot be put into service. */
+void closeAfter(Throwable failure) {
+try {
+close();
+} catch (Exception | Error another) {
+Failures.report(another, failure::addSuppressed);
+}
+}
 
     /** Calls the application's code on behalf of this state machine. Calls do not nest. */
     <T extends @Nullable Object, E extends Exception> T call(MachineCall call, CallTracker.Code<T, E> code) throws E {
-        return calls.call(type.name(), call, code);
+        try {
+T result = calls.call(type.name(), call, code);
+checkStore();
+return result;
+} catch (Throwable thrown) {
+throw Failures.rethrowContained(explain(thrown));
+}
     }
 
     /** Like {@link #call}, without a result. */
     <E extends Exception> void run(MachineCall call, CallTracker.Action<E> action) throws E {
-        calls.run(type.name(), call, action);
-    }
+        call(call, () -> {
+action.run();
+return true;
+});
+}
+
+/** Returns the corruption that the store has found, or null. Called by any thread, like the next two methods. */
+@Nullable CorruptStoreException corruption() {
+return store == null ? null : store.corruption();
+}
+
+/** Keeps a result from being used if the state machine may have computed it from corrupt data. */
+void checkStore() {
+CorruptStoreException corruption = corruption();
+if (corruption != null) {
+throw corruption;
+}
+}
+
+/** See {@link StoreContext#explain}. */
+Throwable explain(Throwable failure) {
+return store == null ? failure : store.explain(failure);
+}
 
     /** Calls a hook on which no result depends, so that any failure counts as an empty result. */
     <T> Optional<T> callOptional(MachineCall call, CallTracker.Code<Optional<T>, RuntimeException> hook) {
@@ -160,25 +193,23 @@ final class HostedMachine<C, R> {
     }
 
     @Nullable Path directory() {
-        return directory;
-    }
+        return store == null ? null : store.directory(); }
 
     boolean takesCheckpointsAt(int level) {
         return level >= FeatureLevel.CHECKPOINTS && machine instanceof FileStateMachine;
     }
 
     boolean holdsResources() {
-        return directory != null || machine instanceof AutoCloseable;
+        return store != null || machine instanceof AutoCloseable;
     }
 
     void close() throws Exception {
         try {
             if (machine instanceof AutoCloseable closeable) {
-                run(MachineCall.CLOSE, closeable::close);
+                calls.run(type.name(), MachineCall.CLOSE, closeable::close);
             }
         } finally {
-            if (directory != null) {
-                LocalFiles.delete(directory);
+            if (store != null) { LocalFiles.delete(store.directory());
             }
         }
     }
@@ -221,9 +252,8 @@ final class HostedMachine<C, R> {
             if (calls.wasInterrupted()) { // the state machine may have returned another result than on other members
                 throw new ClosedException("The command was interrupted, because the member has stopped.");
             }
-            return outcome;
-        } catch (Throwable thrown) {
-            throw Failures.rethrowContained(thrown);
+            checkStore();
+return outcome; } catch (Throwable thrown) { throw Failures.rethrowContained(explain(thrown));
         } finally {
             calls.exit();
         }
@@ -313,7 +343,7 @@ final class HostedMachine<C, R> {
 
     /** @param isCheckpoint whether the state is in files, which the factory has already opened, and not in the stream */
     void restore(InputStream in, boolean isCheckpoint) throws IOException {
-        if (needsReset && directory != null) {
+        if (needsReset && store != null) {
             return; // the instance was closed, and its files are gone
         }
         record.markUsed();
@@ -322,7 +352,7 @@ final class HostedMachine<C, R> {
         if (!isCheckpoint) {
             run(MachineCall.RESTORE, () -> machine.restore(in));
             changes++;
-        } else if (directory == null) {
+        } else if (store == null) {
             throw new IllegalStateException(
                     "The snapshot holds a checkpoint of files. Register the state machine with machineInDirectory(), as on the member that took it.");
         }
@@ -378,7 +408,12 @@ final class HostedMachine<C, R> {
         return changes;
     }
 
-    boolean hasState() {
+    /** Makes snapshots include the state that the factory has created. */
+void keepInitialState() {
+hasState = true;
+}
+
+boolean hasState() {
         return hasState;
     }
 

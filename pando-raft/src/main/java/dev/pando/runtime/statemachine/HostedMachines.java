@@ -175,9 +175,9 @@ final class HostedMachines {
         for (int i = 0; i < all.size(); i++) { // allocates no iterator
             HostedMachine<?, ?> machine = all.get(i);
             Throwable failure = machine.endBatch();
-            if (failure == null) {
-                continue;
-            }
+            if (failure == null || machine.corruption() != null) {
+continue; // StoreRepair handles corruption
+}
             if (halts.of(machine.id()) == null) {
                 haltWithoutState(
                         machine.id(),
@@ -185,10 +185,8 @@ final class HostedMachines {
                                 + ". No command is lost. Remove the cause, and restart the member.",
                         failure);
             }
-            remove(machine.id());
-            replayFrom.remove(machine.id());
-            publishInstances();
-            HostedMachine.rethrowFatal(failure);
+            drop(machine.id());
+HostedMachine.rethrowFatal(failure);
         }
         lifecycle.closeUnused();
     }
@@ -377,11 +375,16 @@ final class HostedMachines {
 
     /** Drops a state machine's instance, whose state may be partly changed. {@link #recover} rebuilds it. */
     void discard(int id) {
-        remove(id);
-        replayFrom.remove(id);
-        discarded.add(id);
-        publishInstances();
-    }
+drop(id);
+discarded.add(id);
+}
+
+/** Drops the instance of a halted state machine, without a successor. */
+void drop(int id) {
+remove(id);
+replayFrom.remove(id);
+publishInstances();
+}
 
     boolean isDiscarded(int id) {
         return discarded.contains(id);

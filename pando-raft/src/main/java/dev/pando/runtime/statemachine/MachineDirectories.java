@@ -21,7 +21,7 @@ public final class MachineDirectories {
     /** Null until a state machine needs a directory. */
     private @Nullable Path root;
 
-    private record Context(Path directory, Optional<String> group) implements MachineContext {}
+    
 
     public MachineDirectories(Environment environment, Path dataDirectory) {
         this.environment = environment;
@@ -36,7 +36,7 @@ public final class MachineDirectories {
     }
 
     /** Returns a context with an empty directory, or null if the state machine needs none. */
-    @Nullable MachineContext prepare(RegisteredMachine<?, ?> spec) throws IOException {
+    @Nullable StoreContext prepare(RegisteredMachine<?, ?> spec) throws IOException {
         if (!(spec.factory() instanceof DirectoryFactory)) {
             return null;
         }
@@ -47,7 +47,7 @@ public final class MachineDirectories {
         }
         String name = spec.type().name().replaceAll("[^A-Za-z0-9_-]", "_");
         Path directory = parent.resolve("%.40s-%08x".formatted(name, spec.type().id()));
-        return new Context(LocalFiles.makeEmpty(directory), Optional.ofNullable(environment.groupName()));
+        return new StoreContext(LocalFiles.makeEmpty(directory), Optional.ofNullable(environment.groupName()));
     }
 
     static Path checkpointOf(Path directory) {

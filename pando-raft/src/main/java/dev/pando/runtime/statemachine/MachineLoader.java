@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.CorruptStoreException;
 import dev.pando.InvalidDataException;
 import dev.pando.MachineType;
 import dev.pando.RegisteredMachine;
@@ -44,7 +45,11 @@ final class MachineLoader {
             return machines.lifecycle().create(spec, reader == null ? null : reader.checkpoints());
         } catch (RuntimeException | Error e) {
             HostedMachine.rethrowFatal(e);
-            if (machines.state() != null
+if (e instanceof CorruptStoreException corruption && spec.hasDirectory()) {
+halts.add(Halt.corrupt(spec.type(), snapshotIndex + 1, corruption));
+return null;
+}
+if (machines.state() != null
                     || machines.isStopped()
                     || reader == null
                     || !(spec.factory() instanceof DirectoryFactory)

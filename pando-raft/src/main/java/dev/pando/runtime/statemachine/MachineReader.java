@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.CorruptStoreException;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.ClosedException;
@@ -311,11 +312,21 @@ public final class MachineReader {
                     succeed(target, value, calls);
                 }
             } catch (Throwable thrown) { // a query changes nothing, so even an Error is only its outcome
-                queryFailed(QueryFailures.ofQuery(machine.type(), thrown));
+                failed(machine, thrown);
             }
         }
 
-        private @Nullable Object runHere(HostedMachine<?, ?> machine, QueryTarget<?, ?> target) {
+        /** Corruption is no fault of the query, so the caller may try another member. */
+private void failed(HostedMachine<?, ?> machine, Throwable thrown) {
+CorruptStoreException corruption = machine.corruption();
+if (corruption == null) {
+queryFailed(QueryFailures.ofQuery(machine.type(), thrown));
+} else {
+notRun(Halt.corrupt(machine.type(), waiters.highestApplied(), corruption).exception());
+}
+}
+
+private @Nullable Object runHere(HostedMachine<?, ?> machine, QueryTarget<?, ?> target) {
             running = result;
             try {
                 return machine.call(MachineCall.QUERY, () -> target.run(query.query(), isEncoded));
@@ -349,7 +360,7 @@ public final class MachineReader {
                             }
                         } catch (Throwable thrown) {
                             if (!use.isCancelled()) {
-                                queryFailed(QueryFailures.ofQuery(machine.type(), thrown));
+                                failed(machine, thrown);
                             }
                         }
                     },

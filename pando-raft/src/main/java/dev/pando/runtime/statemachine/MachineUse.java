@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.internal.Failures;
 import dev.pando.NotDoneException;
 import dev.pando.internal.call.CallTracker;
 import java.util.concurrent.Callable;
@@ -27,11 +28,15 @@ final class MachineUse {
     /** Runs the application's code unless the use is cancelled. A cancellation interrupts that code, and no other. */
     <T extends @Nullable Object> T call(CallTracker calls, MachineCall call, Callable<T> code) throws Exception {
         try {
-            return calls.call(machine.type().name(), call, () -> {
-                begin(calls);
-                return code.call();
-            });
-        } finally {
+            T result = calls.call(machine.type().name(), call, () -> {
+begin(calls);
+return code.call();
+});
+machine.checkStore();
+return result;
+} catch (Throwable thrown) {
+throw Failures.rethrowContained(machine.explain(thrown));
+} finally {
             check(); // an interrupted scan may have returned a partial result
         }
     }

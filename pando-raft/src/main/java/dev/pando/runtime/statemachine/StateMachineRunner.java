@@ -72,12 +72,13 @@ public final class StateMachineRunner
     private final SnapshotScheduler snapshots;
     private final EntryApplier applier;
     private final SkipApplier skips;
+private final StoreRepair storeRepair;
 
     /** Supplies the entries to apply. It is separate from the listeners' dispatcher to avoid a thread hop. */
     private final EntryDispatcher dispatcher;
 
     private EntryDispatcher.@Nullable Feed feed;
-    private List<Halt> verifiedHalts = List.of();
+    
 
     /** Whether a state machine is being restored, or is replaying entries that the others have applied. */
     private volatile boolean isRestoring = true;
@@ -112,7 +113,8 @@ public final class StateMachineRunner
                 node, resources, compactor, machines, halts, indexWaiters, snapshotCopier, this::isReplaying);
         this.divergences = new DivergenceHalts(resources, machines, halts, snapshots, this::recover);
         this.skipTargets = new SkipTargets(machines.skips(), halts, snapshots, indexWaiters, this::progress);
-        this.skips = new SkipApplier(resources, machines, halts, snapshots);
+        this.storeRepair = new StoreRepair(resources, machines, halts, snapshots, corruption, this::recover);
+this.skips = new SkipApplier(resources, machines, halts, snapshots);
         this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots);
         this.dispatcher = new EntryDispatcher(
                 loop,
@@ -130,7 +132,7 @@ public final class StateMachineRunner
     public void begin() {
         loop.execute(() -> {
             machines.memory().open();
-            machines.lifecycle().start();
+            machines.lifecycle().start(storeRepair::onCorruption);
             recover();
         });
         snapshots.scheduleCheck();
@@ -365,29 +367,14 @@ public final class StateMachineRunner
         });
     }
 
-    /** A corrupt file may be the cause of a new halt, and the scrubber could take hours to reach it. */
-    private void verifyFilesAfterHalt() {
-        if (halts.isEmpty() || halts.all().equals(verifiedHalts)) {
-            return;
-        }
-        verifiedHalts = halts.all();
-        if (DirectoryFactory.isUsedBy(node.config().options())) {
-            resources.loops().snapshots.execute(() -> {
-                try (FileSnapshotReader current =
-                        FileSnapshotStore.of(resources.store()).open()) {
-                    if (current != null) {
-                        current.checkpoints().verify(resources.loops()::checkNotStopped);
-                    }
-                } catch (IOException e) {
-                    corruption.found(e, CorruptionListener.NO_RETRY);
-                } catch (ClosedException e) {
-                    // The member has stopped.
-                }
-            });
-        }
-    }
+    /** Makes snapshots include the files that the factories wrote. Returns whether there are any. Runs on their loop. */
+public boolean keepInitialFiles() {
+List<Integer> ids = machines.lifecycle().initialFiles().keep();
+machines.used().addAll(ids);
+return !ids.isEmpty();
+}
 
-    /** Restores the state machines that need it from the current snapshot, and feeds them the log after it. */
+/** Restores the state machines that need it from the current snapshot, and feeds them the log after it. */
     private void recover() {
         if (machines.isStopped()) {
             return;
@@ -467,7 +454,8 @@ public final class StateMachineRunner
      */
     private void progressed(AppliedState state) {
         machines.endBatch();
-        verifyFilesAfterHalt();
+        storeRepair.check(state.index());
+machines.lifecycle().initialFiles().warnIfUsed();
         machines.all().forEach(HostedMachine::publishUsage);
         indexWaiters.setHighestApplied(state.index()); // before any caller is notified
         isRestoring = !machines.isCaughtUp();

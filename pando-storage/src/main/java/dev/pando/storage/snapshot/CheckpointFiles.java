@@ -143,7 +143,14 @@ final class CheckpointFiles {
         verified.add(item.id());
     }
 
-    private synchronized void markCorrupt(Item item, CorruptLogException corruption) {
+    synchronized void condemn(SnapshotStore.Snapshot snapshot, CorruptLogException corruption) {
+if (snapshot.equals(current.get())) {
+current.markCorrupt(snapshot);
+sharedCorruption = corruption;
+}
+}
+
+private synchronized void markCorrupt(Item item, CorruptLogException corruption) {
         verified.remove(item.id());
         if (isCurrent(item)) {
             current.markCorrupt(Objects.requireNonNull(current.get()));

@@ -1,5 +1,7 @@
 package dev.pando.storage.snapshot;
 
+import dev.pando.Snapshot;
+import java.io.Writer;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
@@ -160,7 +162,14 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         return directory.files.sharedCorruption();
     }
 
-    CheckpointFiles files() {
+    /** Treats a snapshot's checkpoint files as corrupt although their checksums match. Returns the error to report. */
+public CorruptLogException condemn(Snapshot snapshot, String what) {
+CorruptLogException corruption = new CorruptLogException(directory.pathOf(snapshot), 0, 0, what);
+directory.files.condemn(snapshot, corruption);
+return corruption;
+}
+
+CheckpointFiles files() {
         return directory.files;
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.storage.snapshot;
 
+import java.nio.file.NoSuchFileException;
 import dev.pando.storage.Disk;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -75,7 +76,26 @@ public final class LocalFiles {
         }
     }
 
-    static long modifiedNanos(Path file) throws IOException {
+    /** Returns whether a tree has a file that is not empty. A running store may delete files meanwhile. */
+public static boolean hasContent(Path path) throws IOException {
+try {
+if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+return Files.size(path) > 0;
+}
+try (Stream<Path> children = Files.list(path)) {
+for (Path child : children.toList()) {
+if (hasContent(child)) {
+return true;
+}
+}
+}
+return false;
+} catch (NoSuchFileException e) {
+return false;
+}
+}
+
+static long modifiedNanos(Path file) throws IOException {
         return Files.getLastModifiedTime(file).to(TimeUnit.NANOSECONDS);
     }
 }

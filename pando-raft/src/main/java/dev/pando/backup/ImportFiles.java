@@ -1,0 +1,110 @@
+package dev.pando.backup;
+
+import java.nio.file.FileAlreadyExistsException;
+import java.util.Collection;
+import dev.pando.core.membership.ClusterId;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeMap;
+import java.nio.file.attribute.FileTime;
+import java.util.Objects;
+import dev.pando.core.SnapshotPoint;
+import java.util.Map;
+import java.nio.file.NoSuchFileException;
+import dev.pando.storage.snapshot.LocalFiles;
+import java.util.stream.Stream;
+import java.nio.file.Files;
+import java.io.InputStream;
+import java.io.IOException;
+import java.io.FileOutputStream;
+import java.io.BufferedOutputStream;
+import java.nio.file.FileVisitOption;
+
+/** The files of one database import: a working directory beside the backup, and the backup itself. Not thread-safe. */
+public final class ImportFiles implements AutoCloseable {
+    private final Path backup;
+    private final Path work;
+
+    /** What shows that a file has changed. */
+    private record Stamp(long bytes, FileTime modified) {}
+
+    /** @throws FileAlreadyExistsException if the backup exists */
+    public ImportFiles(Path backup, Collection<Path> databases) throws IOException {
+        this.backup = backup.toAbsolutePath().normalize();
+        for (Path database : databases) {
+            checkSource(database);
+        }
+        if (Files.exists(backup)) {
+            throw new FileAlreadyExistsException(backup.toString(), null, "The backup needs a new file name.");
+        }
+        Path parent = Objects.requireNonNull(this.backup.getParent());
+        if (!Files.isDirectory(parent)) {
+            Files.createDirectories(parent);
+        }
+        this.work = Files.createTempDirectory(parent, "pando-import-");
+    }
+
+    private void checkSource(Path database) throws IOException {
+        if (!Files.exists(database)) {
+            throw new NoSuchFileException(database.toString(), null, "The database to import does not exist.");
+        }
+        if (!Files.isDirectory(database)) {
+            throw new IllegalArgumentException(database + " is a file. Give the directory that holds the database's files.");
+        }
+        if (backup.startsWith(database.toAbsolutePath().normalize())) {
+            throw new IllegalArgumentException("Write the backup outside the database's directory, " + database + ".");
+        }
+    }
+
+    /** Creates an empty directory that lasts until the import ends. */
+    public Path newDirectory(String name) throws IOException {
+        return LocalFiles.makeEmpty(work.resolve(name));
+    }
+
+    /** Copies a database into an empty directory. Returns the relative paths of its files. */
+    public static Set<Path> copy(Path database, Path target) throws IOException {
+        Map<Path, Stamp> before = stamps(database);
+        for (Path name : before.keySet()) {
+            Path copy = target.resolve(name);
+            Files.createDirectories(Objects.requireNonNull(copy.getParent()));
+            try (InputStream in = Files.newInputStream(database.resolve(name))) {
+                Files.copy(in, copy); // the copy must be writable, even if the original is not
+            }
+        }
+        if (!stamps(database).equals(before)) {
+            throw new IOException(database + " changed while it was being copied. Close the database, and retry.");
+        }
+        return before.keySet();
+    }
+
+    /** Returns the relative paths of the files in a tree. */
+    public static Set<Path> namesIn(Path directory) throws IOException {
+        return stamps(directory).keySet();
+    }
+
+    private static Map<Path, Stamp> stamps(Path directory) throws IOException {
+        Map<Path, Stamp> stamps = new TreeMap<>();
+        try (Stream<Path> tree = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
+            for (Path file : tree.filter(Files::isRegularFile).toList()) {
+                stamps.put(directory.relativize(file), new Stamp(Files.size(file), Files.getLastModifiedTime(file)));
+            }
+        }
+        return stamps;
+    }
+
+    /** Writes a backup of a snapshot. The file appears only once it is complete. Returns its size. */
+    public long writeBackup(ClusterId cluster, SnapshotPoint point, InputStream content) throws IOException {
+        Path unfinished = work.resolve("backup");
+        try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
+            new BackupWriter(new BufferedOutputStream(out), cluster, point, content).finish();
+            out.getFD().sync();
+        }
+        Files.move(unfinished, backup);
+        return Files.size(backup);
+    }
+
+    @Override
+    public void close() throws IOException {
+        LocalFiles.delete(work);
+    }
+}

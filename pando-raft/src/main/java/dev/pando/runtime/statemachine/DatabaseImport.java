@@ -1,0 +1,157 @@
+package dev.pando.runtime.statemachine;
+
+import java.security.SecureRandom;
+import dev.pando.MachineType;
+import dev.pando.storage.snapshot.FileSnapshotWriter;
+import dev.pando.RaftOptions;
+import dev.pando.InvalidDataException;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Configuration;
+import java.io.IOException;
+import dev.pando.Backup;
+import java.util.Collections;
+import java.util.Set;
+import dev.pando.internal.call.CallTracker;
+import dev.pando.runtime.snapshot.SnapshotCodec;
+import java.util.Comparator;
+import dev.pando.RegisteredMachine;
+import dev.pando.internal.evolution.CommandRandom;
+import dev.pando.core.SnapshotPoint;
+import dev.pando.internal.Failures;
+import java.util.ArrayList;
+import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.core.membership.CatalogEntry;
+import dev.pando.storage.LogOptions;
+import java.util.Objects;
+import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.snapshot.AppliedState;
+import dev.pando.core.feature.FeatureLevel;
+import java.util.Optional;
+import dev.pando.core.membership.ClusterId;
+import java.nio.file.Path;
+import dev.pando.storage.snapshot.FileSnapshotReader;
+import java.util.Map;
+import dev.pando.storage.FileDisk;
+import dev.pando.core.membership.Server;
+import dev.pando.core.StoredLog;
+import java.util.List;
+import dev.pando.backup.ImportFiles;
+
+/**
+ * Turns existing databases into a backup whose snapshot holds a checkpoint of each. A cluster that is restored from it
+ * has no log before that snapshot, so every member and later backup receives the data. Runs on the caller's thread.
+ */
+public final class DatabaseImport {
+    /** A snapshot needs a configuration. The restore replaces this member, whose address is never valid. */
+    private static final String NO_ADDRESS = "import.invalid:1";
+
+    private final RaftOptions options;
+    private final SecureRandom random = new SecureRandom();
+    private final ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
+    private final CallTracker calls = CallTracker.onCallerThread();
+    private final List<Source> sources = new ArrayList<>();
+    private final int level;
+
+    private record Source(RegisteredMachine<?, ?> spec, Path directory) {}
+
+    /** See {@link RaftOptions#importDatabases}. */
+    public DatabaseImport(RaftOptions options, Map<? extends MachineType<?, ?>, Path> databases) {
+        this.options = options;
+        this.level = Math.min(options.maxProtocolLevel(), FeatureLevel.MACHINE_VERSIONS);
+        if (databases.isEmpty()) {
+            throw new IllegalArgumentException("Give at least one database to import.");
+        }
+        if (level < FeatureLevel.CHECKPOINTS) {
+            throw new IllegalStateException("An import needs protocol level 3. Raise or unset maxProtocolLevel.");
+        }
+        databases.forEach((type, directory) -> sources.add(new Source(registered(type), directory)));
+        sources.sort(Comparator.comparingInt(source -> source.spec().type().id()));
+    }
+
+    private RegisteredMachine<?, ?> registered(MachineType<?, ?> type) {
+        return options.machines().stream()
+                .filter(spec -> spec.type().name().equals(type.name()) && spec.hasDirectory())
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "Register state " + type + " with machineInDirectory() before you import its database."));
+    }
+
+    public Backup writeTo(Path backup) throws IOException {
+        SnapshotPoint point = firstPoint();
+        List<Path> databases = sources.stream().map(Source::directory).toList();
+        try (ImportFiles files = new ImportFiles(backup, databases);
+                FileSnapshotStore store = FileSnapshotStore.find(
+                        new FileDisk(), files.newDirectory("group"), NodeConfig.GROUP, LogOptions.defaults())) {
+            writeSnapshot(store, point, files);
+            try (FileSnapshotReader snapshot = Objects.requireNonNull(store.open())) {
+                long bytes = files.writeBackup(cluster, point, SnapshotCodec.stream(snapshot.asArchive()));
+                return new Backup(cluster, point.index(), point.term(), bytes, point.index());
+            }
+        }
+    }
+
+    private SnapshotPoint firstPoint() {
+        Server placeholder = new Server(new MemberId(random.nextLong(), random.nextLong()), NO_ADDRESS);
+        List<CatalogEntry> catalog =
+                options.machines().stream().map(spec -> catalogEntry(spec.type())).toList();
+        Configuration configuration = Configuration.of(placeholder).atLevel(level).withMachines(catalog);
+        return new SnapshotPoint(1, 1, 0, new StoredLog.ConfigurationAt(1, configuration), List.of());
+    }
+
+    private CatalogEntry catalogEntry(MachineType<?, ?> type) {
+        return level < FeatureLevel.MACHINE_VERSIONS
+                ? new CatalogEntry(type.name(), type.kind(), false)
+                : new CatalogEntry(type.name(), type.kind(), false, type.version(), CommandRandom.seedOf(cluster));
+    }
+
+    private void writeSnapshot(FileSnapshotStore store, SnapshotPoint point, ImportFiles files) throws IOException {
+        try (FileSnapshotWriter writer = store.create(point, true)) {
+            SnapshotCodec.MachineOutput output = new SnapshotCodec.MachineOutput(
+                    writer, AppliedState.beginning().sessions(), List.of(), 1 + sources.size(), () -> {});
+            output.write(SkipRegistry.TYPE.name(), new SkipRegistry().view());
+            for (Source source : sources) {
+                add(source, files.newDirectory("store-" + source.spec().type().id()), writer);
+                output.write(source.spec().type().name(), out -> {});
+            }
+            output.flush();
+            writer.finish();
+        }
+    }
+
+    private void add(Source source, Path directory, FileSnapshotWriter writer) throws IOException {
+        Set<Path> copied = ImportFiles.copy(source.directory(), directory);
+        try {
+            HostedMachine<?, ?> machine =
+                    HostedMachine.create(source.spec(), new StoreContext(directory, Optional.empty()), calls);
+            try {
+                checkpoint(machine, copied, writer);
+            } catch (IOException | RuntimeException | Error e) {
+                machine.closeAfter(e);
+                throw e;
+            }
+            machine.close();
+        } catch (IOException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new InvalidDataException(
+                    source.directory() + " cannot be imported into state " + source.spec().type() + ": " + Failures.messageOf(e), e);
+        }
+    }
+
+    private void checkpoint(HostedMachine<?, ?> machine, Set<Path> copied, FileSnapshotWriter writer) throws IOException {
+        if (!machine.takesCheckpointsAt(level)) {
+            throw new IllegalArgumentException("The state machine does not implement FileStateMachine.");
+        }
+        boolean hasData = InitialFiles.hasData(machine).orElse(false);
+        PendingCheckpoint checkpoint = new PendingCheckpoint(new MachineUse(machine), calls);
+        checkpoint.begin();
+        checkpoint.writeTo(writer, () -> {});
+
+        // A store that does not find its files creates an empty database beside them.
+        Set<Path> kept = ImportFiles.namesIn(MachineDirectories.checkpointOf(Objects.requireNonNull(machine.directory())));
+        if (!hasData && Collections.disjoint(copied, kept)) {
+            throw new IllegalArgumentException("The store has used none of the files there. It expects files such as "
+                    + kept.stream().limit(3).toList() + ".");
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package dev.pando.runtime.statemachine;
+
+import java.util.ArrayList;
+import dev.pando.FileStateMachine;
+import java.util.Objects;
+import java.io.IOException;
+import dev.pando.InvalidDataException;
+import java.util.Optional;
+import dev.pando.internal.Failures;
+import dev.pando.storage.snapshot.LocalFiles;
+import java.util.List;
+import dev.pando.runtime.env.MemberLogger;
+/**
+ * Handles the data that a factory puts into an empty directory. That data is not in the log, so other members may lack
+ * it. Runs on the state machine loop.
+ */
+final class InitialFiles {
+    private static final String REMEDY = " To start from an existing database, use RaftOptions.importDatabases()."
+            + " If the factory creates the same data on every member, return false from hasInitialState().";
+
+    private final MemberLogger log;
+
+    /** The instances whose factories have written files, which may hold data or only a schema. */
+    private final List<HostedMachine<?, ?>> unexplained = new ArrayList<>();
+
+    InitialFiles(MemberLogger log) {
+        this.log = log;
+    }
+
+    static Optional<Boolean> hasData(HostedMachine<?, ?> machine) {
+        if (!(machine.machine() instanceof FileStateMachine<?, ?> store)) {
+            return Optional.empty();
+        }
+        return Objects.requireNonNull(
+                machine.call(MachineCall.HAS_INITIAL_STATE, () -> Failures.callApplication(store::hasInitialState)),
+                "hasInitialState() returned null.");
+    }
+
+    /** Checks an instance whose factory received an empty directory, and closes it if the check fails. */
+    void check(HostedMachine<?, ?> machine) throws IOException {
+        if (machine.needsReset()) {
+            return; // a used instance is halted for that reason
+        }
+        try {
+            Optional<Boolean> hasData = hasData(machine);
+            if (hasData.orElse(false)) {
+                throw new InvalidDataException("The factory of state " + machine.type()
+                        + " has put data into its empty directory. Other members and backups would lack that data."
+                        + REMEDY);
+            }
+            if (hasData.isEmpty() && LocalFiles.hasContent(Objects.requireNonNull(machine.directory()))) {
+                unexplained.add(machine);
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            machine.closeAfter(e);
+            throw e;
+        }
+    }
+
+    /** Makes the files part of the next snapshot. Returns the ids of the state machines that have any. */
+    List<Integer> keep() {
+        List<Integer> ids = unexplained.stream().map(HostedMachine::id).toList();
+        unexplained.forEach(HostedMachine::keepInitialState);
+        unexplained.clear();
+        return ids;
+    }
+
+    /** Warns once about each instance that has begun to use its files, instead of receiving a checkpoint. */
+    void warnIfUsed() {
+        for (int i = unexplained.size() - 1; i >= 0; i--) {
+            HostedMachine<?, ?> machine = unexplained.get(i);
+            if (machine.hasState()) {
+                unexplained.remove(i);
+                log.warn(
+                        "The factory of state {} has written files to its empty directory. If they hold data, other"
+                                + " members and backups lack it.{}",
+                        machine.type(),
+                        REMEDY);
+            }
+        }
+    }
+
+    void forget(HostedMachine<?, ?> machine) {
+        unexplained.remove(machine);
+    }
+}

@@ -1,0 +1,68 @@
+package dev.pando.runtime.statemachine;
+
+import org.jspecify.annotations.Nullable;
+import java.nio.file.Path;
+import dev.pando.CorruptStoreException;
+import dev.pando.MachineContext;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+/** The directory of one state machine instance, and the corruption that its store has found there. Thread-safe. */
+final class StoreContext implements MachineContext {
+    /** Bounds the search for a cause, because causes may form a cycle. */
+    private static final int MAX_CAUSES = 32;
+
+    private final Path directory;
+    private final Optional<String> group;
+    private final CompletableFuture<CorruptStoreException> corruption = new CompletableFuture<>();
+
+    StoreContext(Path directory, Optional<String> group) {
+        this.directory = directory;
+        this.group = group;
+    }
+
+    /** Returns the corruption that has caused a failure, or null if it has another cause. */
+    static @Nullable CorruptStoreException corruptionIn(@Nullable Throwable failure) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+            if (cause instanceof CorruptStoreException found) {
+                return found;
+            }
+            cause = cause.getCause();
+        }
+        return null;
+    }
+
+    @Override
+    public Path directory() {
+        return directory;
+    }
+
+    @Override
+    public Optional<String> group() {
+        return group;
+    }
+
+    @Override
+    public void reportCorruption(CorruptStoreException found) {
+        corruption.complete(Objects.requireNonNull(found, "corruption"));
+    }
+
+    /** Records the corruption behind a failure. Returns the first corruption so far, and without any the failure. */
+    Throwable explain(Throwable failure) {
+        CorruptStoreException cause = corruptionIn(failure);
+        if (cause != null) {
+            reportCorruption(cause);
+        }
+        return corruption.isDone() && !HostedMachine.isFatal(failure) ? corruption.join() : failure;
+    }
+
+    @Nullable CorruptStoreException corruption() {
+        return corruption.isDone() ? corruption.join() : null;
+    }
+
+    /** Runs a task once, on the thread that reports the corruption. */
+    void whenCorrupt(Runnable task) {
+        CompletableFuture<?> unused = corruption.thenRun(task);
+    }
+}

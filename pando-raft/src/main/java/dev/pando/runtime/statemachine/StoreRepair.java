@@ -1,0 +1,162 @@
+package dev.pando.runtime.statemachine;
+
+import dev.pando.internal.argument.DirectoryFactory;
+import dev.pando.runtime.context.NodeResources;
+import java.io.IOException;
+import dev.pando.storage.SnapshotStore;
+import dev.pando.CorruptStoreException;
+import dev.pando.Snapshot;
+import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.ClosedException;
+import java.util.TreeMap;
+import dev.pando.internal.loop.EventLoop;
+import java.util.Optional;
+import dev.pando.storage.snapshot.FileSnapshotReader;
+import dev.pando.runtime.context.CorruptionListener;
+import java.util.Map;
+import java.util.List;
+/**
+ * Rebuilds the state machines whose stores are corrupt. Runs on the state machine loop.
+ *
+ * <p>A corrupt file that is newer than the checkpoint disappears with its instance, and the log restores its content.
+ * A corrupt file in the checkpoint needs another member's snapshot. Pando's checksums miss such a file if it was
+ * already corrupt when the checkpoint adopted it, so a checkpoint that leads to corruption twice is replaced too.
+ */
+final class StoreRepair {
+    /** The repairs that start without a delay: one from the member's own checkpoint, and one from a copy. */
+    private static final int IMMEDIATE_REPAIRS = 2;
+
+    private final NodeResources resources;
+    private final EventLoop loop;
+    private final FileSnapshotStore store;
+    private final HostedMachines machines;
+    private final HaltController halts;
+    private final SnapshotScheduler snapshots;
+    private final CorruptionListener corruption;
+    private final Runnable recover;
+    private final RepairBackoff backoff = new RepairBackoff();
+
+    /** For each state machine that was repaired, the snapshot from which it was last rebuilt. */
+    private final Map<Integer, Optional<SnapshotStore.Snapshot>> rebuiltFrom = new TreeMap<>();
+
+    private List<Halt> seenHalts = List.of();
+    private int repairs;
+    private boolean isRebuilding;
+
+    /** @param recover rebuilds the discarded state machines, and publishes the halts */
+    StoreRepair(NodeResources resources, HostedMachines machines, HaltController halts, SnapshotScheduler snapshots,
+            CorruptionListener corruption, Runnable recover) {
+        this.resources = resources;
+        this.loop = resources.loops().machines;
+        this.store = FileSnapshotStore.of(resources.store());
+        this.machines = machines;
+        this.halts = halts;
+        this.snapshots = snapshots;
+        this.corruption = corruption;
+        this.recover = recover;
+    }
+
+    /** Called by any thread when a store has found corruption. */
+    void onCorruption() {
+        loop.execute(() -> {
+            if (machines.all().stream().anyMatch(machine -> machine.corruption() != null)) {
+                recover.run();
+            }
+        });
+    }
+
+    /** Called after each batch, before its results are released. */
+    void check(long appliedIndex) {
+        haltCorrupt(appliedIndex);
+        List<Halt> current = halts.all();
+        if (!current.equals(seenHalts)) {
+            List<Halt> added = new ArrayList<>(current);
+            added.removeAll(seenHalts);
+            seenHalts = current;
+            added.forEach(this::investigate);
+        }
+        if (isRebuilding && machines.isCaughtUp() && halts.isEmpty()) {
+            isRebuilding = false;
+            halts.reportRepair("Rebuilt the corrupt store.");
+            loop.execute(() -> snapshots.request(appliedIndex)); // a checkpoint makes the store verify its files
+        }
+    }
+
+    private void haltCorrupt(long appliedIndex) {
+        List<HostedMachine<?, ?>> all = machines.all();
+        for (int i = 0; i < all.size(); i++) { // allocates no iterator
+            HostedMachine<?, ?> machine = all.get(i);
+            CorruptStoreException found = machine.corruption();
+            if (found != null) {
+                halts.add(Halt.corrupt(machine.type(), appliedIndex + 1, found));
+                machines.drop(machine.id());
+            }
+        }
+    }
+
+    /** A corrupt file may be the cause of any halt, and the scrubber could take hours to reach it. */
+    private void investigate(Halt halt) {
+        if (halt.reason() == Halt.Reason.CORRUPT) {
+            isRebuilding = true;
+            repairs++;
+            long delayNanos = repairs <= IMMEDIATE_REPAIRS ? 0 : backoff.nextDelayNanos(loop.nanoTime());
+            loop.schedule(delayNanos, () -> repair(halt));
+        } else if (DirectoryFactory.isUsedBy(resources.config().options())) {
+            resources.loops().snapshots.execute(() -> verifyCheckpoints(halt, null));
+        }
+    }
+
+    private void repair(Halt halt) {
+        if (!isCurrent(halt)) {
+            return;
+        }
+        SnapshotStore.Snapshot suspect =
+                rebuiltFrom.getOrDefault(halt.machine(), Optional.empty()).orElse(null);
+        resources.loops().snapshots.execute(() -> {
+            verifyCheckpoints(halt, suspect);
+            loop.execute(() -> rebuildOnceIntact(halt));
+        });
+    }
+
+    /**
+     * Starts the snapshot's repair if it is corrupt. Runs on the snapshot loop.
+     *
+     * @param suspect a snapshot from which the halted state machine has been rebuilt unsuccessfully
+     */
+    private void verifyCheckpoints(Halt halt, SnapshotStore.@Nullable Snapshot suspect) {
+        try (FileSnapshotReader current = store.open()) {
+            if (current == null) {
+                return;
+            }
+            current.checkpoints().verify(resources.loops()::checkNotStopped);
+            if (current.snapshot().equals(suspect) && current.checkpoints().hasCheckpointOf(halt.machine())) {
+                throw store.condemn(current.snapshot(), "the store of state machine " + halt.name() + " finds corruption in its checkpoint.");
+            }
+        } catch (IOException e) {
+            corruption.found(e, CorruptionListener.NO_RETRY);
+        } catch (ClosedException e) {
+            // The member has stopped.
+        }
+    }
+
+    private void rebuildOnceIntact(Halt halt) {
+        if (!isCurrent(halt)) {
+            return;
+        }
+        if (store.isDamaged()) {
+            loop.schedule(resources.config().electionTimeoutNanos(), () -> rebuildOnceIntact(halt));
+            return;
+        }
+        rebuiltFrom.put(halt.machine(), Optional.ofNullable(store.current()));
+        halts.end(halt::equals);
+        seenHalts = seenHalts.stream().filter(other -> !other.equals(halt)).toList();
+        machines.discard(halt.machine());
+        recover.run();
+    }
+
+    private boolean isCurrent(Halt halt) {
+        return !machines.isStopped() && halt.equals(halts.of(halt.machine()));
+    }
+}
