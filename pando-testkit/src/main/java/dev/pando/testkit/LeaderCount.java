@@ -10,7 +10,12 @@ import org.jspecify.annotations.Nullable;
 final class LeaderCount implements Observer {
     private static final int TERMS_AT_LEAST = 15;
 
-    private long lastTerm;
+    private long highestTerm;
+
+/** How often the highest term has risen. A restarted member skips terms, so the term itself is no count. */
+private int elections;
+
+private long lastTerm;
     private @Nullable MemberHistory last;
     private int leaders;
 
@@ -31,10 +36,10 @@ final class LeaderCount implements Observer {
      */
     void check(int faults) {
         int most = TERMS_AT_LEAST + faults * 3 / 2;
-        if (lastTerm > most) {
+        if (elections > most) {
             throw new Violation(
                     "StableLeadership",
-                    "too many elections: after " + faults + " faults the term is " + lastTerm + ", above the limit of "
+                    "too many elections: after " + faults + " faults there were " + elections + ", above the limit of "
                             + most);
         }
     }
@@ -44,7 +49,11 @@ final class LeaderCount implements Observer {
         for (Message message : ready.messages()) {
             preVotes += message instanceof Message.VoteRequest request && request.pre() ? 1 : 0;
         }
-        if (member.leads() && member.core().term() > lastTerm) {
+        if (member.core().term() > highestTerm) {
+highestTerm = member.core().term();
+elections++;
+}
+if (member.leads() && member.core().term() > lastTerm) {
             lastTerm = member.core().term();
             leaders += member == last ? 0 : 1;
             last = member;
