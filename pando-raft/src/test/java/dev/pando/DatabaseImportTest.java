@@ -4,11 +4,11 @@ import java.util.Map;
 import java.nio.file.FileAlreadyExistsException;
 import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.pando.testsupport.RealClock;
 import org.junit.jupiter.params.ParameterizedTest;
 import java.nio.file.Path;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,7 +17,7 @@ import java.util.Optional;
 import static dev.pando.SumFile.TYPE;
 
 /** State that no command has created reaches every member and backup, or is rejected. */
-@RealClock
+@Tag("real-clock")
 final class DatabaseImportTest {
     private static final String LISTEN = "127.0.0.1:0";
 

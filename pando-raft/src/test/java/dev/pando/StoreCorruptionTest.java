@@ -3,8 +3,8 @@ package dev.pando;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.pando.testsupport.RealClock;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.nio.file.Files;
@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static dev.pando.SumFile.TYPE;
 
 /** Whichever call finds corruption in a store, the member rebuilds the store and loses no command. */
-@RealClock
+@Tag("real-clock")
 final class StoreCorruptionTest {
     private static final String LISTEN = "127.0.0.1:0";
 

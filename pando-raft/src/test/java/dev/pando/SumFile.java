@@ -1,5 +1,6 @@
 package dev.pando;
 
+import dev.pando.testsupport.RealClock;
 import java.util.Set;
 import java.nio.file.Path;
 import java.io.IOException;
@@ -20,7 +21,7 @@ class SumFile implements FileStateMachine<Long, Long> {
     }
 
     static RaftOptions options(Path directory, Function<MachineContext, SumFile> factory) {
-        return Raft.options().dataDir(directory).segmentBytes(64 << 10).machineInDirectory(TYPE, factory);
+        return Raft.options().dataDir(directory).segmentBytes(64 << 10).electionTimeout(RealClock.ELECTION_TIMEOUT).machineInDirectory(TYPE, factory);
     }
 
     long load() {
