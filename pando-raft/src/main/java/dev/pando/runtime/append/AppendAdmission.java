@@ -97,7 +97,7 @@ final class AppendAdmission {
             reject.accept(rejection(append, invalid("The session belongs to another member or client."), 0));
         } else if (isRenewal(append)) {
             renew(append, session, reject);
-        } else if (alone != null) { // the session was restored from a backup
+        } else if (alone != null && !mayBlockSkip(session)) { // the session may be restored from a backup
             reject.accept(rejection(append, alone, 0));
         } else {
             admit(append, session, reject);
@@ -112,6 +112,11 @@ final class AppendAdmission {
     static @Nullable Session sessionOf(Append append, SessionTable table) {
         Session known = table.get(append.session());
         return known != null && known.openedIndex() == append.opened() ? known : null;
+    }
+
+    /** A member sends a skip after its commands, so these must fail instead of waiting for the halt to end. */
+    private boolean mayBlockSkip(Session session) {
+        return session.owner() != null && validator.isHalted();
     }
 
     static boolean isRenewal(Append append) {
@@ -161,7 +166,10 @@ final class AppendAdmission {
         if (fresh.isEmpty()) {
             return;
         }
-        Refusal unusable = validator.checkMachine(append.machine(), append.target(), session.owner());
+        boolean isHeldBack = append.machine() != OperatorEntries.MACHINE && seedGate.obstacle() != null;
+        Refusal unusable = isHeldBack
+                ? invalid(SeedWriteGate.HALTED)
+                : validator.checkMachine(append.machine(), append.target(), session.owner());
         for (int i = 0; append.machine() == OperatorEntries.MACHINE && unusable == null && i < fresh.size(); i++) {
             unusable = validator.skipCheck().check(ByteBuffer.wrap(fresh.get(i)));
         }

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * on the node's event loop.
  */
 public final class SeedWriteGate {
+    /** Why a member's command fails, instead of waiting, while the only voter is halted. */
+    public static final String HALTED = "The cluster accepts writes once a second of its peers has joined, but a state"
+            + " machine is halted on its only voter. End the halt first.";
+
     private final NodeContext node;
     private final IdentityStore identity;
 

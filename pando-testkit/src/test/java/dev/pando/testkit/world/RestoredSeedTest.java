@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.ClientSession;
 import dev.pando.Entry;
+import dev.pando.NotDoneException;
 import dev.pando.RaftOptions;
 import dev.pando.backup.BackupReader;
 import dev.pando.backup.BackupWriter;
@@ -117,6 +118,20 @@ final class RestoredSeedTest {
         restartSeed();
 
         assertThat(cluster.await(SumMachine.on(seed).submitAsync(1L))).isEqualTo(2L);
+    }
+
+    @Test
+    void commandThatWaitsOnAHaltedSeedFailsAndDoesNotBlockTheSkip() {
+        cluster.appendUnchecked(SumMachine.TYPE.id(), new byte[1]);
+        CompletableFuture<Long> command = SumMachine.on(seed).submitAsync(1L);
+        cluster.runFor(1_000);
+
+        cluster.await(member(seed).skipAsync(JournalMachine.status(seed).haltedIndex()));
+
+        assertThat(cluster.failureOf(command))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("End the halt first");
+        assertWaitsForSecondVoter(SumMachine.on(seed).submitAsync(1L));
     }
 
     @Test
