@@ -95,6 +95,12 @@ public final class ClusterHealth {
         return stuck() == null ? OK : STUCK;
     }
 
+    /** Returns whether this member is due to replace a wrong state by the leader's snapshot. */
+    public boolean isRepairing() {
+        MachineHealth own = machines.get();
+        return own != null && own.neededSnapshotIndex() != 0;
+    }
+
     /** Returns whether this member is halted at an entry that its leader has passed without a skip. */
     public boolean isHaltedUnlikeLeader() {
         MachineHealth.Progress own = progress();

@@ -117,14 +117,17 @@ public final class MembershipLifecycle {
         procedure.start();
     }
 
-    /** The leader promotes no unhealthy learner. A full disk, or a halt on all members, may end before the timeout. */
+    /** The leader promotes no unhealthy learner. A full disk, a halt on all members or a repair may end in time. */
     private void checkJoiningHealth() {
         Readiness problem = health.problem();
         joinProblem = problem == null
                 ? ""
                 : " Only a healthy member can become a voter. " + Failures.sentence(problem.reason())
                         + " Fix that first.";
-        if (problem != null && node.configuration().isLearner(node.self()) && health.isHaltedUnlikeLeader()) {
+        if (problem != null
+                && node.configuration().isLearner(node.self())
+                && health.isHaltedUnlikeLeader()
+                && !health.isRepairing()) {
             resources.voting().completeExceptionally(new JoinException("The join has failed." + joinProblem));
         }
     }

@@ -1,0 +1,36 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.read;
+import static dev.pando.testkit.world.JournalMachine.submit;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class DivergedJoinerTest extends BuildsScenario {
+
+    /** The log fits one segment, so a new member replays it. */
+    DivergedJoinerTest() {
+        super(options -> Build.USUAL.apply(options).segmentBytes(4 << 20));
+    }
+
+    @Test
+    void repeatedJoinWithAFixWaitsForTheRepair() {
+        cluster.await(submit(first, A, "1"));
+        write(2);
+        SimulatedMachine joiner = startJoining(Build.DIVERGES, false);
+        assertThat(cluster.await(joinFailure)).hasMessageContaining("has diverged");
+        joiner.kill();
+        joiner.tune(Build.USUAL);
+
+        joiner.start(MemberBootstrap.Intent.JOIN, List.of(first.address()));
+        cluster.runUntil(() -> joiner.isReady() || joiner.hasFailedToJoin(), 20_000, "the end of the join");
+
+        assertThat(joiner.isReady()).isTrue();
+        assertThat(member(first).roster().voters()).hasSize(4);
+        assertThat(cluster.await(read(joiner, A))).isEqualTo("1");
+    }
+}
