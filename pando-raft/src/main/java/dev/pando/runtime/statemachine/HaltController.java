@@ -107,6 +107,11 @@ public final class HaltController {
                 .orElse(0);
     }
 
+    /** Returns whether a snapshot ends a halt now. A copy during the back-off only compacts the log. */
+    boolean isRepairedBy(Halt halt, long snapshotIndex) {
+        return halt.awaitsSnapshot() && halt.minSnapshotIndex() <= snapshotIndex && neededSnapshotIndex() != 0;
+    }
+
     void beginRecording() {
         recordings++;
     }

@@ -98,7 +98,7 @@ final class HostedMachines {
                 .toList()
                 .forEach(this::discard);
         halts.all().stream()
-                .filter(halt -> halt.awaitsSnapshot() && halt.minSnapshotIndex() <= covered)
+                .filter(halt -> halts.isRepairedBy(halt, covered))
                 .forEach(halt -> discard(halt.machine()));
         discardIfFilesWereRepaired();
         if (state != null && covered <= state.index() && discarded.isEmpty()) {

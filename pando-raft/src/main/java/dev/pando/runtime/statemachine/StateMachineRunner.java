@@ -262,7 +262,8 @@ this.skips = new SkipApplier(resources, machines, halts, snapshots);
 
     @Override
     public long neededSnapshotIndex() {
-        return halts.neededSnapshotIndex();
+        long index = halts.neededSnapshotIndex();
+        return index == 0 ? 0 : Math.max(index, snapshots.coveredIndex() + 1);
     }
 
     @Override

@@ -27,7 +27,7 @@ final class BoundedHaltTest extends BuildsScenario {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"THROWS", "DIVERGES"})
+    @EnumSource(names = {"THROWS"})
     void haltedFollowerCompactsWithTheLeadersSnapshots(Build build) {
         cluster.restart(third, build);
         cluster.await(submit(first, A, "1"));

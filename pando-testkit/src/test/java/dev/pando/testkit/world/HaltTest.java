@@ -220,8 +220,12 @@ final class HaltTest {
         makeThirdACorrectedReadReplica();
         long firstIndex = poison();
         cluster.failureOf(submit(first, A, "@")); // not a number, so it halts every version
+        cluster.runFor(3_000);
+        cluster.cutOff(third, List.of(first, second));
+        cluster.runFor(3_000);
         cluster.await(member(first).skipAsync(firstIndex));
-        cluster.runFor(500);
+        cluster.network().healAll();
+        cluster.runFor(5_000);
         assertThat(status(third).haltedIndex()).isEqualTo(status(first).haltedIndex());
 
         cluster.await(member(first).skipAsync(status(first).haltedIndex()));

@@ -84,7 +84,8 @@ final class WrongSnapshotTest extends BuildsScenario {
 
         cluster.await(submit(first, A, "1"));
         awaitHalt();
-        cluster.runFor(15_000);
+        write(2); // the member compacts its log with copies
+        cluster.runFor(13_000);
 
         assertThat(states(third)).containsExactly("a halted", "b running");
         awaitRepair(10_000);
