@@ -72,6 +72,9 @@ public final class DivergenceDetector {
     // Used on the state machine loop.
     private final Map<String, MachineComparison> machines = new TreeMap<>();
 
+    /** Read on the node's loop. */
+    private volatile boolean wasOutvoted;
+
     /** Counts up from the process's random id, so that no two instances on a member share an id. */
     private long lastInstance;
 
@@ -142,6 +145,11 @@ public final class DivergenceDetector {
     /** Returns the members whose results differ from this member's without a majority against them. */
     public Set<MemberId> contradicting() {
         return contradicting;
+    }
+
+    /** Returns whether this member's results have been wrong since it started. A repair leaves the cause in place. */
+    public boolean wasOutvoted() {
+        return wasOutvoted;
     }
 
     /** Starts a round now or at the next tick, because a promotion may be waiting for it. */
@@ -308,6 +316,7 @@ public final class DivergenceDetector {
         Mismatch wrong = machine.outvoted(
                 configuration, input.isOverdue() && !hasSupport && !configuration.isVoter(node.self()));
         if (wrong != null) {
+            wasOutvoted = true;
             instances.diverged(machine.own(), Divergence.describeOwn(machine.own().machine(), wrong));
         }
         return hasSupport;

@@ -54,7 +54,7 @@ public final class LeaderPriorityMonitor {
 
     private long backoffNanos;
 
-    /** @param isUnfit whether a member lacks a state machine in use; it then ranks below every priority */
+    /** @param isUnfit whether a member lacks a state machine in use, or has diverged; it then ranks below every priority */
     public LeaderPriorityMonitor(
             NodeContext node, PeerConnections peers, ClusterHealth health, Predicate<MemberId> isUnfit) {
         this.health = health;

@@ -194,7 +194,7 @@ public final class NodeComponents {
                 node.core()::durableIndex,
                 pipeline::applied,
                 repairCoordinator::found);
-        priorityMonitor = new LeaderPriorityMonitor(node, peers, health, catalog::lacksUsedMachine);
+        priorityMonitor = new LeaderPriorityMonitor(node, peers, health, this::isUnfitToLead);
         stalledLeader = new StalledLeaderMonitor(node);
         memberSession = new MemberSession(
                 loops.node,
@@ -262,6 +262,11 @@ public final class NodeComponents {
 
     private int connectionLevel(MemberId member) {
         return peers.level(member);
+    }
+
+    /** A repaired member may replace an unhealthy leader, but its priority does not count until it restarts. */
+    private boolean isUnfitToLead(MemberId member) {
+        return catalog.lacksUsedMachine(member) || (health.isHealthy() && StateRepair.wasOutvoted(poller.of(member)));
     }
 
     private void copySnapshot(long minIndex) {

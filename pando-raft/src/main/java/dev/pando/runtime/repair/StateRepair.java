@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateRepair {
     private static final String NEEDED_SNAPSHOT = "health.neededSnapshot";
     private static final String WRONG_STATE = "health.wrongState";
+    private static final String OUTVOTED = "health.outvoted";
     private static final String DISPUTED = "health.disputed";
 
     /** Limits the attempts of a leader whose snapshots fail. */
@@ -49,6 +50,9 @@ public final class StateRepair {
         if (machines.isSnapshotWrong()) {
             metrics.put(WRONG_STATE, 1L);
         }
+        if (divergence.wasOutvoted()) {
+            metrics.put(OUTVOTED, 1L);
+        }
         if (node.isLeader() && isDisputed()) {
             metrics.put(DISPUTED, 1L);
         }
@@ -73,6 +77,11 @@ public final class StateRepair {
     /** Returns whether this member may copy the leader's snapshot. */
     public boolean mayCopy() {
         return !machines.isSnapshotWrong() || metric(poller.ofLeader(), DISPUTED) == 0;
+    }
+
+    /** Returns whether the sender of a status has diverged since it started, and so is likely to diverge again. */
+    public static boolean wasOutvoted(Packet.@Nullable StatusReply status) {
+        return metric(status, OUTVOTED) != 0;
     }
 
     private boolean isDisputed() {

@@ -69,7 +69,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"THROWS", "CANNOT_RESTORE"})
+    @EnumSource(names = {"THROWS", "DIVERGES", "CANNOT_RESTORE"})
     void unhealthyMemberWinsTheElectionIfItMustAndThenTransfersOnce(Build build) {
         deploy(third, options -> build.apply(options).priority(9));
         long before = term();
