@@ -19,6 +19,7 @@ nav:
       - guide/upgrading-applications.md
       - guide/on-disk.md
       - guide/rocksdb.md
+      - guide/import.md
       - guide/recipes.md
       - guide/coming-from.md
       - guide/cluster.md

@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static dev.pando.SumFile.TYPE;
 
 /** Whichever call finds corruption in a store, the member rebuilds the store and loses no command. */
+@Tag("slow")
 @Tag("real-clock")
 final class StoreCorruptionTest {
     private static final String LISTEN = "127.0.0.1:0";

@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.core.membership.ProtocolLevel;
 import java.security.SecureRandom;
 import dev.pando.MachineType;
 import dev.pando.storage.snapshot.FileSnapshotWriter;
@@ -57,7 +58,8 @@ public final class DatabaseImport {
     /** See {@link RaftOptions#importDatabases}. */
     public DatabaseImport(RaftOptions options, Map<? extends MachineType<?, ?>, Path> databases) {
         this.options = options;
-        this.level = Math.min(options.maxProtocolLevel(), FeatureLevel.MACHINE_VERSIONS);
+        int limit = options.maxProtocolLevel() == 0 ? ProtocolLevel.HIGHEST : options.maxProtocolLevel();
+this.level = Math.min(limit, FeatureLevel.MACHINE_VERSIONS);
         if (databases.isEmpty()) {
             throw new IllegalArgumentException("Give at least one database to import.");
         }

@@ -1,5 +1,6 @@
 package dev.pando.testkit.workload;
 
+import java.util.function.BooleanSupplier;
 import dev.pando.Consistency;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.core.entry.EntryKind;
@@ -125,8 +126,9 @@ final class HealthRules implements Observer {
                 TRANSFER_NANOS,
                 "a leader with " + kind + " to halt and to transfer its leadership");
         long endNanos = world.nowNanos() + STABLE_NANOS;
-        waiter.await(() -> cluster.leader() == leader || world.nowNanos() >= endNanos, TRANSFER_NANOS, "time to pass");
-        if (cluster.leader() == leader) {
+        BooleanSupplier isHalted = () -> !MachineOperator.haltedOn(member).isEmpty(); // a divergence repairs itself
+waiter.await(() -> cluster.leader() == leader || !isHalted.getAsBoolean() || world.nowNanos() >= endNanos, TRANSFER_NANOS, "time to pass");
+if (cluster.leader() == leader && isHalted.getAsBoolean()) {
             throw violation(leader + " is unhealthy, but has become the leader again");
         }
         reached.reached(Situation.UNHEALTHY_LEADER_REPLACED);

@@ -1,0 +1,120 @@
+package dev.pando.rocksdb;
+
+import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.pando.MachineContext;
+import org.junit.jupiter.api.Tag;
+import dev.pando.MemberEvent;
+import dev.pando.Codec;
+import org.junit.jupiter.api.Test;
+import dev.pando.MachineHaltedException;
+import java.util.List;
+import dev.pando.CommandContext;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import java.util.concurrent.CountDownLatch;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.Map;
+import java.nio.file.Files;
+import dev.pando.RaftOptions;
+import dev.pando.testsupport.RealClock;
+import dev.pando.Member;
+import dev.pando.Raft;
+import java.io.IOException;
+import dev.pando.MachineType;
+import dev.pando.QueryType;
+import static dev.pando.rocksdb.Scripted.key;
+import org.rocksdb.RocksDB;
+import java.io.RandomAccessFile;
+
+/** Import and repair, with real members. */
+@Tag("slow")
+@Tag("real-clock")
+final class RocksClusterTest {
+    private static final String LISTEN = "127.0.0.1:0";
+    private static final MachineType<Long, Long> TYPE = new MachineType<>("keys", Codec.longs(), Codec.longs());
+    private static final QueryType<Long, Long> COUNT = new QueryType<>(Codec.longs(), Codec.longs());
+
+    @TempDir
+    Path dir;
+
+    private static final class Keys extends RocksStateMachine<Long, Long, Long, Long> {
+        Keys(MachineContext context) {
+            super(context, COUNT);
+        }
+
+        @Override
+        protected Long apply(CommandContext context, Long number, RocksBatch batch) {
+            batch.put(key(number.intValue()), new byte[0]);
+            return number;
+        }
+
+        @Override
+        protected Long read(Long unused, RocksReader reader) {
+            return reader.scan(null, null).count();
+        }
+    }
+
+    private RaftOptions options(String name) {
+        return Raft.options().dataDir(dir.resolve(name)).segmentBytes(256 << 10)
+                .electionTimeout(RealClock.ELECTION_TIMEOUT).machineInDirectory(TYPE, Keys::new);
+    }
+
+    private Member startFromImport() throws Exception {
+        Path old = dir.resolve("old");
+        try (RocksDB database = RocksDB.open(old.toString())) {
+            for (int i = 0; i < 10_000; i++) {
+                database.put(key(i), key(i));
+            }
+        }
+        options("first").importDatabases(Map.of(TYPE, old), dir.resolve("backup"));
+        return options("first").restore(LISTEN, dir.resolve("backup"));
+    }
+
+    private static long count(Member member) {
+        return member.machine(TYPE).queries(COUNT).read(0L);
+    }
+
+    @Test
+    void importedKeysReachAMemberThatJoins() throws Exception {
+        try (Member first = startFromImport();
+                Member second = options("second").join(LISTEN, first.self().address())) {
+            first.machine(TYPE).submit(10_000L);
+
+            assertThat(List.of(count(first), count(second))).containsOnly(10_001L);
+        }
+    }
+
+    @Test
+    void tableThatAQueryFindsCorruptIsCopiedFromAnotherMember() throws Exception {
+        try (Member first = startFromImport();
+                Member second = options("second").join(LISTEN, first.self().address())) {
+            CountDownLatch rebuilt = new CountDownLatch(1);
+            second.onEvent(event -> {
+                if (event.kind() == MemberEvent.Kind.MENDED && event.detail().contains("store")) {
+                    rebuilt.countDown();
+                }
+            });
+            second.machine(TYPE).submit(10_000L);
+            flipBitInATable(dir.resolve("second"));
+
+            assertThatThrownBy(() -> count(second)).isInstanceOf(MachineHaltedException.class);
+            rebuilt.await();
+
+            assertThat(count(second)).isEqualTo(10_001);
+        }
+    }
+
+    private static void flipBitInATable(Path dataDirectory) throws IOException {
+        try (Stream<Path> files = Files.walk(dataDirectory.resolve("state-machines"))) {
+            Path table = files.filter(file -> file.toString().endsWith(".sst")).findFirst().orElseThrow();
+            try (RandomAccessFile data = new RandomAccessFile(table.toFile(), "rw")) {
+                long offset = data.length() / 2;
+                data.seek(offset);
+                int old = data.read();
+                data.seek(offset);
+                data.write(old ^ 1);
+            }
+        }
+    }
+}
