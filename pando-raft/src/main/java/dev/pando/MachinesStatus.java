@@ -46,7 +46,14 @@ public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble
      *     skipped command. A member of a version before 0.4 has {@code skip} for every halt
      * @since 0.2
      */
-    public record MachineStatus(String name, String kind, String state, long haltedIndex, String trouble, Versions versions, String remedy) {
+    public record MachineStatus(
+            String name,
+            String kind,
+            String state,
+            long haltedIndex,
+            String trouble,
+            Versions versions,
+            String remedy) {
         /** Creates the status of a state machine that declares no version. */
         public MachineStatus(String name, String kind, String state, long haltedIndex, String trouble) {
             this(name, kind, state, haltedIndex, trouble, Versions.NONE, haltedIndex == 0 ? "" : "skip");

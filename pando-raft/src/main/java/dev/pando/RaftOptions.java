@@ -1,7 +1,5 @@
 package dev.pando;
 
-import java.io.IOException;
-import java.util.Map;
 import static dev.pando.OptionValues.require;
 
 import dev.pando.core.entry.LogEntry;
@@ -15,17 +13,19 @@ import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.bootstrap.PeerLauncher;
 import dev.pando.runtime.host.LocalHost;
+import dev.pando.runtime.statemachine.DatabaseImport;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
 import dev.pando.transport.Address;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
-import dev.pando.runtime.statemachine.DatabaseImport;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -204,23 +204,23 @@ public final class RaftOptions {
     }
 
     /**
- * Converts existing databases into a backup, from which {@link #restore} or any other restore creates a cluster.
- * Each state machine's factory opens a copy of its database, and takes a checkpoint. The originals stay unchanged.
- *
- * @param databases the directory of a closed database, for each state machine that has one. Register these state
- *     machines with {@link #machineInDirectory} first
- * @param backup a new file, which appears only if the import succeeds. The copies are made beside it
- * @throws InvalidDataException if a store cannot open its database, finds corruption, or uses none of the files
- * @throws IOException if the backup exists or cannot be written, or a database cannot be read or changes meanwhile
- * @since 0.4
- */
-public Backup importDatabases(Map<? extends MachineType<?, ?>, Path> databases, Path backup) throws IOException {
-Objects.requireNonNull(databases, "databases");
-Objects.requireNonNull(backup, "backup");
-return new DatabaseImport(this, databases).writeTo(backup);
-}
+     * Converts existing databases into a backup, from which {@link #restore} or any other restore creates a cluster.
+     * Each state machine's factory opens a copy of its database, and takes a checkpoint. The originals stay unchanged.
+     *
+     * @param databases the directory of a closed database, for each state machine that has one. Register these state
+     *     machines with {@link #machineInDirectory} first
+     * @param backup a new file, which appears only if the import succeeds. The copies are made beside it
+     * @throws InvalidDataException if a store cannot open its database, finds corruption, or uses none of the files
+     * @throws IOException if the backup exists or cannot be written, or a database cannot be read or changes meanwhile
+     * @since 0.4
+     */
+    public Backup importDatabases(Map<? extends MachineType<?, ?>, Path> databases, Path backup) throws IOException {
+        Objects.requireNonNull(databases, "databases");
+        Objects.requireNonNull(backup, "backup");
+        return new DatabaseImport(this, databases).writeTo(backup);
+    }
 
-/**
+    /**
      * Opens a stopped member's data in order to create a new cluster from it, after the other members are permanently
      * lost.
      *

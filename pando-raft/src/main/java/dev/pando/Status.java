@@ -122,7 +122,8 @@ public record Status(
         boolean hasOwnMachine = machines.stream()
                 .flatMap(all -> all.details().stream())
                 .anyMatch(machine -> !machine.kind().startsWith("pando/"));
-        if (hasOwnMachine && members.stream().anyMatch(member -> member.protocolLevel() >= FeatureLevel.MACHINE_VERSIONS)) {
+        if (hasOwnMachine
+                && members.stream().anyMatch(member -> member.protocolLevel() >= FeatureLevel.MACHINE_VERSIONS)) {
             return Math.max(protocolLevel, FeatureLevel.MACHINE_VERSIONS);
         }
         return members.stream()

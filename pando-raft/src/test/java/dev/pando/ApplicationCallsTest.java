@@ -74,8 +74,12 @@ final class ApplicationCallsTest {
             new Row("Member.onEvent", Effect.IGNORED, ApplicationCallsTest::subscribe));
 
     /** Methods that only the application calls, or that override one in the table. */
-    private static final Set<String> NOT_HOOKS = Set.of("Codec.withRequiredVersion", "CompactionPolicy.orAfter",
-            "ConcurrentQueryable.read", "FileStateMachine.snapshot", "FileStateMachine.restore");
+    private static final Set<String> NOT_HOOKS = Set.of(
+            "Codec.withRequiredVersion",
+            "CompactionPolicy.orAfter",
+            "ConcurrentQueryable.read",
+            "FileStateMachine.snapshot",
+            "FileStateMachine.restore");
 
     @TempDir
     Path dir;
@@ -84,7 +88,12 @@ final class ApplicationCallsTest {
     private RaftOptions options;
     private Member member;
 
-    enum Effect { FAILS_START, HALTS, FAILS_CALL, IGNORED }
+    enum Effect {
+        FAILS_START,
+        HALTS,
+        FAILS_CALL,
+        IGNORED
+    }
 
     interface Trigger {
         void run(ApplicationCallsTest test) throws Exception;
@@ -102,7 +111,12 @@ final class ApplicationCallsTest {
     }
 
     enum Fault {
-        UNCHECKED, CHECKED, ERROR, THROWABLE, UNPRINTABLE, INTERRUPT_STATUS;
+        UNCHECKED,
+        CHECKED,
+        ERROR,
+        THROWABLE,
+        UNPRINTABLE,
+        INTERRUPT_STATUS;
 
         void inject() {
             switch (this) {
@@ -148,8 +162,15 @@ final class ApplicationCallsTest {
 
     @Test
     void tableAndGuideListEveryMethodThatApplicationsImplement() throws IOException {
-        List<String> hooks = Stream.of(StateMachine.class, StateMachine.View.class, FileStateMachine.class, Queryable.class,
-                        ConcurrentQueryable.class, ConcurrentQueryable.Read.class, Codec.class, CompactionPolicy.class)
+        List<String> hooks = Stream.of(
+                        StateMachine.class,
+                        StateMachine.View.class,
+                        FileStateMachine.class,
+                        Queryable.class,
+                        ConcurrentQueryable.class,
+                        ConcurrentQueryable.Read.class,
+                        Codec.class,
+                        CompactionPolicy.class)
                 .flatMap(type -> Arrays.stream(type.getDeclaredMethods()))
                 .filter(method -> Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers()))
                 .map(method -> method.getDeclaringClass().getSimpleName() + "." + method.getName())
@@ -158,7 +179,9 @@ final class ApplicationCallsTest {
 
         assertThat(TABLE).map(Row::method).containsAll(hooks);
         assertThat(Files.readString(Path.of("../docs/guide/application-code.md")))
-                .contains(hooks.stream().map(hook -> hook.replaceFirst(".*[.]", "") + "`").toList());
+                .contains(hooks.stream()
+                        .map(hook -> hook.replaceFirst(".*[.]", "") + "`")
+                        .toList());
     }
 
     @Tag("slow")
@@ -224,7 +247,8 @@ final class ApplicationCallsTest {
 
     private void restoreBackup() throws IOException {
         Path backup = dir.resolve("backup");
-        try (PandoClient client = connect(); OutputStream out = Files.newOutputStream(backup)) {
+        try (PandoClient client = connect();
+                OutputStream out = Files.newOutputStream(backup)) {
             client.backup(out);
         }
         options.dataDir(dir.resolve("restored")).restore(LISTEN, backup, 100).close();
@@ -255,7 +279,10 @@ final class ApplicationCallsTest {
 
     private void readThroughClient() {
         try (PandoClient client = connect()) {
-            client.machine(application.type).queries(application.queries).readAsync(1L, Consistency.LINEARIZABLE).join();
+            client.machine(application.type)
+                    .queries(application.queries)
+                    .readAsync(1L, Consistency.LINEARIZABLE)
+                    .join();
         }
     }
 

@@ -101,10 +101,13 @@ final class ApplicationUpgradeTest {
         List<Long> seeds = new ArrayList<>();
         BackupReader.check(BackupReader.Source.of(later), entry -> {
             if (entry.kind() == EntryKind.CONFIG && entry.term() > original.lastTerm()) {
-                seeds.add(Configuration.decode(entry.payload()).machines().get(0).seed());
+                seeds.add(
+                        Configuration.decode(entry.payload()).machines().get(0).seed());
             }
         });
-        assertThat(seeds).isNotEmpty().doesNotContain(0L, original.machines().get(0).seed());
+        assertThat(seeds)
+                .isNotEmpty()
+                .doesNotContain(0L, original.machines().get(0).seed());
     }
 
     @ParameterizedTest
@@ -144,7 +147,8 @@ final class ApplicationUpgradeTest {
     void groupOnMixedHostsStartsAtWhatAllSupport(int level, String version) {
         try (Host newer = host("a", 4, 2);
                 Host older = host("b", level, 1);
-                PandoClient client = PandoClient.connect(List.of(newer.address(), older.address()), RealClock.TIMEOUT)) {
+                PandoClient client =
+                        PandoClient.connect(List.of(newer.address(), older.address()), RealClock.TIMEOUT)) {
             for (String group : List.of("first", "second")) {
                 client.groups().create(group, 2);
 

@@ -65,7 +65,8 @@ final class BlockedCallsTest {
         try (Member first = options("").start(LISTEN);
                 Member second = healthy.join(LISTEN, first.self().address())) {
             CompletableFuture<Term> transferred = new CompletableFuture<>();
-            first.onTerm(term -> term.leader().filter(second.self()::equals).ifPresent(leader -> transferred.complete(term)));
+            first.onTerm(term ->
+                    term.leader().filter(second.self()::equals).ifPresent(leader -> transferred.complete(term)));
             application.arm("StateMachine.apply", release::join);
 
             CompletableFuture<Long> result = first.machine(application.type).submitAsync(7L);
@@ -103,7 +104,9 @@ final class BlockedCallsTest {
                 return 1L;
             }
         });
-        try (Host host = TestOptions.shortElections().dataDir(dir).host(LISTEN, name -> group, HostOptions.defaults().threads(1))) {
+        try (Host host = TestOptions.shortElections()
+                .dataDir(dir)
+                .host(LISTEN, name -> group, HostOptions.defaults().threads(1))) {
             List<Member> members = new ArrayList<>();
             for (int i = 0; i <= threads; i++) {
                 members.add(host.start("group-" + i));
@@ -168,11 +171,18 @@ final class BlockedCallsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"Read.run, member", "Read.run, client", "Read.run, disconnect", "StateMachine.query, member", "StateMachine.query, client"})
+    @CsvSource({
+        "Read.run, member",
+        "Read.run, client",
+        "Read.run, disconnect",
+        "StateMachine.query, member",
+        "StateMachine.query, client"
+    })
     void readIsInterruptedWhenItsCallerHasGone(String hook, String caller) {
         try (Member member = options(hook).start(LISTEN)) {
             try (PandoClient client = PandoClient.connect(member.self().address())) {
-                Machine<Long, Long> machine = caller.equals("member") ? member.machine(application.type) : client.machine(application.type);
+                Machine<Long, Long> machine =
+                        caller.equals("member") ? member.machine(application.type) : client.machine(application.type);
                 Queries<Long, Long> queries = hook.equals("Read.run") ? machine.queries(application.queries) : machine;
                 application.arm(hook, this::blockUntilInterrupted);
                 CompletableFuture<Long> read = queries.readAsync(1L, Consistency.LINEARIZABLE);
@@ -185,7 +195,8 @@ final class BlockedCallsTest {
             }
 
             assertThat(interrupted).succeedsWithin(RealClock.TIMEOUT);
-            application.arm("StateMachine.apply", () -> assertThat(Thread.interrupted()).isFalse());
+            application.arm(
+                    "StateMachine.apply", () -> assertThat(Thread.interrupted()).isFalse());
             assertThat(member.machine(application.type).submit(2L)).isEqualTo(2);
         }
     }

@@ -14,7 +14,8 @@ final class HookedApplication {
     /** The command that sets a deadline, and the query that has no result. */
     static final long WAIT = -1;
 
-    final MachineType<Long, Long> type = new MachineType<>("hooked", new HookedCodec("command"), new HookedCodec("result"));
+    final MachineType<Long, Long> type =
+            new MachineType<>("hooked", new HookedCodec("command"), new HookedCodec("result"));
     final QueryType<Long, Long> queries = new QueryType<>(new HookedCodec("query"), new HookedCodec("query result"));
     final CompletableFuture<Void> reached = new CompletableFuture<>();
 
@@ -37,7 +38,9 @@ final class HookedApplication {
 
     /** Returns options with a state machine of the kind that has this hook, and a {@link WordCount}. */
     RaftOptions optionsFor(String hook) {
-        RaftOptions options = TestOptions.realClock().segmentBytes(64 << 10).machine(WordCount.TYPE, WordCount::new)
+        RaftOptions options = TestOptions.realClock()
+                .segmentBytes(64 << 10)
+                .machine(WordCount.TYPE, WordCount::new)
                 .compaction(situation -> {
                     hit("CompactionPolicy.isDue");
                     return false;
@@ -63,7 +66,8 @@ final class HookedApplication {
         @Override
         public Long decode(byte[] bytes) {
             boolean isCheck = StackWalker.getInstance()
-                    .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith("CommandValidator")));
+                    .walk(frames ->
+                            frames.anyMatch(frame -> frame.getClassName().endsWith("CommandValidator")));
             hit("Codec.decode " + (isCheck ? "proposal" : subject));
             return Codec.longs().decode(bytes);
         }

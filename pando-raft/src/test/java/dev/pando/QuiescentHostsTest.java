@@ -115,7 +115,8 @@ final class QuiescentHostsTest {
     @Tag("slow")
     void aQuiescentReplicaNoticesABlockedLocalReadAndQuiescesAfterIt(@TempDir Path folder) throws Exception {
         HookedApplication application = new HookedApplication();
-        LocalMember member = addHost(folder, application.optionsFor("")).start(GROUP).get();
+        LocalMember member =
+                addHost(folder, application.optionsFor("")).start(GROUP).get();
         CompletableFuture<String> reported = new CompletableFuture<>();
         member.onEvent(event -> {
             if (event.kind() == MemberEvent.Kind.FAILURE) {

@@ -1,19 +1,20 @@
 package dev.pando;
 
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.util.concurrent.Callable;
-import java.util.function.Function;
-import java.util.concurrent.Semaphore;
-import java.io.IOException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static dev.pando.SumFile.TYPE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Whichever call finds corruption in a store, the member rebuilds the store and loses no command. */
 @Tag("slow")
@@ -139,8 +140,10 @@ final class StoreCorruptionTest {
             store.load();
             return store;
         };
-        try (Member leader = SumFile.options(dir.resolve("leader"), SumFile::new).start(LISTEN);
-                Member member = watch(options(checkingOnlyAtOpen).join(LISTEN, leader.self().address()))) {
+        try (Member leader =
+                        SumFile.options(dir.resolve("leader"), SumFile::new).start(LISTEN);
+                Member member = watch(
+                        options(checkingOnlyAtOpen).join(LISTEN, leader.self().address()))) {
             member.machine(TYPE).submit(7L);
             instance.store("garbage");
             member.compactAsync().join();

@@ -1,13 +1,14 @@
 package dev.pando;
 
 import dev.pando.testsupport.RealClock;
-import java.util.Set;
-import java.nio.file.Path;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+
 /** Keeps a sum in a file. A file that holds no number is corrupt. */
 class SumFile implements FileStateMachine<Long, Long> {
     static final MachineType<Long, Long> TYPE = new MachineType<>("sum", Codec.longs(), Codec.longs());
@@ -21,7 +22,11 @@ class SumFile implements FileStateMachine<Long, Long> {
     }
 
     static RaftOptions options(Path directory, Function<MachineContext, SumFile> factory) {
-        return Raft.options().dataDir(directory).segmentBytes(64 << 10).electionTimeout(RealClock.ELECTION_TIMEOUT).machineInDirectory(TYPE, factory);
+        return Raft.options()
+                .dataDir(directory)
+                .segmentBytes(64 << 10)
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                .machineInDirectory(TYPE, factory);
     }
 
     long load() {

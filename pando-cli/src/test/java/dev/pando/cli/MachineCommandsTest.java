@@ -122,7 +122,9 @@ final class MachineCommandsTest {
         via = member.self().address();
 
         assertThat(cli.run("status", "--via", via)).isZero();
-        assertThat(cli.out()).contains("ledger: version 2 is active, and " + member.self().id().brief() + " supports 2.");
+        assertThat(cli.out())
+                .contains(
+                        "ledger: version 2 is active, and " + member.self().id().brief() + " supports 2.");
         assertThat(cli.run("status", "--via", via, "--json")).isZero();
         assertThat(Json.parse(cli.out()).at("/machines/details/0/versions"))
                 .isEqualTo(Json.parse("{\"supported\": 2, \"active\": 2, \"awaited\": []}"));

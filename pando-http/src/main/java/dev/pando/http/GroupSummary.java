@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 record GroupSummary(
         String name, HostedGroup.State state, @Nullable Status status, String trouble) {
-    private static final Set<String> IMPAIRED = Set.of("unreachable", "disk-full", "stalled", "repairing", "halted", "stuck");
+    private static final Set<String> IMPAIRED =
+            Set.of("unreachable", "disk-full", "stalled", "repairing", "halted", "stuck");
 
     static GroupSummary of(Host host, HostedGroup group) {
         Member member = host.member(group.name()).orElse(null);

@@ -12,8 +12,9 @@ final class HostApi implements Api {
     private static final Pattern IN_GROUP = Pattern.compile("/groups/([^/]+)/(.*)", Pattern.DOTALL);
 
     /** The paths that a client of a single member might try. */
-    private static final Pattern OF_GROUP_ONLY = Pattern.compile("/(log|map|keys|transaction|events|reconfiguration"
-            + "|leadership|skip|postponement|retirement|compaction|quota|(sessions|members|locks|elections|queues|counters)(/.*)?)");
+    private static final Pattern OF_GROUP_ONLY = Pattern.compile(
+            "/(log|map|keys|transaction|events|reconfiguration"
+                    + "|leadership|skip|postponement|retirement|compaction|quota|(sessions|members|locks|elections|queues|counters)(/.*)?)");
 
     private final GroupApis groups;
     private final Optional<HostsClient> hosts;

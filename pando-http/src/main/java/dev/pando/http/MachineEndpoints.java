@@ -23,23 +23,28 @@ final class MachineEndpoints {
     }
 
     List<Route> routes() {
-        return List.of(Route.guarded("POST", "/skip", this::skip), Route.guarded("POST", "/postponement", this::postpone), Route.guarded("POST", "/retirement", this::retire));
+        return List.of(
+                Route.guarded("POST", "/skip", this::skip),
+                Route.guarded("POST", "/postponement", this::postpone),
+                Route.guarded("POST", "/retirement", this::retire));
     }
 
     private void skip(Exchange exchange) {
-        CompletableFuture<Void> skipped = exchange.jsonBody("index").thenCompose(body -> endHalt(body.path("index"), member::skipAsync));
+        CompletableFuture<Void> skipped =
+                exchange.jsonBody("index").thenCompose(body -> endHalt(body.path("index"), member::skipAsync));
         exchange.then(skipped, done -> exchange.respond(204));
     }
 
     private void postpone(Exchange exchange) {
-        CompletableFuture<Void> postponed = exchange.jsonBody("index", "delayMs").thenCompose(body -> {
-            JsonNode delayMs = body.path("delayMs");
-            if (!Json.isLongAtLeast(delayMs, 1) || delayMs.longValue() > MAX_DELAY_MS) {
-                throw ProblemException.invalid("'delayMs' must be an integer from 1 to " + MAX_DELAY_MS + ".");
-            }
-            Duration delay = Duration.ofMillis(delayMs.longValue());
-            return endHalt(body.path("index"), index -> member.postponeDeadlineAsync(index, delay));
-        });
+        CompletableFuture<Void> postponed = exchange.jsonBody("index", "delayMs")
+                .thenCompose(body -> {
+                    JsonNode delayMs = body.path("delayMs");
+                    if (!Json.isLongAtLeast(delayMs, 1) || delayMs.longValue() > MAX_DELAY_MS) {
+                        throw ProblemException.invalid("'delayMs' must be an integer from 1 to " + MAX_DELAY_MS + ".");
+                    }
+                    Duration delay = Duration.ofMillis(delayMs.longValue());
+                    return endHalt(body.path("index"), index -> member.postponeDeadlineAsync(index, delay));
+                });
         exchange.then(postponed, done -> exchange.respond(204));
     }
 

@@ -65,16 +65,26 @@ class MachineEndpointsTest {
 
     @Test
     void failingDeadlineIsPostponedAndNotSkipped() {
-        try (Member member = Raft.options().ephemeral().machine(LEDGER, BrokenAlarm::new).start("127.0.0.1:0");
+        try (Member member = Raft.options()
+                        .ephemeral()
+                        .machine(LEDGER, BrokenAlarm::new)
+                        .start("127.0.0.1:0");
                 HttpServer server = HttpServer.options().start(member, "127.0.0.1:0")) {
             Client client = new Client(server);
             member.machine(LEDGER).submit("set");
             String index = "{\"index\": " + halt(member).index();
 
-            assertThat(client.get("/status").json().at("/machines/details/0/skipCommand").isNull()).isTrue();
+            assertThat(client.get("/status")
+                            .json()
+                            .at("/machines/details/0/skipCommand")
+                            .isNull())
+                    .isTrue();
             assertProblem(client.postJson("/skip", index + "}"), Problem.NOT_DONE, false);
-            assertProblem(client.postJson("/postponement", index + ", \"delayMs\": 0}"), Problem.INVALID_REQUEST, false);
-            assertThat(client.postJson("/postponement", index + ", \"delayMs\": 3600000}").status()).isEqualTo(204);
+            assertProblem(
+                    client.postJson("/postponement", index + ", \"delayMs\": 0}"), Problem.INVALID_REQUEST, false);
+            assertThat(client.postJson("/postponement", index + ", \"delayMs\": 3600000}")
+                            .status())
+                    .isEqualTo(204);
             assertThat(member.machine(LEDGER).submit("after")).isEqualTo("after");
         }
     }

@@ -183,21 +183,13 @@ final class HostMeters {
                 BYTES,
                 "Size of the data files of the running replicas' stores.",
                 StoreMetrics::diskBytes);
-        sumOfStores(
-                "store.memtables",
-                BYTES,
-                "Memory of those stores' unflushed writes.",
-                StoreMetrics::memtableBytes);
+        sumOfStores("store.memtables", BYTES, "Memory of those stores' unflushed writes.", StoreMetrics::memtableBytes);
         sumOfStores(
                 "store.compaction.pending",
                 BYTES,
                 "Estimated data that waits for compaction in those stores.",
                 StoreMetrics::pendingCompactionBytes);
-        sumOfStores(
-                "store.stalled",
-                null,
-                "Stores that delay or stop writes.",
-                store -> store.isStalled() ? 1 : 0);
+        sumOfStores("store.stalled", null, "Stores that delay or stop writes.", store -> store.isStalled() ? 1 : 0);
     }
 
     private void sumOfStores(

@@ -15,16 +15,8 @@ record StoreMeters(MeterSet<Member> meters, String machine) {
                 BYTES,
                 "Size of the data files of the store given by the machine tag.",
                 StoreMetrics::diskBytes);
-        gauge(
-                "pando.store.keys",
-                null,
-                "Estimated number of keys in that store.",
-                StoreMetrics::estimatedKeys);
-        gauge(
-                "pando.store.memtables",
-                BYTES,
-                "Memory of that store's unflushed writes.",
-                StoreMetrics::memtableBytes);
+        gauge("pando.store.keys", null, "Estimated number of keys in that store.", StoreMetrics::estimatedKeys);
+        gauge("pando.store.memtables", BYTES, "Memory of that store's unflushed writes.", StoreMetrics::memtableBytes);
         gauge(
                 "pando.store.cache",
                 BYTES,

@@ -1,24 +1,24 @@
 package dev.pando.backup;
 
-import java.nio.file.FileAlreadyExistsException;
-import java.util.Collection;
+import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.storage.snapshot.LocalFiles;
+import java.io.BufferedOutputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.nio.file.attribute.FileTime;
-import java.util.Objects;
-import dev.pando.core.SnapshotPoint;
-import java.util.Map;
-import java.nio.file.NoSuchFileException;
-import dev.pando.storage.snapshot.LocalFiles;
 import java.util.stream.Stream;
-import java.nio.file.Files;
-import java.io.InputStream;
-import java.io.IOException;
-import java.io.FileOutputStream;
-import java.io.BufferedOutputStream;
-import java.nio.file.FileVisitOption;
 
 /** The files of one database import: a working directory beside the backup, and the backup itself. Not thread-safe. */
 public final class ImportFiles implements AutoCloseable {
@@ -49,7 +49,8 @@ public final class ImportFiles implements AutoCloseable {
             throw new NoSuchFileException(database.toString(), null, "The database to import does not exist.");
         }
         if (!Files.isDirectory(database)) {
-            throw new IllegalArgumentException(database + " is a file. Give the directory that holds the database's files.");
+            throw new IllegalArgumentException(
+                    database + " is a file. Give the directory that holds the database's files.");
         }
         if (backup.startsWith(database.toAbsolutePath().normalize())) {
             throw new IllegalArgumentException("Write the backup outside the database's directory, " + database + ".");

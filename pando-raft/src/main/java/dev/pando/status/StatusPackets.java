@@ -121,7 +121,8 @@ public final class StatusPackets {
 
     private static Packet.MachineStatus packet(MachinesStatus.MachineStatus status) {
         return new Packet.MachineStatus(
-                new Packet.MachineRef(status.name(), status.kind(), status.versions().supported()),
+                new Packet.MachineRef(
+                        status.name(), status.kind(), status.versions().supported()),
                 status.state(),
                 status.haltedIndex(),
                 status.trouble(),
@@ -209,7 +210,8 @@ public final class StatusPackets {
                 member.level() == 0 ? -1 : member.level());
     }
 
-    private static Optional<MachinesStatus> machines(Packet.@Nullable MachinesStatus machines, Map<String, Long> metrics) {
+    private static Optional<MachinesStatus> machines(
+            Packet.@Nullable MachinesStatus machines, Map<String, Long> metrics) {
         return Optional.ofNullable(machines)
                 .map(m -> new MachinesStatus(
                         m.appliedIndex(),

@@ -202,7 +202,8 @@ final class Database {
         gaps.get(family).onDeleted(gap, versionNumber);
         try (Slice start = new Slice(from);
                 Slice limit = new Slice(to)) {
-            flusher.onRangeDeleted(db.getApproximateMemTableStats(families.handle(family), new Range(start, limit)).count);
+            flusher.onRangeDeleted(
+                    db.getApproximateMemTableStats(families.handle(family), new Range(start, limit)).count);
         }
     }
 

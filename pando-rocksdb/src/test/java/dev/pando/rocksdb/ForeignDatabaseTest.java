@@ -38,11 +38,13 @@ final class ForeignDatabaseTest {
             machine.checkpointTo(dir.resolve("copy"));
             StoreMetrics metrics = machine.storeMetrics().orElseThrow();
             assertThat(metrics.estimatedKeys()).isEqualTo(2);
-            assertThat(List.of(metrics.diskBytes(), metrics.memtableBytes(), metrics.cacheBytes(), metrics.level0Files()))
+            assertThat(List.of(
+                            metrics.diskBytes(), metrics.memtableBytes(), metrics.cacheBytes(), metrics.level0Files()))
                     .allMatch(value -> value > 0);
         }
         try (Scripted machine = new Scripted(dir.resolve("copy"), "f")) {
-            assertThat(machine.read(reader -> all(reader) + " " + all(reader.family("f")))).isEqualTo("[a=1] [b=2]");
+            assertThat(machine.read(reader -> all(reader) + " " + all(reader.family("f"))))
+                    .isEqualTo("[a=1] [b=2]");
         }
     }
 
@@ -63,7 +65,8 @@ final class ForeignDatabaseTest {
     @Test
     void writeAheadLogInAnotherDirectoryIsRejected() throws Exception {
         try (Options options = new Options().setCreateIfMissing(true)) {
-            RocksDB.open(options.setWalDir(dir.resolve("wal").toString()), old().toString()).close();
+            RocksDB.open(options.setWalDir(dir.resolve("wal").toString()), old().toString())
+                    .close();
         }
         assertRejected("Copy the .log files");
     }
@@ -71,7 +74,8 @@ final class ForeignDatabaseTest {
     @Test
     void otherComparatorIsRejected() throws Exception {
         try (Options options = new Options().setCreateIfMissing(true)) {
-            RocksDB.open(options.setComparator(BuiltinComparator.REVERSE_BYTEWISE_COMPARATOR), old().toString()).close();
+            RocksDB.open(options.setComparator(BuiltinComparator.REVERSE_BYTEWISE_COMPARATOR), old().toString())
+                    .close();
         }
         assertRejected("ReverseBytewiseComparator");
     }

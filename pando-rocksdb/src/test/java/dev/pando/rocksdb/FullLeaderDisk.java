@@ -57,8 +57,10 @@ final class FullLeaderDisk {
                 .segmentBytes(256 << 10)
                 .machineInDirectory(TYPE, Store::new);
         try (Member a = options.dataDir(dir.resolve("small/a")).start("127.0.0.1:0");
-                Member b = options.dataDir(dir.resolve("b")).join("127.0.0.1:0", a.self().address());
-                Member c = options.dataDir(dir.resolve("c")).join("127.0.0.1:0", a.self().address())) {
+                Member b = options.dataDir(dir.resolve("b"))
+                        .join("127.0.0.1:0", a.self().address());
+                Member c = options.dataDir(dir.resolve("c"))
+                        .join("127.0.0.1:0", a.self().address())) {
             long keys = a.machine(TYPE).submit(8000L, RealClock.TIMEOUT);
             a.compactAsync().join();
             fill(dir.resolve("small"), 4 << 20);
@@ -73,7 +75,10 @@ final class FullLeaderDisk {
                 Thread.onSpinWait();
             }
 
-            while (b.status().leader().filter(leader -> !leader.equals(a.self().id())).isEmpty()) {
+            while (b.status()
+                    .leader()
+                    .filter(leader -> !leader.equals(a.self().id()))
+                    .isEmpty()) {
                 keys += b.machine(TYPE).submit(4L, RealClock.TIMEOUT);
             }
             keys += c.machine(TYPE).submit(4L, RealClock.TIMEOUT);

@@ -1,31 +1,32 @@
 package dev.pando.rocksdb;
 
-import org.junit.jupiter.api.io.TempDir;
+import static dev.pando.rocksdb.Scripted.key;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.pando.MachineContext;
-import org.junit.jupiter.api.Tag;
-import dev.pando.MemberEvent;
-import dev.pando.Codec;
-import org.junit.jupiter.api.Test;
-import dev.pando.MachineHaltedException;
-import java.util.List;
-import dev.pando.CommandContext;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import java.util.concurrent.CountDownLatch;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.Map;
-import java.nio.file.Files;
+
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.MachineContext;
+import dev.pando.MachineHaltedException;
+import dev.pando.MachineType;
+import dev.pando.Member;
+import dev.pando.MemberEvent;
+import dev.pando.QueryType;
+import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.testsupport.RealClock;
-import dev.pando.Member;
-import dev.pando.Raft;
 import java.io.IOException;
-import dev.pando.MachineType;
-import dev.pando.QueryType;
-import static dev.pando.rocksdb.Scripted.key;
-import org.rocksdb.RocksDB;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
 
 /** Import and repair, with real members. */
 @Tag("slow")
@@ -56,8 +57,11 @@ final class RocksClusterTest {
     }
 
     private RaftOptions options(String name) {
-        return Raft.options().dataDir(dir.resolve(name)).segmentBytes(256 << 10)
-                .electionTimeout(RealClock.ELECTION_TIMEOUT).machineInDirectory(TYPE, Keys::new);
+        return Raft.options()
+                .dataDir(dir.resolve(name))
+                .segmentBytes(256 << 10)
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                .machineInDirectory(TYPE, Keys::new);
     }
 
     private Member startFromImport() throws Exception {
@@ -107,7 +111,9 @@ final class RocksClusterTest {
 
     private static void flipBitInATable(Path dataDirectory) throws IOException {
         try (Stream<Path> files = Files.walk(dataDirectory.resolve("state-machines"))) {
-            Path table = files.filter(file -> file.toString().endsWith(".sst")).findFirst().orElseThrow();
+            Path table = files.filter(file -> file.toString().endsWith(".sst"))
+                    .findFirst()
+                    .orElseThrow();
             try (RandomAccessFile data = new RandomAccessFile(table.toFile(), "rw")) {
                 long offset = data.length() / 2;
                 data.seek(offset);

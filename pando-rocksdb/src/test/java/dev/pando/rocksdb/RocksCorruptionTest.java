@@ -31,7 +31,8 @@ final class RocksCorruptionTest {
 
     private Scripted open(String name) {
         context = new Scripted.Context(dir.resolve(name));
-        return new Scripted(context, (family, options) -> options.setEnableBlobFiles(true).setWriteBufferSize(1));
+        return new Scripted(
+                context, (family, options) -> options.setEnableBlobFiles(true).setWriteBufferSize(1));
     }
 
     /** Leaves a checkpoint in {@code copy}, whose files {@code first} shares as a snapshot would. */
@@ -70,7 +71,8 @@ final class RocksCorruptionTest {
         ".blob,flip", ".blob,truncate", ".blob,delete",
         "MANIFEST,flip", "MANIFEST,truncate", "MANIFEST,delete"
     })
-    void checkpointVerifiesFilesThatNoSnapshotHasAdoptedEvenIfTheyAreCached(String part, String fault) throws Exception {
+    void checkpointVerifiesFilesThatNoSnapshotHasAdoptedEvenIfTheyAreCached(String part, String fault)
+            throws Exception {
         try (Scripted machine = open("copy")) {
             machine.run(batch -> putKeys(batch, 0, 2000));
             for (Path file : machine.checkpointTo(dir.resolve("failed"))) {
@@ -105,9 +107,16 @@ final class RocksCorruptionTest {
 
     @ParameterizedTest
     @CsvSource({
-        ".sst,flip", ".sst,truncate", ".sst,delete",
-        ".blob,flip", ".blob,truncate", ".blob,delete",
-        "MANIFEST,flip", "MANIFEST,delete", "CURRENT,flip", "CURRENT,delete"
+        ".sst,flip",
+        ".sst,truncate",
+        ".sst,delete",
+        ".blob,flip",
+        ".blob,truncate",
+        ".blob,delete",
+        "MANIFEST,flip",
+        "MANIFEST,delete",
+        "CURRENT,flip",
+        "CURRENT,delete"
     })
     void openingOrMultiGetReportsCorruption(String part, String fault) throws Exception {
         createCopy();

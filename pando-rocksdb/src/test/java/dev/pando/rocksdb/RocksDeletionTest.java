@@ -88,7 +88,8 @@ final class RocksDeletionTest {
             undeclared.run(batch -> batch.dropFamily("f"));
             assertThat(undeclared.hasInitialState()).contains(false);
             undeclared.checkpointTo(dir.resolve("last"));
-            assertThat(RocksDB.listColumnFamilies(options, dir.resolve("last").toString())).hasSize(1);
+            assertThat(RocksDB.listColumnFamilies(options, dir.resolve("last").toString()))
+                    .hasSize(1);
             assertThatThrownBy(() -> undeclared.run(batch -> batch.dropFamily("default")))
                     .hasMessageContaining("deleteRange(null, null)");
         }
@@ -109,7 +110,9 @@ final class RocksDeletionTest {
                 steps[round / 20] += counters.getPerfContext().getPrevOnMemtableCount();
             }
             // Where flushes remove the tombstones, the steps rise and fall.
-            long lowestLately = Arrays.stream(steps, kind.equals("ranges") ? 5 : 9, 10).min().orElseThrow();
+            long lowestLately = Arrays.stream(steps, kind.equals("ranges") ? 5 : 9, 10)
+                    .min()
+                    .orElseThrow();
             assertThat(lowestLately).isPositive().isLessThan(2 * (steps[0] + steps[1]));
         }
     }
@@ -133,8 +136,8 @@ final class RocksDeletionTest {
             machine.put((kind.equals("priorities") ? i % 3 : 0) + text(key(i)), "");
         }
         for (int i = 0; i < 24; i++) {
-            machine.run(batch ->
-                    batch.delete(head(kind.equals("stack") ? batch.scanDescending(null, null) : batch.scan(null, null))));
+            machine.run(batch -> batch.delete(
+                    head(kind.equals("stack") ? batch.scanDescending(null, null) : batch.scan(null, null))));
         }
         machine.run(batch -> assertThat(batch.scanDescending(null, null)).isEmpty());
     }

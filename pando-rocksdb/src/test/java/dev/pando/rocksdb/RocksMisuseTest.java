@@ -72,7 +72,8 @@ final class RocksMisuseTest {
                 })) {
             machine.run(batch -> {
                 escaped.complete(batch);
-                assertThat(CompletableFuture.supplyAsync(() -> catchThrowable(read::run)).join())
+                assertThat(CompletableFuture.supplyAsync(() -> catchThrowable(read::run))
+                                .join())
                         .hasMessageContaining("use only the reader");
             });
             assertThat(machine.contents()).isEmpty();

@@ -44,7 +44,8 @@ final class RocksModelTest {
                         .optimizeForPointLookup(1)
                         .setCompactionStyle(CompactionStyle.UNIVERSAL)
                         .setTtl(1));
-        try (Scripted machine = new Scripted(dir, (family, options) -> tunings.get(seed).accept(options), "f")) {
+        try (Scripted machine =
+                new Scripted(dir, (family, options) -> tunings.get(seed).accept(options), "f")) {
             for (int round = 0; round < 100; round++) {
                 NavigableMap<String, String> before = new TreeMap<>(model);
                 try (var read = machine.beginRead(reader -> beginScan(random, reader.family("f"), before))) {
@@ -96,9 +97,11 @@ final class RocksModelTest {
                     batch.dropFamily("f");
                     model.clear();
                 }
-                List<byte[]> keys = IntStream.range(from, to).mapToObj(Scripted::key).toList();
+                List<byte[]> keys =
+                        IntStream.range(from, to).mapToObj(Scripted::key).toList();
                 assertThat(batch.multiGet(keys).stream().map(Scripted::text).toList())
-                        .isEqualTo(keys.stream().map(key -> model.get(text(key))).toList());
+                        .isEqualTo(
+                                keys.stream().map(key -> model.get(text(key))).toList());
             }
             default -> scans.add(beginScan(random, batch, model));
         }
@@ -112,7 +115,8 @@ final class RocksModelTest {
         var range = model.subMap(from == null ? "" : text(from), true, to == null ? "z" : text(to), false);
         boolean isAscending = random.nextBoolean();
         var ordered = isAscending ? range : range.descendingMap();
-        List<String> expected = ordered.entrySet().stream().map(Object::toString).toList();
+        List<String> expected =
+                ordered.entrySet().stream().map(Object::toString).toList();
         var scan = isAscending ? reader.scan(from, to) : reader.scanDescending(from, to);
         return () -> assertThat(texts(scan)).isEqualTo(expected);
     }

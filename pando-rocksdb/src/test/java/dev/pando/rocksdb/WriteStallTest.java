@@ -27,9 +27,10 @@ final class WriteStallTest {
     void stoppedWriteIsReportedAndCanBeInterrupted() throws Exception {
         RocksDB.loadLibrary();
         try (SstFileManager space = new SstFileManager(Env.getDefault());
-                Scripted machine = new Scripted(dir.resolve("live"), (family, options) -> options.setSstFileManager(space)
-                        .setLevel0SlowdownWritesTrigger(4)
-                        .setLevel0StopWritesTrigger(4))) {
+                Scripted machine =
+                        new Scripted(dir.resolve("live"), (family, options) -> options.setSstFileManager(space)
+                                .setLevel0SlowdownWritesTrigger(4)
+                                .setLevel0StopWritesTrigger(4))) {
             space.setMaxAllowedSpaceUsage(1 << 20);
             space.setCompactionBufferSize(1 << 20); // leaves space for flushes alone
             for (int i = 0; i < 4; i++) {

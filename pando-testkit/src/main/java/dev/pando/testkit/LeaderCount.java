@@ -12,10 +12,10 @@ final class LeaderCount implements Observer {
 
     private long highestTerm;
 
-/** How often the highest term has risen. A restarted member skips terms, so the term itself is no count. */
-private int elections;
+    /** How often the highest term has risen. A restarted member skips terms, so the term itself is no count. */
+    private int elections;
 
-private long lastTerm;
+    private long lastTerm;
     private @Nullable MemberHistory last;
     private int leaders;
 
@@ -50,10 +50,10 @@ private long lastTerm;
             preVotes += message instanceof Message.VoteRequest request && request.pre() ? 1 : 0;
         }
         if (member.core().term() > highestTerm) {
-highestTerm = member.core().term();
-elections++;
-}
-if (member.leads() && member.core().term() > lastTerm) {
+            highestTerm = member.core().term();
+            elections++;
+        }
+        if (member.leads() && member.core().term() > lastTerm) {
             lastTerm = member.core().term();
             leaders += member == last ? 0 : 1;
             last = member;

@@ -541,7 +541,12 @@ public sealed interface Packet {
      * @param awaited the members that hold back the sender's version. Needs protocol level 4 unless it is empty
      */
     record MachineStatus(
-            MachineRef machine, String state, long haltedIndex, String trouble, int activeVersion, List<MemberId> awaited) {
+            MachineRef machine,
+            String state,
+            long haltedIndex,
+            String trouble,
+            int activeVersion,
+            List<MemberId> awaited) {
         /** Creates a status at version 0. */
         public MachineStatus(MachineRef machine, String state, long haltedIndex, String trouble) {
             this(machine, state, haltedIndex, trouble, 0, List.of());

@@ -45,10 +45,7 @@ final class HealthMutants {
             Mutant.of(
                     "health-diverged-snapshot-is-served",
                     "A wrong state spreads through snapshots and backups.",
-                    RAFT.edit(
-                            "runtime/node/PacketRouter",
-                            "components.machines.isSnapshotWrong()",
-                            "false")),
+                    RAFT.edit("runtime/node/PacketRouter", "components.machines.isSnapshotWrong()", "false")),
             Mutant.of(
                     "health-skip-is-not-undone",
                     "A corrected member keeps the effect of a skipped command.",

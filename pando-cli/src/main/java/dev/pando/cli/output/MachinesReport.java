@@ -65,8 +65,7 @@ final class MachinesReport {
                 table.row(List.of(name, kind, machine.state()));
             } else {
                 table.row(List.of(name, kind, Colours.ofThisProcess().error("halted at " + machine.haltedIndex())));
-                halts.append("%s: %s%n%s%n%n"
-                        .formatted(name, TerminalText.escape(machine.trouble()), advice(machine)));
+                halts.append("%s: %s%n%s%n%n".formatted(name, TerminalText.escape(machine.trouble()), advice(machine)));
             }
         }
         return table + System.lineSeparator() + versions() + halts;
@@ -75,8 +74,8 @@ final class MachinesReport {
     private String advice(MachineStatus machine) {
         return switch (machine.remedy()) {
             case "skip" -> "If a command causes this on every member, skip it with `" + command(machine) + "`.";
-            case "postpone-deadline" -> "If the deadline fails on every member, gain time for a fix with `"
-                    + command(machine) + " --for 1h`.";
+            case "postpone-deadline" ->
+                "If the deadline fails on every member, gain time for a fix with `" + command(machine) + " --for 1h`.";
             case "restart" -> "Remove the cause, and restart the member.";
             default -> "The member resumes once it has copied a healthy leader's snapshot.";
         };
@@ -88,7 +87,8 @@ final class MachinesReport {
                 .map(MemberStatus::address)
                 .findAny()
                 .orElse("HOST:PORT");
-        return "pando " + machine.remedy() + " " + machine.haltedIndex() + (group == null ? "" : " --group " + group) + " --via " + via;
+        return "pando " + machine.remedy() + " " + machine.haltedIndex() + (group == null ? "" : " --group " + group)
+                + " --via " + via;
     }
 
     private static void addVersions(ObjectNode machine, Versions versions) {
@@ -107,13 +107,16 @@ final class MachinesReport {
         for (MachineStatus machine : machines.details()) {
             Versions versions = machine.versions();
             if (!versions.equals(Versions.NONE)) {
-                List<String> awaited = versions.awaited().stream().map(member -> StatusReport.named(status, member)).toList();
-                lines.append("%s: version %d is active, and %s supports %d%s.%n".formatted(
-                        TerminalText.escape(machine.name()),
-                        versions.active(),
-                        status.self().brief(),
-                        versions.supported(),
-                        awaited.isEmpty() ? "" : "; waiting for " + String.join(", ", awaited)));
+                List<String> awaited = versions.awaited().stream()
+                        .map(member -> StatusReport.named(status, member))
+                        .toList();
+                lines.append("%s: version %d is active, and %s supports %d%s.%n"
+                        .formatted(
+                                TerminalText.escape(machine.name()),
+                                versions.active(),
+                                status.self().brief(),
+                                versions.supported(),
+                                awaited.isEmpty() ? "" : "; waiting for " + String.join(", ", awaited)));
             }
         }
         return lines.isEmpty() ? "" : lines + System.lineSeparator();

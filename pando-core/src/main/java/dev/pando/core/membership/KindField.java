@@ -21,7 +21,9 @@ final class KindField {
         if (level < FeatureLevel.MACHINE_VERSIONS) {
             return entry.kind();
         }
-        if (entry.version() == 0 && entry.seed() == 0 && !WITH_SUFFIX.matcher(entry.kind()).matches()) {
+        if (entry.version() == 0
+                && entry.seed() == 0
+                && !WITH_SUFFIX.matcher(entry.kind()).matches()) {
             return entry.kind();
         }
         HexFormat hex = HexFormat.of();

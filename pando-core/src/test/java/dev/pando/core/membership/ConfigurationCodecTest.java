@@ -42,7 +42,8 @@ class ConfigurationCodecTest {
     @Test
     void kindThatEndsLikeAVersionIsKept() {
         for (int level = 3; level <= 4; level++) {
-            Configuration odd = RAW.atLevel(level).withMachines(List.of(new CatalogEntry("m", '\0' + "1".repeat(24), false)));
+            Configuration odd =
+                    RAW.atLevel(level).withMachines(List.of(new CatalogEntry("m", '\0' + "1".repeat(24), false)));
 
             assertThat(Configuration.decode(odd.encode())).isEqualTo(odd);
         }

@@ -455,9 +455,7 @@ public final class ClientAppender {
             if (queued.next() instanceof ClientCommand<?> command && !known.allows(command)) {
                 queued.remove();
                 if (command.withdraw()) {
-                    completer.fail(
-                            command,
-                            new NotDoneException(known.whyNot(command)));
+                    completer.fail(command, new NotDoneException(known.whyNot(command)));
                 }
             }
         }

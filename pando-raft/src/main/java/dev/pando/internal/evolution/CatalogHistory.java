@@ -15,7 +15,8 @@ public final class CatalogHistory {
     /** The latest change of each state machine, by id. */
     private final LongMap<Change> latest = new LongMap<>();
 
-    private record Change(long index, int version, long seed, @Nullable Change previous) {
+    private record Change(
+            long index, int version, long seed, @Nullable Change previous) {
         static final Change NONE = new Change(0, 0, 0, null);
     }
 

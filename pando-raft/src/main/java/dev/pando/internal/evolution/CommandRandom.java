@@ -57,7 +57,8 @@ public final class CommandRandom implements RandomGenerator {
         return catalog.stream()
                 .map(entry -> entry.seed() == 0
                         ? entry
-                        : new CatalogEntry(entry.name(), entry.kind(), entry.isRetired(), entry.version(), seedOf(cluster)))
+                        : new CatalogEntry(
+                                entry.name(), entry.kind(), entry.isRetired(), entry.version(), seedOf(cluster)))
                 .toList();
     }
 

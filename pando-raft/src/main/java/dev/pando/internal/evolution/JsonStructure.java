@@ -94,11 +94,12 @@ public final class JsonStructure {
     private long value(long path, int depth) {
         isValid &= depth <= MAX_DEPTH;
         long space = skipSpace();
-        long found = switch (peek()) {
-            case '{' -> object(path, depth);
-            case '[' -> array(depth);
-            default -> scalar(path);
-        };
+        long found =
+                switch (peek()) {
+                    case '{' -> object(path, depth);
+                    case '[' -> array(depth);
+                    default -> scalar(path);
+                };
         space += skipSpace();
         return Checksums.extend(found, space);
     }
@@ -147,11 +148,12 @@ public final class JsonStructure {
         int start = position;
         int first = peek();
         long content = first == '"' ? string() : word();
-        int type = switch (first) {
-            case '"', 'n' -> first;
-            case 't', 'f' -> 't';
-            default -> numberType(start);
-        };
+        int type =
+                switch (first) {
+                    case '"', 'n' -> first;
+                    case 't', 'f' -> 't';
+                    default -> numberType(start);
+                };
         if (fields != null && path != IN_ARRAY && fields.size() < MAX_FIELDS) {
             fields.put(Checksums.extend(path, type), content);
         }

@@ -69,7 +69,9 @@ public record ResultFormat(long id, Kind kind, boolean isClosed) {
         if (overridesChecksum(codec)) {
             return new ResultFormat(type.version(), Kind.OWN_CHECKSUM, false);
         }
-        long id = codec.getNestHost() == Codec.class ? 0 : TypeFingerprint.of(codec).value();
+        long id = codec.getNestHost() == Codec.class
+                ? 0
+                : TypeFingerprint.of(codec).value();
         return new ResultFormat(id + type.version(), Kind.BYTES, false);
     }
 

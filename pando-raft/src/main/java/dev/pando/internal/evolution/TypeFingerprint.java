@@ -39,8 +39,18 @@ final class TypeFingerprint {
     private static final int MAX_CLASSES = 200;
 
     private static final Set<Class<?>> SCALARS = Set.of(
-            String.class, Boolean.class, Character.class, Byte.class, Short.class, Integer.class, Long.class, Float.class,
-            Double.class, BigInteger.class, BigDecimal.class, UUID.class);
+            String.class,
+            Boolean.class,
+            Character.class,
+            Byte.class,
+            Short.class,
+            Integer.class,
+            Long.class,
+            Float.class,
+            Double.class,
+            BigInteger.class,
+            BigDecimal.class,
+            UUID.class);
     private static final Set<Type> SEQUENCES = Set.of(List.class, Set.class, Collection.class);
 
     private final Set<Class<?>> seen = new HashSet<>();
@@ -119,7 +129,8 @@ final class TypeFingerprint {
             }
         }
         for (Method method : type.getDeclaredMethods()) {
-            boolean mayBeEncoded = method.getParameterCount() == 0 || method.getName().equals("decode");
+            boolean mayBeEncoded =
+                    method.getParameterCount() == 0 || method.getName().equals("decode");
             if (mayBeEncoded && !Modifier.isStatic(method.getModifiers()) && !method.isSynthetic()) {
                 checkAnnotations(method);
                 reached.add(method.getGenericReturnType());

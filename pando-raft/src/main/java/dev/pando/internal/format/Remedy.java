@@ -32,6 +32,9 @@ public enum Remedy {
     }
 
     public static Remedy ofText(String text) {
-        return Stream.of(values()).filter(each -> each.text.equals(text)).findAny().orElse(RESTART);
+        return Stream.of(values())
+                .filter(each -> each.text.equals(text))
+                .findAny()
+                .orElse(RESTART);
     }
 }

@@ -188,9 +188,8 @@ final class AppendAdmission {
         Refusal failure = null;
         int valid = 0;
         for (int i = 0; i < fresh.size() && failure == null; i++) {
-            String problem = unusable != null
-                    ? unusable.detail()
-                    : validator.checkOnLeader(append.machine(), fresh.get(i));
+            String problem =
+                    unusable != null ? unusable.detail() : validator.checkOnLeader(append.machine(), fresh.get(i));
             boolean isRaising =
                     problem != null && unusable == null && validator.raiseLevelFor(append.machine(), fresh.get(i));
             if (isRaising) {

@@ -1,6 +1,5 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.Recovery;
 import dev.pando.core.StoredLog;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.internal.format.MachineIds;

@@ -1,13 +1,14 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.runtime.node.ConnectionAcceptor;
-import java.util.Objects;
-import dev.pando.runtime.statemachine.StateMachineRunner;
-import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.context.NodeResources;
-import java.util.concurrent.CompletableFuture;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.node.ConnectionAcceptor;
 import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.statemachine.StateMachineRunner;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
 /**
  * Bootstraps a cluster whose state machines keep files. If a factory has written any, they may hold data that is not in
  * the log. The first member then takes a checkpoint and compacts its log before it accepts connections, so that every

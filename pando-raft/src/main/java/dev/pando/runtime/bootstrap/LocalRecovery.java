@@ -292,7 +292,8 @@ public final class LocalRecovery implements Recovery {
 
     void checkStateIsAccepted() {
         if (!divergedMachines.isEmpty() && !acceptsDivergedState) {
-            throw new InvalidDataException(DivergedData.describe(divergedMachines, opened.directory().path()));
+            throw new InvalidDataException(
+                    DivergedData.describe(divergedMachines, opened.directory().path()));
         }
     }
 

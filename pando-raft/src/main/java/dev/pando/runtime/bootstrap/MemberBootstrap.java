@@ -1,18 +1,18 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.internal.argument.DirectoryFactory;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.backup.BackupReader;
 import dev.pando.core.StoredLog;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.Failures;
+import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.argument.PeerList;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.loop.EventLoop;
@@ -262,8 +262,8 @@ public final class MemberBootstrap {
                 watchdog.schedule();
             }
             CompletableFuture<Void> ready = bootstrapsWithFiles(identity, store)
-? new InitialCheckpoint(node, resources, acceptor, member).bootstrap()
-: launch(node, resources, acceptor, identity, intent);
+                    ? new InitialCheckpoint(node, resources, acceptor, member).bootstrap()
+                    : launch(node, resources, acceptor, identity, intent);
             ready.thenRun(
                     () -> FailoverRehearsal.schedule(environment.rehearsalThreads(), loops.reader, closed::isDone));
             return new Started(member, ready, watchdog::checkOnce);
@@ -274,13 +274,13 @@ public final class MemberBootstrap {
     }
 
     private boolean bootstrapsWithFiles(Identity identity, LogStore store) {
-return identity.state() == Identity.State.FOUNDING
-&& store.lastIndex() == 0
-&& DirectoryFactory.isUsedBy(options)
-&& config.highestLevel() >= FeatureLevel.CHECKPOINTS;
-}
+        return identity.state() == Identity.State.FOUNDING
+                && store.lastIndex() == 0
+                && DirectoryFactory.isUsedBy(options)
+                && config.highestLevel() >= FeatureLevel.CHECKPOINTS;
+    }
 
-private void checkMachines(LogStore store, Path path, boolean isRestored) {
+    private void checkMachines(LogStore store, Path path, boolean isRestored) {
         List<StoredLog.ConfigurationAt> known = store.recoveredLog().configurations();
         Configuration latest = known.isEmpty()
                 ? Configuration.EMPTY

@@ -61,7 +61,8 @@ public final class CatalogManager {
             return;
         }
         List<CatalogEntry> current = node.configuration().machines();
-        List<CatalogEntry> wanted = versions.activate(wanted(current), node.configuration().level());
+        List<CatalogEntry> wanted =
+                versions.activate(wanted(current), node.configuration().level());
         if (!wanted.equals(current)) {
             node.request(id -> new Event.SetCatalog(id, wanted), outcome -> {
                 // The next tick retries the change. It is impossible only if the catalog is full.
@@ -217,7 +218,9 @@ public final class CatalogManager {
     /** Returns the current catalog with one state machine retired. */
     public List<CatalogEntry> withRetired(String name) {
         return node.configuration().machines().stream()
-                .map(entry -> entry.name().equals(name) ? new CatalogEntry(name, entry.kind(), true, entry.version(), entry.seed()) : entry)
+                .map(entry -> entry.name().equals(name)
+                        ? new CatalogEntry(name, entry.kind(), true, entry.version(), entry.seed())
+                        : entry)
                 .toList();
     }
 }

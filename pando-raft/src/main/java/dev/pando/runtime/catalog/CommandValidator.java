@@ -229,7 +229,8 @@ public final class CommandValidator {
         try {
             return checkCommand(type, payload, level, version);
         } catch (Throwable e) { // decoding changes no state, so even an Error fails only this command
-            return "State machine '" + type.name() + "' cannot decode the command, so it was not submitted: " + Failures.describe(e);
+            return "State machine '" + type.name() + "' cannot decode the command, so it was not submitted: "
+                    + Failures.describe(e);
         } finally {
             tracker.exit();
         }

@@ -38,12 +38,15 @@ public final class MachineVersions {
         this.node = node;
         this.members = members;
         this.connectionLevels = connectionLevels;
-        this.declared = registry.refs().stream().filter(own -> own.version() > 0).toList();
+        this.declared =
+                registry.refs().stream().filter(own -> own.version() > 0).toList();
     }
 
     /** Returns a catalog with the versions and seeds that the leader can record at a protocol level. */
     List<CatalogEntry> activate(List<CatalogEntry> catalog, int level) {
-        return level < FeatureLevel.MACHINE_VERSIONS ? catalog : catalog.stream().map(this::activate).toList();
+        return level < FeatureLevel.MACHINE_VERSIONS
+                ? catalog
+                : catalog.stream().map(this::activate).toList();
     }
 
     private CatalogEntry activate(CatalogEntry entry) {
@@ -92,12 +95,17 @@ public final class MachineVersions {
     boolean isActivationImminent() {
         return declared.stream()
                 .filter(this::isAhead)
-                .anyMatch(own -> !node.hasAppliedOwnTerm() || node.core().leader() == null || awaited(own).isEmpty());
+                .anyMatch(own -> !node.hasAppliedOwnTerm()
+                        || node.core().leader() == null
+                        || awaited(own).isEmpty());
     }
 
     private boolean isAhead(Packet.MachineRef own) {
         return own.version() > committed(own.name())
-                && node.configuration().machine(own.name()).filter(CatalogEntry::isRetired).isEmpty();
+                && node.configuration()
+                        .machine(own.name())
+                        .filter(CatalogEntry::isRetired)
+                        .isEmpty();
     }
 
     private List<MemberId> awaited(Packet.MachineRef own) {

@@ -55,8 +55,8 @@ public final class MachineRegistry {
     /** Returns the names, kinds and versions that this member states to others. */
     public List<Packet.MachineRef> refs() {
         return machines.stream()
-                .map(spec ->
-                        new Packet.MachineRef(spec.type().name(), spec.type().kind(), spec.type().version()))
+                .map(spec -> new Packet.MachineRef(
+                        spec.type().name(), spec.type().kind(), spec.type().version()))
                 .toList();
     }
 
@@ -64,7 +64,9 @@ public final class MachineRegistry {
     public static List<Packet.MachineRef> atLevel(List<Packet.MachineRef> registered, int level) {
         return level >= FeatureLevel.MACHINE_VERSIONS
                 ? registered
-                : registered.stream().map(own -> new Packet.MachineRef(own.name(), own.kind())).toList();
+                : registered.stream()
+                        .map(own -> new Packet.MachineRef(own.name(), own.kind()))
+                        .toList();
     }
 
     /** Returns the version with which a state machine is registered; 0 if it is not registered. */

@@ -43,7 +43,8 @@ public record NodeConfig(RaftOptions options, CoreOptions core, int highestLevel
                 bounds.preVote());
         int known = environment.highestLevel();
         int cap = options.maxProtocolLevel();
-        boolean hasOwnMachine = options.machines().stream().anyMatch(spec -> !spec.type().kind().startsWith("pando/"));
+        boolean hasOwnMachine =
+                options.machines().stream().anyMatch(spec -> !spec.type().kind().startsWith("pando/"));
         BooleanSupplier wantsVersions = hasOwnMachine ? environment::allowsMachineVersions : () -> false;
         return new NodeConfig(options, core, cap == 0 ? known : Math.min(known, cap), wantsVersions);
     }

@@ -39,10 +39,13 @@ record ChecksumReport(long format, List<Checkpoint> checkpoints, Map<Long, Long>
         }
         List<Packet.Checkpoint> rows = new ArrayList<>();
         for (Checkpoint each : sent) {
-            rows.add(new Packet.Checkpoint(each.index(), each.result().checksum(), each.sum().checksum()));
+            rows.add(new Packet.Checkpoint(
+                    each.index(), each.result().checksum(), each.sum().checksum()));
             if (hasJson) {
-                rows.add(new Packet.Checkpoint(each.index(), each.result().shape(), each.sum().shape()));
-                rows.add(new Packet.Checkpoint(each.index(), each.result().outline(), each.sum().outline()));
+                rows.add(new Packet.Checkpoint(
+                        each.index(), each.result().shape(), each.sum().shape()));
+                rows.add(new Packet.Checkpoint(
+                        each.index(), each.result().outline(), each.sum().outline()));
             }
         }
         lastFields.forEach((path, value) -> rows.add(new Packet.Checkpoint(last.index(), path, value)));

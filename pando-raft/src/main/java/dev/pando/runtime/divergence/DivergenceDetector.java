@@ -294,7 +294,12 @@ public final class DivergenceDetector {
             areAllConfirmed &= judge(machine, input);
         }
         return new RoundOutput(
-                toSend, divergences, Set.copyOf(unresolved), diverged, hasUnreported, areAllConfirmed || input.isOverdue());
+                toSend,
+                divergences,
+                Set.copyOf(unresolved),
+                diverged,
+                hasUnreported,
+                areAllConfirmed || input.isOverdue());
     }
 
     private void logOtherEncodings(MachineComparison machine) {
@@ -317,7 +322,8 @@ public final class DivergenceDetector {
                 configuration, input.isOverdue() && !hasSupport && !configuration.isVoter(node.self()));
         if (wrong != null) {
             wasOutvoted = true;
-            instances.diverged(machine.own(), Divergence.describeOwn(machine.own().machine(), wrong));
+            instances.diverged(
+                    machine.own(), Divergence.describeOwn(machine.own().machine(), wrong));
         }
         return hasSupport;
     }

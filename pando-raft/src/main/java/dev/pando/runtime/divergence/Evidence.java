@@ -32,6 +32,7 @@ record Evidence(ResultFormat format, long peerFormat, boolean hasPeerJson) {
 
     /** Returns whether a field that two results share has different values. */
     static boolean contradict(Map<Long, Long> ours, Map<Long, Long> theirs) {
-        return ours.keySet().stream().anyMatch(path -> theirs.containsKey(path) && !Objects.equals(ours.get(path), theirs.get(path)));
+        return ours.keySet().stream()
+                .anyMatch(path -> theirs.containsKey(path) && !Objects.equals(ours.get(path), theirs.get(path)));
     }
 }

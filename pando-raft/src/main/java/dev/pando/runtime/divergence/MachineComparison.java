@@ -154,7 +154,9 @@ final class MachineComparison {
                 .filter(peer -> peer.getValue().hasOtherEncoding())
                 .map(Map.Entry::getKey)
                 .toList();
-        return otherEncodings.stream().filter(member -> !logged.contains(member)).toList();
+        return otherEncodings.stream()
+                .filter(member -> !logged.contains(member))
+                .toList();
     }
 
     ResultChecksums own() {

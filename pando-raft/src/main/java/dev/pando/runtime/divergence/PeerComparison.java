@@ -107,7 +107,11 @@ final class PeerComparison {
             firstIndex = index;
             agreedFromIndex = index;
         } else {
-            inGap = compareGap(evidence, index, ours.sumBefore().minus(ourSum), theirs.sumBefore().minus(theirSum));
+            inGap = compareGap(
+                    evidence,
+                    index,
+                    ours.sumBefore().minus(ourSum),
+                    theirs.sumBefore().minus(theirSum));
         }
         Mismatch inResult = compareResults(evidence, own, ours, theirs);
         comparedIndex = index;
@@ -130,7 +134,8 @@ final class PeerComparison {
         return record(new Mismatch(comparedIndex + 1, index - 1, gapDifference));
     }
 
-    private @Nullable Mismatch compareResults(Evidence evidence, ResultChecksums own, Checkpoint ours, Checkpoint theirs) {
+    private @Nullable Mismatch compareResults(
+            Evidence evidence, ResultChecksums own, Checkpoint ours, Checkpoint theirs) {
         long index = ours.index();
         long difference = theirs.result().checksum() - ours.result().checksum();
         if (difference == 0) {

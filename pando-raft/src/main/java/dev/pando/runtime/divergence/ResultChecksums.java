@@ -1,8 +1,8 @@
 package dev.pando.runtime.divergence;
 
-import dev.pando.internal.format.Checksums;
 import dev.pando.internal.evolution.JsonStructure;
 import dev.pando.internal.evolution.ResultFormat;
+import dev.pando.internal.format.Checksums;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

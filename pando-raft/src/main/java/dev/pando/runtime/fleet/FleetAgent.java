@@ -56,7 +56,7 @@ public final class FleetAgent implements Hosts {
     final CopyDetector copies;
     final EmptyHosts emptyHosts;
     final StandaloneRecoveries standaloneRecoveries;
-private final LostPeerDialler lostPeers;
+    private final LostPeerDialler lostPeers;
     final StandaloneScreening standaloneScreening;
     final Activations activations = new Activations();
 
@@ -104,14 +104,14 @@ private final LostPeerDialler lostPeers;
         this.lookForOriginal = new SingleFlight(copies::lookForOriginal);
         this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
         this.screening = new Screening(host, resources, this, async, copies, this::state);
-        
-this.standaloneScreening = new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
+
+        this.standaloneScreening = new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
         this.former = new FormerMetadata(resources.directory().formerMetadata());
         this.mayBeWiped =
                 resources.hasFixedPort() && resources.directory().records().isEmpty();
         this.enrolment = new Enrolment(host, resources, this, async, screening, copies, this::saveMetadata);
         this.lostPeers = new LostPeerDialler(calls, emptyHosts.intervalNanos(), enrolment::hasFleet);
-this.startChecks = new StartChecks(this, requests, screening, lookForOriginal);
+        this.startChecks = new StartChecks(this, requests, screening, lookForOriginal);
         this.enrol = new SingleFlight(() -> enrolment.advance().thenRun(this::wake));
         this.direct = new DirectCalls(host, resources, async, activations);
         this.server = new FleetServer(this);
@@ -163,7 +163,7 @@ this.startChecks = new StartChecks(this, requests, screening, lookForOriginal);
         startChecks.onResumed();
         if (!enrolment.hasFleet()) {
             async.loop().execute(standaloneRecoveries::announce);
-async.loop().execute(lostPeers::run);
+            async.loop().execute(lostPeers::run);
         }
         wake();
     }

@@ -1,14 +1,15 @@
 package dev.pando.runtime.fleet;
 
-import dev.pando.runtime.local.LocalMember;
 import dev.pando.fleet.protocol.Request;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
-import dev.pando.runtime.local.ReplicaView;
-import java.util.List;
 import dev.pando.internal.loop.Async;
-import java.util.TreeSet;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.local.ReplicaView;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+
 /**
  * Keeps a standalone host dialling the lost hosts of its groups, which an idle group does not do. A lost host may return
  * with a disk from when it was the group's only member, and can learn of that only from a host that connects to it.

@@ -107,7 +107,8 @@ final class Screening {
             if (!isTrusted || !hasNews(other)) {
                 return completedFuture(isTrusted);
             }
-            boolean needsAllNames = !other.fleet().equals(ownFleet()) || !host.views().isEmpty();
+            boolean needsAllNames =
+                    !other.fleet().equals(ownFleet()) || !host.views().isEmpty();
             return hosts.call(other.address(), new Request.Export(needsAllNames))
                     .thenCompose(state ->
                             state.lineage().id().equals(other.fleet()) ? learn(state) : completedFuture(false));
@@ -157,7 +158,8 @@ final class Screening {
 
     /** Acts on another host's metadata, unless newer metadata of that fleet is known. */
     CompletableFuture<Boolean> learn(Metadata state) {
-        if (state.index() < learned.getOrDefault(state.lineage().id(), Metadata.EMPTY).index()) {
+        if (state.index()
+                < learned.getOrDefault(state.lineage().id(), Metadata.EMPTY).index()) {
             return completedFuture(true);
         }
         Map<ClusterId, Metadata> all = new LinkedHashMap<>(learned);

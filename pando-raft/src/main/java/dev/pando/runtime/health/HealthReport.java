@@ -89,7 +89,8 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
         } else if (metrics.getOrDefault(HALTED_INDEX, 0L) != haltedIndex) {
             checkedIndex = 0L; // a halt has just begun or ended, and its state machine is being rebuilt
         }
-        String stuck = state.equals(ClusterHealth.STUCK) ? "Its state machines are stuck. Its readiness says why." : null;
+        String stuck =
+                state.equals(ClusterHealth.STUCK) ? "Its state machines are stuck. Its readiness says why." : null;
         return new HealthReport(
                 state,
                 haltedIndex == 0 ? stuck : machines.trouble(),

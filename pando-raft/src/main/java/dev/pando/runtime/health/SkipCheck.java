@@ -123,10 +123,12 @@ public final class SkipCheck {
 
     private static String describe(EntryFate fate, long target) {
         return switch (fate) {
-            case NOT_REACHED -> "has not reached entry " + target
-                    + ", and may still apply it. Retry when that member has caught up, or stop it.";
-            case UNKNOWN -> "is halted earlier, and its version does not report whether it has applied entry " + target
-                    + ". End that halt first.";
+            case NOT_REACHED ->
+                "has not reached entry " + target
+                        + ", and may still apply it. Retry when that member has caught up, or stop it.";
+            case UNKNOWN ->
+                "is halted earlier, and its version does not report whether it has applied entry " + target
+                        + ". End that halt first.";
             default -> "has passed entry " + target + ". Fix the cause on the halted members, and restart them.";
         };
     }

@@ -23,7 +23,8 @@ import java.util.function.ToLongFunction;
  */
 final class HostSummary {
     /** The states in which a leader cannot rely on a member. Catching up is normal under load. */
-    private static final Set<String> IMPAIRED = Set.of("unreachable", "stalled", "repairing", "disk-full", "halted", "stuck");
+    private static final Set<String> IMPAIRED =
+            Set.of("unreachable", "stalled", "repairing", "disk-full", "halted", "stuck");
 
     private final List<ReplicaView> views;
     private final List<Running> running = new ArrayList<>();

@@ -207,8 +207,9 @@ public final class LocalHost implements Host {
 
     /** Returns a future that fails if application code keeps a group from stopping, once the others have stopped. */
     private CompletableFuture<Void> whenBlocked() {
-        CompletableFuture<?>[] stops =
-                runtime.resources.totals.live().stream().map(LocalMember::stopped).toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<?>[] stops = runtime.resources.totals.live().stream()
+                .map(LocalMember::stopped)
+                .toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(stops).thenCompose(stopped -> new CompletableFuture<>());
     }
 

@@ -53,7 +53,8 @@ final class ReplicaEnvironment implements Environment {
         this.host = host;
         this.replica = replica;
         this.observer = host.environment.observer(replica.group());
-        this.isBlocking = !replica.group().equals(GroupNames.METADATA) && Failures.callApplication(() -> host.hostOptions.isBlocking(replica.group()));
+        this.isBlocking = !replica.group().equals(GroupNames.METADATA)
+                && Failures.callApplication(() -> host.hostOptions.isBlocking(replica.group()));
         this.budgets = host.budgets.forReplica();
         this.channels = host.mux.channels(replica.group());
     }

@@ -53,7 +53,11 @@ final class ReplicaFence {
         } else {
             standing = Standing.of(Standing.Kind.RECOVERED, cluster);
         }
-        host.fleet.startChecks().objectionTo(group, cluster).filter(standing::yieldsTo).ifPresent(this::record);
+        host.fleet
+                .startChecks()
+                .objectionTo(group, cluster)
+                .filter(standing::yieldsTo)
+                .ifPresent(this::record);
     }
 
     /** Forgets the previous replica of this name. */

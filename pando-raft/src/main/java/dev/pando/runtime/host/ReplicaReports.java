@@ -133,7 +133,9 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
     /** Returns why a running replica is unhealthy; empty if it is healthy. */
     static String problemOf(LocalMember member) {
         Readiness readiness = member.readiness();
-        return readiness.state() == Readiness.State.HALTED || readiness.state() == Readiness.State.DISK_UNWRITABLE || readiness.state() == Readiness.State.STUCK
+        return readiness.state() == Readiness.State.HALTED
+                        || readiness.state() == Readiness.State.DISK_UNWRITABLE
+                        || readiness.state() == Readiness.State.STUCK
                 ? readiness.reason()
                 : "";
     }

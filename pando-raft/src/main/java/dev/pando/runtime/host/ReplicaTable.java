@@ -177,7 +177,8 @@ final class ReplicaTable {
         }
         RaftOptions options;
         try {
-            options = CallTracker.onCallerThread().call(null, "the function of host()", () -> groupOptions.apply(group));
+            options =
+                    CallTracker.onCallerThread().call(null, "the function of host()", () -> groupOptions.apply(group));
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception | Error e) { // such as a class that one group needs and that cannot be loaded

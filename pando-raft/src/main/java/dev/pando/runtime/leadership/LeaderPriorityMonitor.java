@@ -114,7 +114,11 @@ public final class LeaderPriorityMonitor {
                 : MIN_LEADER_ELECTION_TIMEOUTS * timeoutNanos;
         attemptNanos = node.loop().nanoTime();
         Readiness problem = health.problem();
-        node.log().info("Transferring leadership to member {}, because this member is unhealthy. {}", successor.brief(), problem == null ? "" : problem.reason());
+        node.log()
+                .info(
+                        "Transferring leadership to member {}, because this member is unhealthy. {}",
+                        successor.brief(),
+                        problem == null ? "" : problem.reason());
         node.request(id -> new Event.Transfer(id, successor), this::onOutcome);
     }
 

@@ -128,8 +128,9 @@ final class ShutdownWatch {
     }
 
     private void giveUp(String blocker) {
-        String message = (group == null ? "The member" : "The member of group '" + group + "'") + " has not finished stopping. " + blocker
-                + " Its data directory stays locked until that code returns or the process ends.";
+        String message =
+                (group == null ? "The member" : "The member of group '" + group + "'") + " has not finished stopping. "
+                        + blocker + " Its data directory stays locked until that code returns or the process ends.";
         if (!hasLoggedBlocker) {
             hasLoggedBlocker = true;
             log.warn("{}", message);

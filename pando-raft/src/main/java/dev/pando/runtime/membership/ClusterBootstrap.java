@@ -99,7 +99,8 @@ public final class ClusterBootstrap {
                     .withPromoted(other.join.server().id());
         }
         if (members.level() >= FeatureLevel.MACHINE_VERSIONS) {
-            return members.withMachines(registry.refs().stream().map(own -> firstEntry(own, others)).toList());
+            return members.withMachines(
+                    registry.refs().stream().map(own -> firstEntry(own, others)).toList());
         }
         return members.level() < FeatureLevel.MACHINE_CATALOG ? members : members.withMachines(registry.asCatalog());
     }

@@ -314,7 +314,8 @@ final class JoinProcedure {
             if (!isFinished) {
                 hasSentRequest = true;
                 isUnchecked = level < FeatureLevel.MACHINE_REGISTRATIONS;
-                List<Packet.MachineRef> machines = new MachineRegistry(node.config().options().machines()).refs();
+                List<Packet.MachineRef> machines =
+                        new MachineRegistry(node.config().options().machines()).refs();
                 Server self = new Server(node.self(), node.advertised());
                 opened.send(
                         node.group(),

@@ -196,7 +196,10 @@ public final class LeaderRequestRouter implements LeaderRequests {
 
     private void requestReadIndex(Packet.ReadIndex read, Consumer<Packet> reply) {
         if (node.isLeader() && components.validator.skipCheck().hasUncommitted()) {
-            node.loop().schedule(node.config().tickNanos(), () -> node.executeUnlessStopped(() -> requestReadIndex(read, reply)));
+            node.loop()
+                    .schedule(
+                            node.config().tickNanos(),
+                            () -> node.executeUnlessStopped(() -> requestReadIndex(read, reply)));
         } else if (node.isLeader()) {
             reads.read(read, reply);
         } else {

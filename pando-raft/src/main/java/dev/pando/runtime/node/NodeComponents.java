@@ -181,7 +181,8 @@ public final class NodeComponents {
         voterChecks = new VoterChecks(node, health);
         readiness = new ReadinessCheck(node, this);
         level = new ProtocolLevelManager(node, peers, config.highestLevel(), catalog::forLevel);
-        validator = new CommandValidator(node, registry, registrations, usage, health, level, versions, loops.codecCalls);
+        validator =
+                new CommandValidator(node, registry, registrations, usage, health, level, versions, loops.codecCalls);
         dialer = new PeerDialer(node, resources, level);
         recoveryGuard = resources.environment().groupName() == null
                 ? new RecoveryGuard(node, resources, dialer, peers::isOpen)
@@ -229,7 +230,8 @@ public final class NodeComponents {
         divergence = machines == null
                 ? null
                 : new DivergenceDetector(node, resources, peers, monitor, machines, readiness::hasCaughtUpOnce);
-        stateRepair = machines == null || divergence == null ? null : new StateRepair(node, poller, machines, divergence);
+        stateRepair =
+                machines == null || divergence == null ? null : new StateRepair(node, poller, machines, divergence);
         skips = new SkipHandler(node, machines, requests, memberSession);
 
         quiescence = resources.environment().quiesces()

@@ -60,7 +60,11 @@ final class QuiescingNode implements Replica {
 
     private boolean areStateMachinesIdle() {
         StateMachineRunner machines = components.machines;
-        return machines == null || (machines.appliedIndex() == node.commitIndex() && !machines.isRestoring() && machines.neededSnapshotIndex() == 0 && machines.stuck().isIdle());
+        return machines == null
+                || (machines.appliedIndex() == node.commitIndex()
+                        && !machines.isRestoring()
+                        && machines.neededSnapshotIndex() == 0
+                        && machines.stuck().isIdle());
     }
 
     /** A leader wakes an election timeout before it would remove a member, so that a live one can still respond. */

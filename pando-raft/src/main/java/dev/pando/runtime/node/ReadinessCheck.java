@@ -134,7 +134,8 @@ final class ReadinessCheck {
             return new Readiness(Readiness.State.STOPPED, "The member is closing or leaving its cluster.");
         }
         Readiness problem = components.health.problem();
-        if (problem != null && problem.state() == Readiness.State.DISK_UNWRITABLE) { // the caller checks for a halt itself
+        if (problem != null
+                && problem.state() == Readiness.State.DISK_UNWRITABLE) { // the caller checks for a halt itself
             return problem;
         }
         if (components.writer.waitingNanos() > toleratedNanos) {

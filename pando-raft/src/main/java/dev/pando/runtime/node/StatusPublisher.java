@@ -122,7 +122,9 @@ public final class StatusPublisher {
                 seen.rosterIndex,
                 level,
                 isQuiescent() ? withCurrentContact(seen) : seen.members,
-                Optional.ofNullable(components.machines).map(StateMachineRunner::status).map(machines -> MachineVersions.addTo(machines, seen.versions)),
+                Optional.ofNullable(components.machines)
+                        .map(StateMachineRunner::status)
+                        .map(machines -> MachineVersions.addTo(machines, seen.versions)),
                 seen.obstacle,
                 isComplete ? components.monitor.metrics().vitals(waiting) : StatusPackets.UNKNOWN_VITALS,
                 isComplete ? components.monitor.events().events() : List.of(),
@@ -260,7 +262,8 @@ public final class StatusPublisher {
         LoopState last = loopState;
         List<Status.MemberStatus> members =
                 last.members.stream().map(StatusPublisher::withoutProgress).toList();
-        loopState = new LoopState(0, last.term, Optional.empty(), last.rosterIndex, members, obstacle, 0, 0, last.versions);
+        loopState =
+                new LoopState(0, last.term, Optional.empty(), last.rosterIndex, members, obstacle, 0, 0, last.versions);
         readiness.stopped(obstacle);
         Term ended = new Term(last.term, Optional.empty());
         if (!ended.equals(term)) {
@@ -291,10 +294,9 @@ public final class StatusPublisher {
 
     private Map<String, Long> healthMetrics() {
         Map<String, Long> metrics = new TreeMap<>(components.health.metrics(
-                        isComparing(),
-                        components.validator.haltLimit().isReached(),
-                        Quorum.isQuorum(
-                                node.configuration(), id -> id.equals(node.self()) || components.peers.isOpen(id))));
+                isComparing(),
+                components.validator.haltLimit().isReached(),
+                Quorum.isQuorum(node.configuration(), id -> id.equals(node.self()) || components.peers.isOpen(id))));
         if (components.stateRepair != null) {
             components.stateRepair.addMetrics(metrics);
         }

@@ -27,13 +27,16 @@ record UnversionedConnection(Connection connection) implements Connection {
         if (all == null || all.details().isEmpty()) {
             return packet;
         }
-        List<Packet.MachineStatus> details = all.details().stream().map(UnversionedConnection::withoutVersions).toList();
+        List<Packet.MachineStatus> details = all.details().stream()
+                .map(UnversionedConnection::withoutVersions)
+                .toList();
         return status.withMachines(
                 new Packet.MachinesStatus(all.appliedIndex(), all.haltedIndex(), all.trouble(), details));
     }
 
     private static Packet.MachineStatus withoutVersions(Packet.MachineStatus status) {
-        Packet.MachineRef machine = new Packet.MachineRef(status.machine().name(), status.machine().kind());
+        Packet.MachineRef machine =
+                new Packet.MachineRef(status.machine().name(), status.machine().kind());
         return new Packet.MachineStatus(machine, status.state(), status.haltedIndex(), status.trouble());
     }
 

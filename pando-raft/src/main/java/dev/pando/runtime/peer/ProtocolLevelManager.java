@@ -40,7 +40,8 @@ public final class ProtocolLevelManager {
      * @param highest the highest level that this member supports, capped by {@code maxProtocolLevel}
      * @param catalog returns the state machines for a higher level, or null while the level must not rise
      */
-    public ProtocolLevelManager(NodeContext node, PeerConnections peers, int highest, IntFunction<@Nullable List<CatalogEntry>> catalog) {
+    public ProtocolLevelManager(
+            NodeContext node, PeerConnections peers, int highest, IntFunction<@Nullable List<CatalogEntry>> catalog) {
         this.node = node;
         this.peers = peers;
         this.highest = highest;
@@ -132,8 +133,7 @@ public final class ProtocolLevelManager {
         }
         if (common >= level) {
             node.request(
-                    id -> new Event.RaiseLevel(
-                            id, level, others, Objects.requireNonNull(catalog.apply(level)), true),
+                    id -> new Event.RaiseLevel(id, level, others, Objects.requireNonNull(catalog.apply(level)), true),
                     outcome -> {
                         // If the core rejects the change, the command's sender retries.
                     });

@@ -111,7 +111,10 @@ final class QueryResponder {
     }
 
     List<Packet.Query> waitingQueries() {
-        return unanswered.values().stream().filter(Slot::mayWait).map(slot -> slot.request).toList();
+        return unanswered.values().stream()
+                .filter(Slot::mayWait)
+                .map(slot -> slot.request)
+                .toList();
     }
 
     void close() {

@@ -5,7 +5,6 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.divergence.DivergenceDetector;
 import dev.pando.runtime.metrics.StatusPoller;
-import dev.pando.runtime.repair.HaltedCompaction;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.transport.Packet;
 import java.util.Map;
@@ -86,7 +85,8 @@ public final class StateRepair {
 
     private boolean isDisputed() {
         return divergence.contradicting().stream()
-                .anyMatch(member -> node.configuration().isVoter(member) && metric(poller.of(member), WRONG_STATE) == 0);
+                .anyMatch(
+                        member -> node.configuration().isVoter(member) && metric(poller.of(member), WRONG_STATE) == 0);
     }
 
     private static long metric(Packet.@Nullable StatusReply status, String name) {

@@ -244,8 +244,13 @@ public final class BackupReplay {
     private <C, R> void applyTo(HostedMachine<C, R> machine, LogEntry entry) {
         try {
             if (entry.kind() == EntryKind.DATA) {
-                CommandOutcome<R> outcome = machine.apply(entry.index(), entry, ByteBuffer.wrap(entry.payload()), catalogs);
-                record(entry, machine.call(MachineCall.ENCODE_RESULT, () -> outcome.encode(machine.type().results())));
+                CommandOutcome<R> outcome =
+                        machine.apply(entry.index(), entry, ByteBuffer.wrap(entry.payload()), catalogs);
+                record(
+                        entry,
+                        machine.call(
+                                MachineCall.ENCODE_RESULT,
+                                () -> outcome.encode(machine.type().results())));
             } else {
                 machine.applyTimer(entry, catalogs);
             }
@@ -337,7 +342,8 @@ public final class BackupReplay {
                 checkIsReset(machine);
                 machine.record().markUsed();
                 try {
-                    machine.run(MachineCall.ON_INDEX_ADVANCED, () -> machine.machine().onIndexAdvanced(index));
+                    machine.run(MachineCall.ON_INDEX_ADVANCED, () -> machine.machine()
+                            .onIndexAdvanced(index));
                     machine.run(MachineCall.END_BATCH, machine.machine()::endBatch);
                 } catch (Exception | Error e) {
                     throw machineFailed(machine, "advance to index " + index, e);

@@ -1,42 +1,42 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.core.membership.ProtocolLevel;
-import java.security.SecureRandom;
-import dev.pando.MachineType;
-import dev.pando.storage.snapshot.FileSnapshotWriter;
-import dev.pando.RaftOptions;
-import dev.pando.InvalidDataException;
-import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Configuration;
-import java.io.IOException;
 import dev.pando.Backup;
-import java.util.Collections;
-import java.util.Set;
-import dev.pando.internal.call.CallTracker;
-import dev.pando.runtime.snapshot.SnapshotCodec;
-import java.util.Comparator;
+import dev.pando.InvalidDataException;
+import dev.pando.MachineType;
+import dev.pando.RaftOptions;
 import dev.pando.RegisteredMachine;
-import dev.pando.internal.evolution.CommandRandom;
+import dev.pando.backup.ImportFiles;
 import dev.pando.core.SnapshotPoint;
-import dev.pando.internal.Failures;
-import java.util.ArrayList;
-import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.core.StoredLog;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
-import dev.pando.storage.LogOptions;
-import java.util.Objects;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.membership.Server;
+import dev.pando.internal.Failures;
+import dev.pando.internal.call.CallTracker;
+import dev.pando.internal.evolution.CommandRandom;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.snapshot.AppliedState;
-import dev.pando.core.feature.FeatureLevel;
-import java.util.Optional;
-import dev.pando.core.membership.ClusterId;
-import java.nio.file.Path;
-import dev.pando.storage.snapshot.FileSnapshotReader;
-import java.util.Map;
+import dev.pando.runtime.snapshot.SnapshotCodec;
 import dev.pando.storage.FileDisk;
-import dev.pando.core.membership.Server;
-import dev.pando.core.StoredLog;
+import dev.pando.storage.LogOptions;
+import dev.pando.storage.snapshot.FileSnapshotReader;
+import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.storage.snapshot.FileSnapshotWriter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import dev.pando.backup.ImportFiles;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Turns existing databases into a backup whose snapshot holds a checkpoint of each. A cluster that is restored from it
@@ -59,7 +59,7 @@ public final class DatabaseImport {
     public DatabaseImport(RaftOptions options, Map<? extends MachineType<?, ?>, Path> databases) {
         this.options = options;
         int limit = options.maxProtocolLevel() == 0 ? ProtocolLevel.HIGHEST : options.maxProtocolLevel();
-this.level = Math.min(limit, FeatureLevel.MACHINE_VERSIONS);
+        this.level = Math.min(limit, FeatureLevel.MACHINE_VERSIONS);
         if (databases.isEmpty()) {
             throw new IllegalArgumentException("Give at least one database to import.");
         }
@@ -94,9 +94,11 @@ this.level = Math.min(limit, FeatureLevel.MACHINE_VERSIONS);
 
     private SnapshotPoint firstPoint() {
         Server placeholder = new Server(new MemberId(random.nextLong(), random.nextLong()), NO_ADDRESS);
-        List<CatalogEntry> catalog =
-                options.machines().stream().map(spec -> catalogEntry(spec.type())).toList();
-        Configuration configuration = Configuration.of(placeholder).atLevel(level).withMachines(catalog);
+        List<CatalogEntry> catalog = options.machines().stream()
+                .map(spec -> catalogEntry(spec.type()))
+                .toList();
+        Configuration configuration =
+                Configuration.of(placeholder).atLevel(level).withMachines(catalog);
         return new SnapshotPoint(1, 1, 0, new StoredLog.ConfigurationAt(1, configuration), List.of());
     }
 
@@ -136,11 +138,14 @@ this.level = Math.min(limit, FeatureLevel.MACHINE_VERSIONS);
             throw e;
         } catch (Exception e) {
             throw new InvalidDataException(
-                    source.directory() + " cannot be imported into state " + source.spec().type() + ": " + Failures.messageOf(e), e);
+                    source.directory() + " cannot be imported into state "
+                            + source.spec().type() + ": " + Failures.messageOf(e),
+                    e);
         }
     }
 
-    private void checkpoint(HostedMachine<?, ?> machine, Set<Path> copied, FileSnapshotWriter writer) throws IOException {
+    private void checkpoint(HostedMachine<?, ?> machine, Set<Path> copied, FileSnapshotWriter writer)
+            throws IOException {
         if (!machine.takesCheckpointsAt(level)) {
             throw new IllegalArgumentException("The state machine does not implement FileStateMachine.");
         }
@@ -150,7 +155,8 @@ this.level = Math.min(limit, FeatureLevel.MACHINE_VERSIONS);
         checkpoint.writeTo(writer, () -> {});
 
         // A store that does not find its files creates an empty database beside them.
-        Set<Path> kept = ImportFiles.namesIn(MachineDirectories.checkpointOf(Objects.requireNonNull(machine.directory())));
+        Set<Path> kept =
+                ImportFiles.namesIn(MachineDirectories.checkpointOf(Objects.requireNonNull(machine.directory())));
         if (!hasData && Collections.disjoint(copied, kept)) {
             throw new IllegalArgumentException("The store has used none of the files there. It expects files such as "
                     + kept.stream().limit(3).toList() + ".");

@@ -67,6 +67,7 @@ final class DivergenceHalts {
         IdentityStore identity = resources.identity();
         return halts.isAnyStateWrong()
                 || identity.wrongSnapshots().keySet().stream()
-                        .anyMatch(id -> identity.isSnapshotWrong(id, snapshots.coveredIndex()) && !machines.isRetired(id));
+                        .anyMatch(id ->
+                                identity.isSnapshotWrong(id, snapshots.coveredIndex()) && !machines.isRetired(id));
     }
 }

@@ -1,10 +1,10 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.CorruptStoreException;
-import dev.pando.MachineType;
-import dev.pando.internal.Failures;
 import dev.pando.MachineHaltedException;
+import dev.pando.MachineType;
 import dev.pando.StateMachine;
+import dev.pando.internal.Failures;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.format.RejectionMarks;
 import dev.pando.internal.format.Remedy;
@@ -44,8 +44,8 @@ record Halt(
         /** The state machine has no state to read: it could not be created, or could not restore the snapshot. */
         NO_STATE,
         /** The state machine's store is corrupt, and {@link StoreRepair} will rebuild it. */
-CORRUPT,
-/** The state machine's results differ from those of the voters. */
+        CORRUPT,
+        /** The state machine's results differ from those of the voters. */
         DIVERGED,
         /** The entry is a request to skip a command whose effect is already in this member's snapshot. */
         LATE_SKIP
@@ -58,10 +58,10 @@ CORRUPT,
     /** Returns the halt of a state machine that has just thrown at an entry. */
     static Halt afterFailure(HostedMachine<?, ?> machine, long index, Throwable cause) {
         CorruptStoreException corruption = machine.corruption();
-if (corruption != null) {
-return corrupt(machine.type(), index, corruption);
-}
-Reason reason = Reason.ENTRY;
+        if (corruption != null) {
+            return corrupt(machine.type(), index, corruption);
+        }
+        Reason reason = Reason.ENTRY;
         String task = "apply entry ";
         if (machine.hasDeadlineFailed()) {
             reason = Reason.DEADLINE;
@@ -77,13 +77,13 @@ Reason reason = Reason.ENTRY;
     }
 
     static Halt corrupt(MachineType<?, ?> type, long index, CorruptStoreException cause) {
-String message = "State machine " + type.name() + " is halted on this member, because its store is corrupt: "
-+ Failures.sentence(Failures.messageOf(cause))
-+ " The member rebuilds the store by itself, and no command is lost. Check the member's disk.";
-return new Halt(type.id(), type.name(), Math.max(1, index), Reason.CORRUPT, message, cause);
-}
+        String message = "State machine " + type.name() + " is halted on this member, because its store is corrupt: "
+                + Failures.sentence(Failures.messageOf(cause))
+                + " The member rebuilds the store by itself, and no command is lost. Check the member's disk.";
+        return new Halt(type.id(), type.name(), Math.max(1, index), Reason.CORRUPT, message, cause);
+    }
 
-/** Returns a new exception, so that each caller can add its own stack trace. */
+    /** Returns a new exception, so that each caller can add its own stack trace. */
     MachineHaltedException exception() {
         return cause == null
                 ? new MachineHaltedException(message, index)

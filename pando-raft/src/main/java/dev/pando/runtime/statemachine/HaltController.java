@@ -126,10 +126,10 @@ public final class HaltController {
     }
 
     void reportRepair(String detail) {
-node.loop().execute(() -> monitor.repaired(detail));
-}
+        node.loop().execute(() -> monitor.repaired(detail));
+    }
 
-/** Ends the halts that match, and returns them. */
+    /** Ends the halts that match, and returns them. */
     List<Halt> end(Predicate<Halt> which) {
         List<Halt> ended = halts.stream().filter(which).toList();
         if (!ended.isEmpty()) {

@@ -1,11 +1,10 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.CorruptStoreException;
 import dev.pando.ClosedException;
 import dev.pando.Codec;
 import dev.pando.CommandRejectedException;
+import dev.pando.CorruptStoreException;
 import dev.pando.FileStateMachine;
-import dev.pando.MachineContext;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
@@ -73,7 +72,8 @@ final class HostedMachine<C, R> {
 
     private @Nullable Throwable batchFailure;
 
-    private HostedMachine(MachineType<C, R> type, StateMachine<C, R> machine, @Nullable StoreContext store, CallTracker calls) {
+    private HostedMachine(
+            MachineType<C, R> type, StateMachine<C, R> machine, @Nullable StoreContext store, CallTracker calls) {
         this.calls = calls;
         this.store = store;
         this.type = type;
@@ -86,13 +86,16 @@ final class HostedMachine<C, R> {
 
     /** @param context null unless the state machine is registered with a directory */
     @SuppressWarnings("unchecked") // a registered factory has the types of its state machine
-    static <C, R> HostedMachine<C, R> create(RegisteredMachine<C, R> spec, @Nullable StoreContext context, CallTracker calls) {
-        StateMachine<C, R> machine = calls.call(spec.type().name(), MachineCall.FACTORY, () -> Failures.callApplication(() -> context == null
-                ? spec.factory().get()
-                : ((DirectoryFactory<C, R>) spec.factory()).function().apply(context)));
+    static <C, R> HostedMachine<C, R> create(
+            RegisteredMachine<C, R> spec, @Nullable StoreContext context, CallTracker calls) {
+        StateMachine<C, R> machine = calls.call(
+                spec.type().name(),
+                MachineCall.FACTORY,
+                () -> Failures.callApplication(() -> context == null
+                        ? spec.factory().get()
+                        : ((DirectoryFactory<C, R>) spec.factory()).function().apply(context)));
         Objects.requireNonNull(machine, "The factory of " + spec.type() + " returned null instead of a state machine.");
-        HostedMachine<C, R> hosted =
-                new HostedMachine<>(spec.type(), machine, context, calls);
+        HostedMachine<C, R> hosted = new HostedMachine<>(spec.type(), machine, context, calls);
         try {
             if (context == null && machine instanceof FileStateMachine) {
                 throw new IllegalArgumentException(
@@ -105,55 +108,55 @@ final class HostedMachine<C, R> {
             return hosted;
         } catch (RuntimeException | Error e) {
             hosted.closeAfter(e);
-throw e;
-}
-}
+            throw e;
+        }
+    }
 
-/** Closes an instance that cannot be put into service. */
-void closeAfter(Throwable failure) {
-try {
-close();
-} catch (Exception | Error another) {
-Failures.report(another, failure::addSuppressed);
-}
-}
+    /** Closes an instance that cannot be put into service. */
+    void closeAfter(Throwable failure) {
+        try {
+            close();
+        } catch (Exception | Error another) {
+            Failures.report(another, failure::addSuppressed);
+        }
+    }
 
     /** Calls the application's code on behalf of this state machine. Calls do not nest. */
     <T extends @Nullable Object, E extends Exception> T call(MachineCall call, CallTracker.Code<T, E> code) throws E {
         try {
-T result = calls.call(type.name(), call, code);
-checkStore();
-return result;
-} catch (Throwable thrown) {
-throw Failures.rethrowContained(explain(thrown));
-}
+            T result = calls.call(type.name(), call, code);
+            checkStore();
+            return result;
+        } catch (Throwable thrown) {
+            throw Failures.rethrowContained(explain(thrown));
+        }
     }
 
     /** Like {@link #call}, without a result. */
     <E extends Exception> void run(MachineCall call, CallTracker.Action<E> action) throws E {
         call(call, () -> {
-action.run();
-return true;
-});
-}
+            action.run();
+            return true;
+        });
+    }
 
-/** Returns the corruption that the store has found, or null. Called by any thread, like the next two methods. */
-@Nullable CorruptStoreException corruption() {
-return store == null ? null : store.corruption();
-}
+    /** Returns the corruption that the store has found, or null. Called by any thread, like the next two methods. */
+    @Nullable CorruptStoreException corruption() {
+        return store == null ? null : store.corruption();
+    }
 
-/** Keeps a result from being used if the state machine may have computed it from corrupt data. */
-void checkStore() {
-CorruptStoreException corruption = corruption();
-if (corruption != null) {
-throw corruption;
-}
-}
+    /** Keeps a result from being used if the state machine may have computed it from corrupt data. */
+    void checkStore() {
+        CorruptStoreException corruption = corruption();
+        if (corruption != null) {
+            throw corruption;
+        }
+    }
 
-/** See {@link StoreContext#explain}. */
-Throwable explain(Throwable failure) {
-return store == null ? failure : store.explain(failure);
-}
+    /** See {@link StoreContext#explain}. */
+    Throwable explain(Throwable failure) {
+        return store == null ? failure : store.explain(failure);
+    }
 
     /** Calls a hook on which no result depends, so that any failure counts as an empty result. */
     <T> Optional<T> callOptional(MachineCall call, CallTracker.Code<Optional<T>, RuntimeException> hook) {
@@ -193,7 +196,8 @@ return store == null ? failure : store.explain(failure);
     }
 
     @Nullable Path directory() {
-        return store == null ? null : store.directory(); }
+        return store == null ? null : store.directory();
+    }
 
     boolean takesCheckpointsAt(int level) {
         return level >= FeatureLevel.CHECKPOINTS && machine instanceof FileStateMachine;
@@ -209,7 +213,8 @@ return store == null ? failure : store.explain(failure);
                 calls.run(type.name(), MachineCall.CLOSE, closeable::close);
             }
         } finally {
-            if (store != null) { LocalFiles.delete(store.directory());
+            if (store != null) {
+                LocalFiles.delete(store.directory());
             }
         }
     }
@@ -253,7 +258,9 @@ return store == null ? failure : store.explain(failure);
                 throw new ClosedException("The command was interrupted, because the member has stopped.");
             }
             checkStore();
-return outcome; } catch (Throwable thrown) { throw Failures.rethrowContained(explain(thrown));
+            return outcome;
+        } catch (Throwable thrown) {
+            throw Failures.rethrowContained(explain(thrown));
         } finally {
             calls.exit();
         }
@@ -282,7 +289,7 @@ return outcome; } catch (Throwable thrown) { throw Failures.rethrowContained(exp
         try {
             byte[] content = outcome.content(codec);
             calls.moveTo(MachineCall.RESULT_CHECKSUM);
-        if (outcome.value() == null) {
+            if (outcome.value() == null) {
                 checksums.add(index, ResultChecksums.REJECTED);
             } else {
                 checksums.add(index, codec.resultChecksum(content), content);
@@ -409,11 +416,11 @@ return outcome; } catch (Throwable thrown) { throw Failures.rethrowContained(exp
     }
 
     /** Makes snapshots include the state that the factory has created. */
-void keepInitialState() {
-hasState = true;
-}
+    void keepInitialState() {
+        hasState = true;
+    }
 
-boolean hasState() {
+    boolean hasState() {
         return hasState;
     }
 

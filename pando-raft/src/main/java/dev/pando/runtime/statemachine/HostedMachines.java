@@ -97,9 +97,7 @@ final class HostedMachines {
                 .filter(id -> nextIndexOf(id) <= baseIndex)
                 .toList()
                 .forEach(this::discard);
-        halts.all().stream()
-                .filter(halt -> halts.isRepairedBy(halt, covered))
-                .forEach(halt -> discard(halt.machine()));
+        halts.all().stream().filter(halt -> halts.isRepairedBy(halt, covered)).forEach(halt -> discard(halt.machine()));
         discardIfFilesWereRepaired();
         if (state != null && covered <= state.index() && discarded.isEmpty()) {
             return false;
@@ -176,8 +174,8 @@ final class HostedMachines {
             HostedMachine<?, ?> machine = all.get(i);
             Throwable failure = machine.endBatch();
             if (failure == null || machine.corruption() != null) {
-continue; // StoreRepair handles corruption
-}
+                continue; // StoreRepair handles corruption
+            }
             if (halts.of(machine.id()) == null) {
                 haltWithoutState(
                         machine.id(),
@@ -186,7 +184,7 @@ continue; // StoreRepair handles corruption
                         failure);
             }
             drop(machine.id());
-HostedMachine.rethrowFatal(failure);
+            HostedMachine.rethrowFatal(failure);
         }
         lifecycle.closeUnused();
     }
@@ -375,16 +373,16 @@ HostedMachine.rethrowFatal(failure);
 
     /** Drops a state machine's instance, whose state may be partly changed. {@link #recover} rebuilds it. */
     void discard(int id) {
-drop(id);
-discarded.add(id);
-}
+        drop(id);
+        discarded.add(id);
+    }
 
-/** Drops the instance of a halted state machine, without a successor. */
-void drop(int id) {
-remove(id);
-replayFrom.remove(id);
-publishInstances();
-}
+    /** Drops the instance of a halted state machine, without a successor. */
+    void drop(int id) {
+        remove(id);
+        replayFrom.remove(id);
+        publishInstances();
+    }
 
     boolean isDiscarded(int id) {
         return discarded.contains(id);

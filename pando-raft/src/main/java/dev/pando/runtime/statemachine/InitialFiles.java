@@ -1,15 +1,16 @@
 package dev.pando.runtime.statemachine;
 
-import java.util.ArrayList;
 import dev.pando.FileStateMachine;
-import java.util.Objects;
-import java.io.IOException;
 import dev.pando.InvalidDataException;
-import java.util.Optional;
 import dev.pando.internal.Failures;
-import dev.pando.storage.snapshot.LocalFiles;
-import java.util.List;
 import dev.pando.runtime.env.MemberLogger;
+import dev.pando.storage.snapshot.LocalFiles;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
 /**
  * Handles the data that a factory puts into an empty directory. That data is not in the log, so other members may lack
  * it. Runs on the state machine loop.

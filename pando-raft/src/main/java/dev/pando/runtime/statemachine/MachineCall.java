@@ -3,7 +3,7 @@ package dev.pando.runtime.statemachine;
 /** The calls that a member makes into a state machine, its factory and its codecs. */
 enum MachineCall {
     FACTORY("its factory"),
-HAS_INITIAL_STATE("hasInitialState()"),
+    HAS_INITIAL_STATE("hasInitialState()"),
     DECODE_COMMAND("the command codec's decode()"),
     APPLY("apply()"),
     ENCODE_RESULT("the result codec's encode()"),

@@ -1,6 +1,5 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.MachineContext;
 import dev.pando.RegisteredMachine;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.runtime.env.Environment;
@@ -20,8 +19,6 @@ public final class MachineDirectories {
 
     /** Null until a state machine needs a directory. */
     private @Nullable Path root;
-
-    
 
     public MachineDirectories(Environment environment, Path dataDirectory) {
         this.environment = environment;

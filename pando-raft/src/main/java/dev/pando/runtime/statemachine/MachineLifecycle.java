@@ -1,7 +1,7 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.internal.Failures;
 import dev.pando.RegisteredMachine;
+import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.storage.snapshot.CheckpointReader;
@@ -29,7 +29,7 @@ final class MachineLifecycle {
 
     private final NodeResources resources;
     private final MachineDirectories directories;
-private final InitialFiles initialFiles;
+    private final InitialFiles initialFiles;
     private final BooleanSupplier hasAllSuccessors;
     private final InstanceRecord.Owner owner = new InstanceRecord.Owner();
     private final Set<MachineUse> uses = new LinkedHashSet<>();
@@ -41,18 +41,18 @@ private final InitialFiles initialFiles;
     private final Set<Integer> reused = new TreeSet<>();
 
     private volatile @Nullable Runnable onUnused;
-private Runnable onCorruption = () -> {};
+    private Runnable onCorruption = () -> {};
 
     MachineLifecycle(NodeResources resources, BooleanSupplier hasAllSuccessors) {
         this.resources = resources;
         this.directories = new MachineDirectories(resources.environment(), resources.dataDirectory());
         this.hasAllSuccessors = hasAllSuccessors;
-this.initialFiles = new InitialFiles(resources.log());
+        this.initialFiles = new InitialFiles(resources.log());
     }
 
     /** Called before the first instance is created. Any thread runs the task when a store finds corruption. */
-void start(Runnable corruptionTask) {
-onCorruption = corruptionTask;
+    void start(Runnable corruptionTask) {
+        onCorruption = corruptionTask;
         closeQuietly("The state machines' directory of an earlier run", directories::deleteLeftovers);
     }
 
@@ -66,31 +66,31 @@ onCorruption = corruptionTask;
         close(id);
         StoreContext context = Objects.requireNonNull(directories.prepare(spec));
         context.whenCorrupt(onCorruption);
-if (checkpoints == null || !checkpoints.hasCheckpointOf(id)) {
-HostedMachine<?, ?> machine = open(spec, context);
-initialFiles.check(machine);
-return machine;
-}
-checkpoints.restore(id, context.directory(), resources.loops()::checkNotStopped);
-try {
-return open(spec, context);
-} catch (RuntimeException e) {
-checkpoints.verify(resources.loops()::checkNotStopped); // reports corruption that the exception may hide
-throw e;
-}
-}
+        if (checkpoints == null || !checkpoints.hasCheckpointOf(id)) {
+            HostedMachine<?, ?> machine = open(spec, context);
+            initialFiles.check(machine);
+            return machine;
+        }
+        checkpoints.restore(id, context.directory(), resources.loops()::checkNotStopped);
+        try {
+            return open(spec, context);
+        } catch (RuntimeException e) {
+            checkpoints.verify(resources.loops()::checkNotStopped); // reports corruption that the exception may hide
+            throw e;
+        }
+    }
 
-private HostedMachine<?, ?> open(RegisteredMachine<?, ?> spec, StoreContext context) {
-try {
-return HostedMachine.create(spec, context, resources.loops().machineCalls);
-} catch (RuntimeException e) {
-throw Failures.rethrowContained(context.explain(e));
-}
-}
+    private HostedMachine<?, ?> open(RegisteredMachine<?, ?> spec, StoreContext context) {
+        try {
+            return HostedMachine.create(spec, context, resources.loops().machineCalls);
+        } catch (RuntimeException e) {
+            throw Failures.rethrowContained(context.explain(e));
+        }
+    }
 
-InitialFiles initialFiles() {
-return initialFiles;
-}
+    InitialFiles initialFiles() {
+        return initialFiles;
+    }
 
     /** Calls the factory before the predecessor is closed, because the factory may return that instance again. */
     private HostedMachine<?, ?> createOnHeap(RegisteredMachine<?, ?> spec) {
@@ -151,7 +151,7 @@ return initialFiles;
 
     /** Takes an instance out of service. */
     void end(HostedMachine<?, ?> machine) {
-initialFiles.forget(machine);
+        initialFiles.forget(machine);
         if (machine.holdsResources()) {
             ending.put(machine.id(), machine);
             usesOf(machine).toList().forEach(MachineUse::cancel);

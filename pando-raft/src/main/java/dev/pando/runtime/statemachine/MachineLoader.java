@@ -45,11 +45,11 @@ final class MachineLoader {
             return machines.lifecycle().create(spec, reader == null ? null : reader.checkpoints());
         } catch (RuntimeException | Error e) {
             HostedMachine.rethrowFatal(e);
-if (e instanceof CorruptStoreException corruption && spec.hasDirectory()) {
-halts.add(Halt.corrupt(spec.type(), snapshotIndex + 1, corruption));
-return null;
-}
-if (machines.state() != null
+            if (e instanceof CorruptStoreException corruption && spec.hasDirectory()) {
+                halts.add(Halt.corrupt(spec.type(), snapshotIndex + 1, corruption));
+                return null;
+            }
+            if (machines.state() != null
                     || machines.isStopped()
                     || reader == null
                     || !(spec.factory() instanceof DirectoryFactory)
@@ -82,8 +82,8 @@ if (machines.state() != null
             Long index = resources.identity().wrongSnapshots().get(id);
             if (index != null && snapshotIndex <= index && !machines.isRetired(id)) {
                 String name = spec.type().name();
-                String message = "State machine " + name + " is halted on this member, because it had diverged by entry "
-                        + index + ". " + Halt.REPAIR;
+                String message = "State machine " + name
+                        + " is halted on this member, because it had diverged by entry " + index + ". " + Halt.REPAIR;
                 halts.add(new Halt(id, name, index, Halt.Reason.DIVERGED, message, null));
             }
         }

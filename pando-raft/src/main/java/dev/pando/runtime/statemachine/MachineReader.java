@@ -1,10 +1,10 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.CorruptStoreException;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.ClosedException;
 import dev.pando.ConcurrentQueryable;
+import dev.pando.CorruptStoreException;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
@@ -134,7 +134,8 @@ public final class MachineReader {
 
             @Override
             void succeed(QueryTarget<?, ?> target, @Nullable Object value, CallTracker tracker) {
-                result.complete(tracker.call(target.type().name(), MachineCall.ENCODE_RESULT, () -> target.encode(value)));
+                result.complete(
+                        tracker.call(target.type().name(), MachineCall.ENCODE_RESULT, () -> target.encode(value)));
             }
 
             @Override
@@ -190,8 +191,8 @@ public final class MachineReader {
     private CompletableFuture<?> submit(Stream<HostedMachine.Cleanup<?>> cleanups) {
         try {
             return CompletableFuture.allOf(cleanups.distinct()
-                .map(cleanup -> cleanup.submitTo(Objects.requireNonNull(member)))
-                .toArray(CompletableFuture<?>[]::new));
+                    .map(cleanup -> cleanup.submitTo(Objects.requireNonNull(member)))
+                    .toArray(CompletableFuture<?>[]::new));
         } catch (Throwable thrown) { // from a command's codec, equals() or hashCode(). A cleanup is optional
             return completedFuture(false);
         }
@@ -317,16 +318,17 @@ public final class MachineReader {
         }
 
         /** Corruption is no fault of the query, so the caller may try another member. */
-private void failed(HostedMachine<?, ?> machine, Throwable thrown) {
-CorruptStoreException corruption = machine.corruption();
-if (corruption == null) {
-queryFailed(QueryFailures.ofQuery(machine.type(), thrown));
-} else {
-notRun(Halt.corrupt(machine.type(), waiters.highestApplied(), corruption).exception());
-}
-}
+        private void failed(HostedMachine<?, ?> machine, Throwable thrown) {
+            CorruptStoreException corruption = machine.corruption();
+            if (corruption == null) {
+                queryFailed(QueryFailures.ofQuery(machine.type(), thrown));
+            } else {
+                notRun(Halt.corrupt(machine.type(), waiters.highestApplied(), corruption)
+                        .exception());
+            }
+        }
 
-private @Nullable Object runHere(HostedMachine<?, ?> machine, QueryTarget<?, ?> target) {
+        private @Nullable Object runHere(HostedMachine<?, ?> machine, QueryTarget<?, ?> target) {
             running = result;
             try {
                 return machine.call(MachineCall.QUERY, () -> target.run(query.query(), isEncoded));

@@ -42,7 +42,16 @@ final class MachineStatuses {
             String name = halt.name().isEmpty() ? "#" + halt.machine() : halt.name();
             MachinesStatus.MachineStatus known = byName.get(name);
             String kind = known == null ? "" : known.kind();
-            byName.put(name, new MachinesStatus.MachineStatus(name, kind, "halted", halt.index(), halt.message(), MachinesStatus.Versions.NONE, targets.remedyFor(halt).text()));
+            byName.put(
+                    name,
+                    new MachinesStatus.MachineStatus(
+                            name,
+                            kind,
+                            "halted",
+                            halt.index(),
+                            halt.message(),
+                            MachinesStatus.Versions.NONE,
+                            targets.remedyFor(halt).text()));
         }
         List<MachinesStatus.MachineStatus> details = List.copyOf(byName.values());
         if (halts.isEmpty()) {

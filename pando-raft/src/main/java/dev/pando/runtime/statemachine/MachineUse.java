@@ -1,7 +1,7 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.internal.Failures;
 import dev.pando.NotDoneException;
+import dev.pando.internal.Failures;
 import dev.pando.internal.call.CallTracker;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -29,14 +29,14 @@ final class MachineUse {
     <T extends @Nullable Object> T call(CallTracker calls, MachineCall call, Callable<T> code) throws Exception {
         try {
             T result = calls.call(machine.type().name(), call, () -> {
-begin(calls);
-return code.call();
-});
-machine.checkStore();
-return result;
-} catch (Throwable thrown) {
-throw Failures.rethrowContained(machine.explain(thrown));
-} finally {
+                begin(calls);
+                return code.call();
+            });
+            machine.checkStore();
+            return result;
+        } catch (Throwable thrown) {
+            throw Failures.rethrowContained(machine.explain(thrown));
+        } finally {
             check(); // an interrupted scan may have returned a partial result
         }
     }

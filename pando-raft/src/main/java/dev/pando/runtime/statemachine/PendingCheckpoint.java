@@ -34,7 +34,8 @@ final class PendingCheckpoint {
         try {
             LocalFiles.makeEmpty(directory);
             task = Objects.requireNonNull(
-                    use.machine.call(MachineCall.CHECKPOINT, () -> ((FileStateMachine<?, ?>) use.machine.machine()).checkpoint(directory)),
+                    use.machine.call(MachineCall.CHECKPOINT, () -> ((FileStateMachine<?, ?>) use.machine.machine())
+                            .checkpoint(directory)),
                     "checkpoint() returned null instead of a task.");
             checkpoint = new Checkpoint(use.machine.id(), use.machine.type().name(), directory);
         } catch (Exception e) {

@@ -52,7 +52,9 @@ final class PostponedDeadlines {
 
     /** Adds the postponements up to the end of the stream. */
     void restore(DataInputStream in) throws IOException {
-        for (byte[] next = in.readNBytes(Postponement.BYTES); next.length > 0; next = in.readNBytes(Postponement.BYTES)) {
+        for (byte[] next = in.readNBytes(Postponement.BYTES);
+                next.length > 0;
+                next = in.readNBytes(Postponement.BYTES)) {
             Postponement request = Postponement.decode(ByteBuffer.wrap(next));
             if (request == null) {
                 throw new IOException("The snapshot has an invalid record of a postponed deadline.");

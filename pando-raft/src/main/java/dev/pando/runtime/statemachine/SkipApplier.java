@@ -97,10 +97,10 @@ final class SkipApplier {
                 continue;
             }
             if (index <= snapshots.latestIndex()) {
-                String message =
-                        "Entry " + index + " was to be skipped, or its deadline postponed, but this member has already applied it"
-                                + " and taken a snapshot. It resumes once it has copied the snapshot of a healthy leader. If all"
-                                + " members halt here, none of them skipped it: skip entry " + requestIndex + ".";
+                String message = "Entry " + index
+                        + " was to be skipped, or its deadline postponed, but this member has already applied it"
+                        + " and taken a snapshot. It resumes once it has copied the snapshot of a healthy leader. If all"
+                        + " members halt here, none of them skipped it: skip entry " + requestIndex + ".";
                 halts.add(new Halt(id, machine.type().name(), requestIndex, Halt.Reason.LATE_SKIP, message, null));
                 machines.withholdWrongResults();
             } else {

@@ -67,7 +67,11 @@ public final class SkipHandler {
     }
 
     private void serve(
-            long requestId, Remedy remedy, long index, Supplier<CompletableFuture<String>> start, Consumer<Packet> reply) {
+            long requestId,
+            Remedy remedy,
+            long index,
+            Supplier<CompletableFuture<String>> start,
+            Consumer<Packet> reply) {
         boolean isBehind = runner != null && runner.appliedIndex() < Math.min(index, node.commitIndex());
         String obstacle = obstacle(remedy, index);
         if (runner != null && runner.skipTargets().isDone(remedy, index)) {

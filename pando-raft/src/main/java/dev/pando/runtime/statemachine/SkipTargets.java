@@ -1,6 +1,5 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.fleet.metadata.Progress;
 import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.health.MachineHealth;
 import dev.pando.runtime.health.SkipCheck;

@@ -84,7 +84,10 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
                     use.cancelled.thenRun(() -> cancelled = use);
                     uses.add(use);
                 } else {
-                    output().write(name, out -> machine.run(MachineCall.SNAPSHOT, () -> machine.machine().snapshot(out)));
+                    output().write(
+                                    name,
+                                    out -> machine.run(MachineCall.SNAPSHOT, () -> machine.machine()
+                                            .snapshot(out)));
                 }
             }
             for (MachineUse use : uses) {
@@ -126,7 +129,10 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
 
     /** Lets go of the state machines. Returns why the snapshot failed, or null if it can become current. */
     @Nullable Throwable release() {
-        views.forEach((name, view) -> machines.lifecycle().closeQuietly("A view of '" + name + "'", () -> loops.machineCalls.run(name, MachineCall.RELEASE_VIEW, view::release)));
+        views.forEach((name, view) -> machines.lifecycle()
+                .closeQuietly(
+                        "A view of '" + name + "'",
+                        () -> loops.machineCalls.run(name, MachineCall.RELEASE_VIEW, view::release)));
         uses.forEach(machines.lifecycle()::finish);
         return failure;
     }

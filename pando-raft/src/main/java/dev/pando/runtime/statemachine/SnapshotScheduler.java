@@ -144,7 +144,8 @@ public final class SnapshotScheduler {
 
     /** Checks periodically, because a snapshot can become due by age while nothing is applied. */
     void scheduleCheck() {
-        long intervalNanos = Math.max(CHECK_INTERVAL_NANOS, quiesces && !halts.isAnyStateWrong() ? idleNanos / IDLE_CHECK_DIVISOR : 0);
+        long intervalNanos = Math.max(
+                CHECK_INTERVAL_NANOS, quiesces && !halts.isAnyStateWrong() ? idleNanos / IDLE_CHECK_DIVISOR : 0);
         EventLoop.Timer timer = loop.schedule(intervalNanos, () -> {
             if (!machines.isStopped()) {
                 idleNanos += intervalNanos;
@@ -321,7 +322,8 @@ public final class SnapshotScheduler {
         List<Halt> current = halts.all();
         long neededIndex = halts.neededSnapshotIndex();
         if (!current.isEmpty() && (neededIndex != 0 || (entries > 0 && isDueDespiteHalt(1, age())))) {
-            long minIndex = Math.max(coveredIndex() + 1, Math.max(neededIndex, current.get(0).index()));
+            long minIndex = Math.max(
+                    coveredIndex() + 1, Math.max(neededIndex, current.get(0).index()));
             node.loop().execute(() -> copier.accept(minIndex));
         }
     }
@@ -338,7 +340,8 @@ public final class SnapshotScheduler {
     private boolean isDue(int divisor, Duration age) {
         CompactionPolicy.Situation situation =
                 new CompactionPolicy.Situation(logBytes / divisor, entries / divisor, store.copiedBytes(), age);
-        return loops.machineCalls.call(null, MachineCall.COMPACTION_POLICY, () -> Failures.callApplication(() -> policy.isDue(situation)));
+        return loops.machineCalls.call(
+                null, MachineCall.COMPACTION_POLICY, () -> Failures.callApplication(() -> policy.isDue(situation)));
     }
 
     private Duration age() {

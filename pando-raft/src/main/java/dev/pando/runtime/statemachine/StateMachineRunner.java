@@ -1,6 +1,5 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.ClosedException;
 import dev.pando.CompactedException;
 import dev.pando.MachinesStatus;
 import dev.pando.RaftException;
@@ -10,7 +9,6 @@ import dev.pando.Usage;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.fleet.metadata.Progress;
 import dev.pando.internal.Failures;
-import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.append.CommandResultSource;
 import dev.pando.runtime.append.CommittedCommands;
@@ -27,8 +25,6 @@ import dev.pando.runtime.session.Session;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.runtime.snapshot.PressureCompaction;
-import dev.pando.storage.snapshot.FileSnapshotReader;
-import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -72,13 +68,12 @@ public final class StateMachineRunner
     private final SnapshotScheduler snapshots;
     private final EntryApplier applier;
     private final SkipApplier skips;
-private final StoreRepair storeRepair;
+    private final StoreRepair storeRepair;
 
     /** Supplies the entries to apply. It is separate from the listeners' dispatcher to avoid a thread hop. */
     private final EntryDispatcher dispatcher;
 
     private EntryDispatcher.@Nullable Feed feed;
-    
 
     /** Whether a state machine is being restored, or is replaying entries that the others have applied. */
     private volatile boolean isRestoring = true;
@@ -114,7 +109,7 @@ private final StoreRepair storeRepair;
         this.divergences = new DivergenceHalts(resources, machines, halts, snapshots, this::recover);
         this.skipTargets = new SkipTargets(machines.skips(), halts, snapshots, indexWaiters, this::progress);
         this.storeRepair = new StoreRepair(resources, machines, halts, snapshots, corruption, this::recover);
-this.skips = new SkipApplier(resources, machines, halts, snapshots);
+        this.skips = new SkipApplier(resources, machines, halts, snapshots);
         this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots);
         this.dispatcher = new EntryDispatcher(
                 loop,
@@ -227,7 +222,8 @@ this.skips = new SkipApplier(resources, machines, halts, snapshots);
     /** Called by any thread. */
     public MachinesStatus status() {
         long applied = indexWaiters.highestApplied(); // first, so that no halt up to this index is missed
-        return MachineStatuses.of(applied, halts.all(), skipTargets, node.config().options().machines(), machines.configuration());
+        return MachineStatuses.of(
+                applied, halts.all(), skipTargets, node.config().options().machines(), machines.configuration());
     }
 
     /** Called by any thread. */
@@ -369,13 +365,13 @@ this.skips = new SkipApplier(resources, machines, halts, snapshots);
     }
 
     /** Makes snapshots include the files that the factories wrote. Returns whether there are any. Runs on their loop. */
-public boolean keepInitialFiles() {
-List<Integer> ids = machines.lifecycle().initialFiles().keep();
-machines.used().addAll(ids);
-return !ids.isEmpty();
-}
+    public boolean keepInitialFiles() {
+        List<Integer> ids = machines.lifecycle().initialFiles().keep();
+        machines.used().addAll(ids);
+        return !ids.isEmpty();
+    }
 
-/** Restores the state machines that need it from the current snapshot, and feeds them the log after it. */
+    /** Restores the state machines that need it from the current snapshot, and feeds them the log after it. */
     private void recover() {
         if (machines.isStopped()) {
             return;
@@ -456,14 +452,18 @@ return !ids.isEmpty();
     private void progressed(AppliedState state) {
         machines.endBatch();
         storeRepair.check(state.index());
-machines.lifecycle().initialFiles().warnIfUsed();
+        machines.lifecycle().initialFiles().warnIfUsed();
         machines.all().forEach(HostedMachine::publishUsage);
         indexWaiters.setHighestApplied(state.index()); // before any caller is notified
         isRestoring = !machines.isCaughtUp();
         if (machines.isCaughtUp()) {
             long haltedIndex = halts.isEmpty() ? 0 : halts.all().get(0).index();
             boolean hasResumed = progress.isHalted() && haltedIndex == 0;
-            progress = new Progress(state.index(), haltedIndex, hasResumed ? state.index() : progress.resumedIndex(), halts.appliedByHalted(snapshots.coveredIndex()));
+            progress = new Progress(
+                    state.index(),
+                    haltedIndex,
+                    hasResumed ? state.index() : progress.resumedIndex(),
+                    halts.appliedByHalted(snapshots.coveredIndex()));
             clients.flush();
             indexWaiters.completeUpTo(state.index());
             resultWaiters.completeUpTo(state.index());

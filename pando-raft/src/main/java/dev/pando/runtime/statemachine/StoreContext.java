@@ -1,12 +1,13 @@
 package dev.pando.runtime.statemachine;
 
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
 import dev.pando.CorruptStoreException;
 import dev.pando.MachineContext;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
 /** The directory of one state machine instance, and the corruption that its store has found there. Thread-safe. */
 final class StoreContext implements MachineContext {
     /** Bounds the search for a cause, because causes may form a cycle. */

@@ -1,22 +1,22 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.internal.argument.DirectoryFactory;
-import dev.pando.runtime.context.NodeResources;
-import java.io.IOException;
-import dev.pando.storage.SnapshotStore;
-import dev.pando.CorruptStoreException;
-import dev.pando.Snapshot;
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
-import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.ClosedException;
-import java.util.TreeMap;
+import dev.pando.CorruptStoreException;
+import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.loop.EventLoop;
-import java.util.Optional;
-import dev.pando.storage.snapshot.FileSnapshotReader;
 import dev.pando.runtime.context.CorruptionListener;
-import java.util.Map;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.snapshot.FileSnapshotReader;
+import dev.pando.storage.snapshot.FileSnapshotStore;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Rebuilds the state machines whose stores are corrupt. Runs on the state machine loop.
  *
@@ -46,8 +46,13 @@ final class StoreRepair {
     private boolean isRebuilding;
 
     /** @param recover rebuilds the discarded state machines, and publishes the halts */
-    StoreRepair(NodeResources resources, HostedMachines machines, HaltController halts, SnapshotScheduler snapshots,
-            CorruptionListener corruption, Runnable recover) {
+    StoreRepair(
+            NodeResources resources,
+            HostedMachines machines,
+            HaltController halts,
+            SnapshotScheduler snapshots,
+            CorruptionListener corruption,
+            Runnable recover) {
         this.resources = resources;
         this.loop = resources.loops().machines;
         this.store = FileSnapshotStore.of(resources.store());
@@ -132,7 +137,9 @@ final class StoreRepair {
             }
             current.checkpoints().verify(resources.loops()::checkNotStopped);
             if (current.snapshot().equals(suspect) && current.checkpoints().hasCheckpointOf(halt.machine())) {
-                throw store.condemn(current.snapshot(), "the store of state machine " + halt.name() + " finds corruption in its checkpoint.");
+                throw store.condemn(
+                        current.snapshot(),
+                        "the store of state machine " + halt.name() + " finds corruption in its checkpoint.");
             }
         } catch (IOException e) {
             corruption.found(e, CorruptionListener.NO_RETRY);

@@ -56,13 +56,18 @@ public final class StuckMonitor implements MachineHealth.Stuck {
     private volatile @Nullable Readiness problem;
 
     StuckMonitor(
-            NodeContext node, MemberLoops loops, NodeMonitor events, StateMachineRunner runner, HostedMachines machines) {
+            NodeContext node,
+            MemberLoops loops,
+            NodeMonitor events,
+            StateMachineRunner runner,
+            HostedMachines machines) {
         this.node = node;
         this.loops = loops;
         this.events = events;
         this.runner = runner;
         this.machines = machines;
-        this.limitNanos = Math.max(MIN_LIMIT_NANOS, LIMIT_ELECTION_TIMEOUTS * node.config().electionTimeoutNanos());
+        this.limitNanos = Math.max(
+                MIN_LIMIT_NANOS, LIMIT_ELECTION_TIMEOUTS * node.config().electionTimeoutNanos());
         this.sampledNanos = node.loop().nanoTime();
         this.slowUntilNanos = sampledNanos;
     }
@@ -173,7 +178,8 @@ public final class StuckMonitor implements MachineHealth.Stuck {
     }
 
     private Readiness diagnoseWait() {
-        String delay = "The state machines have finished no batch of entries for " + waitingNanos / SECOND_NANOS + " s. ";
+        String delay =
+                "The state machines have finished no batch of entries for " + waitingNanos / SECOND_NANOS + " s. ";
         if (machines.lifecycle().awaitsUse()) {
             return stuck(delay + "An instance cannot be replaced while it is in use. " + loops.describeCalls());
         }

@@ -32,7 +32,8 @@ final class CallTrackerTest {
 
         calls.run("sum", "apply()", () -> {
             calls.observe(2_000_000_000L);
-            assertThat(calls.observe(9_000_000_000L).describe()).isEqualTo("State machine 'sum' has been in apply() for 7 s.");
+            assertThat(calls.observe(9_000_000_000L).describe())
+                    .isEqualTo("State machine 'sum' has been in apply() for 7 s.");
         });
     }
 
@@ -41,6 +42,9 @@ final class CallTrackerTest {
         RuntimeException cyclic = new RuntimeException();
         cyclic.initCause(new RuntimeException(cyclic));
 
-        assertThatThrownBy(() -> calls.run("sum", "apply()", () -> { throw cyclic; })).hasNoCause();
+        assertThatThrownBy(() -> calls.run("sum", "apply()", () -> {
+                    throw cyclic;
+                }))
+                .hasNoCause();
     }
 }

@@ -15,7 +15,8 @@ final class CommandRandomTest {
     /** Stored state depends on these values. */
     @Test
     void outputNeverChanges() {
-        assertThat(random.longs(4)).containsExactly(0x2EAA0A54C4080415L, 0x373358D13FF998DDL, 0x501A9D4D41505DBEL, 0x9036466007B00FEAL);
+        assertThat(random.longs(4))
+                .containsExactly(0x2EAA0A54C4080415L, 0x373358D13FF998DDL, 0x501A9D4D41505DBEL, 0x9036466007B00FEAL);
         assertThat(random.nextInt()).isEqualTo(0xC3D9B47F);
         assertThat(random.nextDouble()).isEqualTo(0.7820879500111128);
         assertThat(random.nextInt(1_024)).isEqualTo(121);
@@ -25,7 +26,9 @@ final class CommandRandomTest {
     void neighbouringEntriesStateMachinesAndClustersShareNoNumber() {
         Set<Long> numbers = new HashSet<>();
         for (int i = 0; i < 8_000; i++) {
-            CommandRandom.of(1 + (i & 1), i >> 3, (i >> 1) & 1, (i >> 2) & 1).longs(20).forEach(numbers::add);
+            CommandRandom.of(1 + (i & 1), i >> 3, (i >> 1) & 1, (i >> 2) & 1)
+                    .longs(20)
+                    .forEach(numbers::add);
         }
 
         assertThat(numbers.size()).isEqualTo(160_000);
@@ -35,7 +38,8 @@ final class CommandRandomTest {
     void boundedValuesFillTheirRange() {
         assertThat(random.ints(500, -2, 3)).containsOnly(-2, -1, 0, 1, 2);
         assertThat(random.ints(20, 7, 8)).containsOnly(7);
-        assertThat(random.longs(50, Long.MIN_VALUE, Long.MAX_VALUE).mapToInt(Long::signum)).containsOnly(-1, 1);
+        assertThat(random.longs(50, Long.MIN_VALUE, Long.MAX_VALUE).mapToInt(Long::signum))
+                .containsOnly(-1, 1);
         assertThat(random.doubles(50, 1, Math.nextUp(1.0))).containsOnly(1.0);
         assertThatThrownBy(() -> random.nextInt(0)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> random.nextDouble(Double.NaN)).isInstanceOf(IllegalArgumentException.class);
@@ -43,7 +47,10 @@ final class CommandRandomTest {
 
     @Test
     void gaussianValuesHaveVarianceOne() {
-        double squares = DoubleStream.generate(random::nextGaussian).limit(20_000).map(x -> x * x).sum();
+        double squares = DoubleStream.generate(random::nextGaussian)
+                .limit(20_000)
+                .map(x -> x * x)
+                .sum();
 
         assertThat(squares / 20_000).isBetween(0.95, 1.05);
     }

@@ -98,7 +98,8 @@ final class ResultEncodingsTest {
             [{'a':1},{'b':1}]  | [{'a':1},{'b':1,'a':2}]
             """)
     void otherJsonFieldsAreNoDivergence(String before, String after) {
-        for (Codec<?> codec : List.of(TREES, JsonCodec.of(WithMap.class), Jackson3Codec.of(Map.class), Codec.strings())) {
+        for (Codec<?> codec :
+                List.of(TREES, JsonCodec.of(WithMap.class), Jackson3Codec.of(Map.class), Codec.strings())) {
             assertThat(diverge(last(codec, before), last(codec, after))).isFalse();
             assertThat(diverge(earlier(codec, before), earlier(codec, after))).isFalse();
         }
@@ -133,7 +134,8 @@ final class ResultEncodingsTest {
     void sharedFieldsOfTheLastResultAreComparedBetweenReleases() {
         ResultChecksums old = last(JsonCodec.of(Receipt.class), "{'sum':1}");
 
-        assertThat(diverge(old, last(JsonCodec.of(NewReceipt.class), "{'sum':2,'currency':'EUR'}"))).isTrue();
+        assertThat(diverge(old, last(JsonCodec.of(NewReceipt.class), "{'sum':2,'currency':'EUR'}")))
+                .isTrue();
     }
 
     @Test
@@ -148,7 +150,8 @@ final class ResultEncodingsTest {
 
     @Test
     void longsAreComparedBetweenVersions() {
-        assertThat(diverge(last(Codec.longs(), "a"), instance(Codec.longs(), 1, "b", 100))).isTrue();
+        assertThat(diverge(last(Codec.longs(), "a"), instance(Codec.longs(), 1, "b", 100)))
+                .isTrue();
     }
 
     @Test
@@ -184,6 +187,7 @@ final class ResultEncodingsTest {
         for (int length = 0; length < whole.length; length++) {
             assertThat(JsonStructure.of(Arrays.copyOf(whole, length), format)).isNull();
         }
-        assertThat(JsonStructure.of("[".repeat(100_000).getBytes(UTF_8), format)).isNull();
+        assertThat(JsonStructure.of("[".repeat(100_000).getBytes(UTF_8), format))
+                .isNull();
     }
 }

@@ -144,13 +144,13 @@ final class CheckpointFiles {
     }
 
     synchronized void condemn(SnapshotStore.Snapshot snapshot, CorruptLogException corruption) {
-if (snapshot.equals(current.get())) {
-current.markCorrupt(snapshot);
-sharedCorruption = corruption;
-}
-}
+        if (snapshot.equals(current.get())) {
+            current.markCorrupt(snapshot);
+            sharedCorruption = corruption;
+        }
+    }
 
-private synchronized void markCorrupt(Item item, CorruptLogException corruption) {
+    private synchronized void markCorrupt(Item item, CorruptLogException corruption) {
         verified.remove(item.id());
         if (isCurrent(item)) {
             current.markCorrupt(Objects.requireNonNull(current.get()));

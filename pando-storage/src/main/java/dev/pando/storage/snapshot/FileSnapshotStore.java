@@ -1,7 +1,6 @@
 package dev.pando.storage.snapshot;
 
 import dev.pando.Snapshot;
-import java.io.Writer;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
@@ -14,6 +13,7 @@ import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import dev.pando.storage.snapshot.format.SnapshotNames;
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -163,13 +163,13 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     }
 
     /** Treats a snapshot's checkpoint files as corrupt although their checksums match. Returns the error to report. */
-public CorruptLogException condemn(Snapshot snapshot, String what) {
-CorruptLogException corruption = new CorruptLogException(directory.pathOf(snapshot), 0, 0, what);
-directory.files.condemn(snapshot, corruption);
-return corruption;
-}
+    public CorruptLogException condemn(Snapshot snapshot, String what) {
+        CorruptLogException corruption = new CorruptLogException(directory.pathOf(snapshot), 0, 0, what);
+        directory.files.condemn(snapshot, corruption);
+        return corruption;
+    }
 
-CheckpointFiles files() {
+    CheckpointFiles files() {
         return directory.files;
     }
 

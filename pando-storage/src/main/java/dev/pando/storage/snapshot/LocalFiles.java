@@ -1,11 +1,11 @@
 package dev.pando.storage.snapshot;
 
-import java.nio.file.NoSuchFileException;
 import dev.pando.storage.Disk;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -77,25 +77,25 @@ public final class LocalFiles {
     }
 
     /** Returns whether a tree has a file that is not empty. A running store may delete files meanwhile. */
-public static boolean hasContent(Path path) throws IOException {
-try {
-if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-return Files.size(path) > 0;
-}
-try (Stream<Path> children = Files.list(path)) {
-for (Path child : children.toList()) {
-if (hasContent(child)) {
-return true;
-}
-}
-}
-return false;
-} catch (NoSuchFileException e) {
-return false;
-}
-}
+    public static boolean hasContent(Path path) throws IOException {
+        try {
+            if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+                return Files.size(path) > 0;
+            }
+            try (Stream<Path> children = Files.list(path)) {
+                for (Path child : children.toList()) {
+                    if (hasContent(child)) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
 
-static long modifiedNanos(Path file) throws IOException {
+    static long modifiedNanos(Path file) throws IOException {
         return Files.getLastModifiedTime(file).to(TimeUnit.NANOSECONDS);
     }
 }

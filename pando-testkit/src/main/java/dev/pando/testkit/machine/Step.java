@@ -22,5 +22,6 @@ record Step(LogEntry entry, byte @Nullable [] command, byte @Nullable [] query, 
         return new Context(entry.index(), entry.term(), entry.timeMs(), random, version);
     }
 
-    private record Context(long index, long term, long timeMs, RandomGenerator random, int version) implements CommandContext {}
+    private record Context(long index, long term, long timeMs, RandomGenerator random, int version)
+            implements CommandContext {}
 }

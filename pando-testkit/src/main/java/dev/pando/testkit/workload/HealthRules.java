@@ -1,6 +1,5 @@
 package dev.pando.testkit.workload;
 
-import java.util.function.BooleanSupplier;
 import dev.pando.Consistency;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.core.entry.EntryKind;
@@ -24,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -127,8 +127,11 @@ final class HealthRules implements Observer {
                 "a leader with " + kind + " to halt and to transfer its leadership");
         long endNanos = world.nowNanos() + STABLE_NANOS;
         BooleanSupplier isHalted = () -> !MachineOperator.haltedOn(member).isEmpty(); // a divergence repairs itself
-waiter.await(() -> cluster.leader() == leader || !isHalted.getAsBoolean() || world.nowNanos() >= endNanos, TRANSFER_NANOS, "time to pass");
-if (cluster.leader() == leader && isHalted.getAsBoolean()) {
+        waiter.await(
+                () -> cluster.leader() == leader || !isHalted.getAsBoolean() || world.nowNanos() >= endNanos,
+                TRANSFER_NANOS,
+                "time to pass");
+        if (cluster.leader() == leader && isHalted.getAsBoolean()) {
             throw violation(leader + " is unhealthy, but has become the leader again");
         }
         reached.reached(Situation.UNHEALTHY_LEADER_REPLACED);

@@ -52,8 +52,7 @@ final class FleetScenario extends HostScenario {
     FleetScenario(int count, long seed, Function<String, RaftOptions> groups) {
         super(
                 new World(seed),
-                new SimulatedHosts.Options(
-                        Raft.options().electionTimeout(Duration.ofSeconds(1)), LIMITS, groups));
+                new SimulatedHosts.Options(Raft.options().electionTimeout(Duration.ofSeconds(1)), LIMITS, groups));
         world().setJournalFileBytes(64 << 10);
         IntStream.range(0, count).forEach(number -> hosts.add());
     }

@@ -50,7 +50,8 @@ final class FleetVersionsTest {
         assertThat(activeVersion()).isEqualTo(1);
 
         version = 0;
-        assertThat(fleet.failureOf(fleet.host(3).runtime().join("a", List.of(fleet.host(0).address()))))
+        assertThat(fleet.failureOf(
+                        fleet.host(3).runtime().join("a", List.of(fleet.host(0).address()))))
                 .hasMessageContaining("version 1 of state machine 'value', but this member supports only version 0");
     }
 
@@ -64,7 +65,8 @@ final class FleetVersionsTest {
         fleet.restart(fleet.host(3));
         fleet.eventually(() -> fleet.state().ledger().isPresent(), "the metadata group's upgrade");
         fleet.runFor(5_000);
-        fleet.await(HostScenario.member(fleet.host(0), "a").machine(LastValue.TYPE).submitAsync(new byte[1]));
+        fleet.await(
+                HostScenario.member(fleet.host(0), "a").machine(LastValue.TYPE).submitAsync(new byte[1]));
 
         assertThat(activeVersion()).isEqualTo(1);
         fleet.awaitSilence("a");

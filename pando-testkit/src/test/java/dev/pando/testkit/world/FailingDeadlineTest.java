@@ -118,7 +118,8 @@ final class FailingDeadlineTest {
     void statusNamesTheCallAndItsRemedyAndASkipIsRejected() {
         long index = halt();
 
-        MachinesStatus remote = cluster.await(member(third).clusterStatus()).machines().orElseThrow();
+        MachinesStatus remote =
+                cluster.await(member(third).clusterStatus()).machines().orElseThrow();
         assertThat(remote.trouble()).contains("onDeadline()");
         assertThat(remote.details().get(0).remedy()).isEqualTo("postpone-deadline");
         assertThatThrownBy(() -> member(first).skipAsync(index)).hasMessageContaining("would fail again");
@@ -129,7 +130,8 @@ final class FailingDeadlineTest {
         cluster.await(submit(1));
         cluster.failureOf(submit(Long.MAX_VALUE));
 
-        assertThatThrownBy(() -> member(first).postponeDeadlineAsync(status(first).haltedIndex(), DELAY))
+        assertThatThrownBy(
+                        () -> member(first).postponeDeadlineAsync(status(first).haltedIndex(), DELAY))
                 .hasMessageContainingAll("not caused by a deadline", "apply()");
     }
 
@@ -162,7 +164,9 @@ final class FailingDeadlineTest {
     void skipsThatAnOlderVersionAppendedAtADeadlineStillApply() {
         halt();
         for (int i = 0; i < 2; i++) { // the timer entry, then the command
-            cluster.appendUnchecked(MachineIds.of("pando/operator"), Codec.longs().encode(status(first).haltedIndex()));
+            cluster.appendUnchecked(
+                    MachineIds.of("pando/operator"),
+                    Codec.longs().encode(status(first).haltedIndex()));
         }
 
         deployFix();

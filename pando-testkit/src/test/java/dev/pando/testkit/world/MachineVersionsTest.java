@@ -36,9 +36,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class MachineVersionsTest {
     private static final MachineType<String, String> OLD = new MachineType<>("trail", Codec.strings(), Codec.strings());
     private static final MachineType<String, String> NEW = new MachineType<>(
-                    "trail", Codec.strings().withRequiredVersion(command -> command.equals("new") ? 2 : 0), Codec.strings())
+                    "trail",
+                    Codec.strings().withRequiredVersion(command -> command.equals("new") ? 2 : 0),
+                    Codec.strings())
             .withVersion(2);
-    private static final String OUTDATED = "version 2 of state machine 'trail', but this member supports only version 0";
+    private static final String OUTDATED =
+            "version 2 of state machine 'trail', but this member supports only version 0";
 
     private final SimulatedCluster cluster = new SimulatedCluster(1);
     private final Map<SimulatedMachine, Trail> instances = new HashMap<>();
@@ -71,11 +74,13 @@ final class MachineVersionsTest {
     }
 
     private UnaryOperator<RaftOptions> code(SimulatedMachine host, MachineType<String, String> type) {
-        return options -> options.segmentBytes(8192).compaction(situation -> isSnapshotDue).machine(type, () -> {
-            Trail instance = new Trail();
-            instances.put(host, instance);
-            return instance;
-        });
+        return options -> options.segmentBytes(8192)
+                .compaction(situation -> isSnapshotDue)
+                .machine(type, () -> {
+                    Trail instance = new Trail();
+                    instances.put(host, instance);
+                    return instance;
+                });
     }
 
     private void grow(int members, int level, MachineType<String, String> type) {
@@ -94,7 +99,8 @@ final class MachineVersionsTest {
         cluster.runFor(5_000);
     }
 
-    private CompletableFuture<String> submitAsync(SimulatedMachine host, MachineType<String, String> type, String command) {
+    private CompletableFuture<String> submitAsync(
+            SimulatedMachine host, MachineType<String, String> type, String command) {
         return member(host).machine(type).submitAsync(command);
     }
 
@@ -154,7 +160,8 @@ final class MachineVersionsTest {
 
         assertThat(submit(NEW, "")).startsWith("v0");
         assertThat(member(capped).status().protocolLevel()).isEqualTo(2);
-        assertThat(statusOf(all.get(0)).versions().awaited()).containsExactly(member(capped).self().id());
+        assertThat(statusOf(all.get(0)).versions().awaited())
+                .containsExactly(member(capped).self().id());
     }
 
     @ParameterizedTest
@@ -181,7 +188,8 @@ final class MachineVersionsTest {
     void upgradedLeaderRejectsAnEarlyCommandThatItsSenderDidNotCheck() {
         grow(2, 4, OLD);
         upgrade(all.get(1));
-        cluster.await(member(all.get(1)).transferLeadershipAsync(member(all.get(1)).self().id()));
+        cluster.await(member(all.get(1))
+                .transferLeadershipAsync(member(all.get(1)).self().id()));
 
         assertThat(cluster.failureOf(submitAsync(all.get(0), OLD, "new"))).isInstanceOf(NotDoneException.class);
     }
@@ -218,7 +226,8 @@ final class MachineVersionsTest {
         grow(3, 4, OLD);
         upgrade(all.get(0));
         upgrade(all.get(1));
-        cluster.await(member(all.get(0)).transferLeadershipAsync(member(all.get(0)).self().id()));
+        cluster.await(member(all.get(0))
+                .transferLeadershipAsync(member(all.get(0)).self().id()));
         SimulatedMachine victim = all.get(1);
         cluster.whenConfigurationIsAppended(all.get(0), victim::kill);
         upgrade(all.get(2));
@@ -245,7 +254,9 @@ final class MachineVersionsTest {
         SimulatedMachine host = all.get(2);
         host.kill();
         host.tune(code(host, OLD));
-        assertThat(host.start(Intent.RESUME, List.of())).isInstanceOf(InvalidDataException.class).hasMessageContaining(OUTDATED);
+        assertThat(host.start(Intent.RESUME, List.of()))
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContaining(OUTDATED);
 
         CompletableFuture<Throwable> rejection = new CompletableFuture<>();
         SimulatedMachine joiner = cluster.machine(new SimulatedMachine.Owner() {

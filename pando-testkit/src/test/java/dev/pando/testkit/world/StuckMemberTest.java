@@ -56,9 +56,13 @@ final class StuckMemberTest {
         assertThat(cluster.leader()).isSameAs(third);
         assertThat(member(preferred).readiness().state()).isEqualTo(Readiness.State.STUCK);
         assertThat(member(preferred).readiness().reason()).contains("'sum'", "too many files", " s ago");
-        assertThat(member(third).status().members()).map(Status.MemberStatus::state).containsExactlyInAnyOrder("stuck", "stuck", "ok");
-        assertThat(cluster.failureOf(member(third).transferLeadershipAsync(member(second).self().id())))
-                .isInstanceOf(NotDoneException.class).hasMessageContaining("stuck");
+        assertThat(member(third).status().members())
+                .map(Status.MemberStatus::state)
+                .containsExactlyInAnyOrder("stuck", "stuck", "ok");
+        assertThat(cluster.failureOf(member(third)
+                        .transferLeadershipAsync(member(second).self().id())))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("stuck");
 
         stalled.clear();
         cluster.runFor(10_000);

@@ -1,7 +1,6 @@
 package dev.pando.testkit.world;
 
 import static dev.pando.testkit.world.JournalMachine.A;
-import static dev.pando.testkit.world.JournalMachine.B;
 import static dev.pando.testkit.world.JournalMachine.read;
 import static dev.pando.testkit.world.JournalMachine.states;
 import static dev.pando.testkit.world.JournalMachine.status;

@@ -50,7 +50,9 @@ final class VersionFields {
     }
 
     private static boolean hasVersions(MachineStatus status) {
-        return status.machine().version() != 0 || status.activeVersion() != 0 || !status.awaited().isEmpty();
+        return status.machine().version() != 0
+                || status.activeVersion() != 0
+                || !status.awaited().isEmpty();
     }
 
     static List<MachineStatus> readForStatuses(List<MachineStatus> statuses, Input in) throws WireFormatException {
@@ -59,11 +61,12 @@ final class VersionFields {
         }
         List<MachineStatus> versioned = new ArrayList<>();
         for (MachineStatus status : statuses) {
-            MachineRef machine = new MachineRef(status.machine().name(), status.machine().kind(), in.u31());
+            MachineRef machine =
+                    new MachineRef(status.machine().name(), status.machine().kind(), in.u31());
             int active = in.u31();
             List<MemberId> awaited = in.list(MEMBER_ID_BYTES, StatusFrames.MAX_MEMBERS, Input::member);
-            versioned.add(
-                    new MachineStatus(machine, status.state(), status.haltedIndex(), status.trouble(), active, awaited));
+            versioned.add(new MachineStatus(
+                    machine, status.state(), status.haltedIndex(), status.trouble(), active, awaited));
         }
         return requireChanged(versioned, statuses);
     }

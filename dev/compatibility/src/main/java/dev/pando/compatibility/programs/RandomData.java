@@ -56,7 +56,8 @@ public final class RandomData {
     public static void main(String[] arguments) throws IOException {
         Path directory = Path.of(arguments[1]);
         Path backup = directory.resolve("backup");
-        RaftOptions options = StoredData.options(StoredData.dataDirectory(directory)).machine(TYPE, Ids::new);
+        RaftOptions options =
+                StoredData.options(StoredData.dataDirectory(directory)).machine(TYPE, Ids::new);
         RaftOptions elsewhere = options.dataDir(directory.resolve(arguments[0]));
         switch (arguments[0]) {
             case "write" -> write(options.start(StoredData.LISTEN), backup);

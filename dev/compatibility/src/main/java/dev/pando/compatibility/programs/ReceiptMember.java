@@ -63,7 +63,8 @@ public final class ReceiptMember {
         if (arguments[0].equals("1")) {
             run(new MachineType<>("sum", Codec.longs(), JsonCodec.of(Receipt.class)), Receipt::new, arguments);
         } else {
-            MachineType<Long, NewReceipt> type = new MachineType<>("sum", Codec.longs(), JsonCodec.of(NewReceipt.class));
+            MachineType<Long, NewReceipt> type =
+                    new MachineType<>("sum", Codec.longs(), JsonCodec.of(NewReceipt.class));
             run(type.withVersion(1), sum -> new NewReceipt(sum, "EUR"), arguments);
         }
     }
@@ -71,11 +72,12 @@ public final class ReceiptMember {
     private static <R> void run(MachineType<Long, R> type, LongFunction<R> receipt, String[] arguments)
             throws IOException, InterruptedException {
         RaftOptions options = StoredData.options(Path.of(arguments[2])).machine(type, () -> new Sum<>(receipt));
-        try (Member member = switch (arguments[1]) {
-            case "start" -> options.start(arguments[3]);
-            case "join" -> options.join(arguments[3], arguments[4]);
-            default -> options.resume(arguments[3]);
-        }) {
+        try (Member member =
+                switch (arguments[1]) {
+                    case "start" -> options.start(arguments[3]);
+                    case "join" -> options.join(arguments[3], arguments[4]);
+                    default -> options.resume(arguments[3]);
+                }) {
             System.out.println(member.self().address());
             BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
             for (String request = requests.readLine(); request != null; request = requests.readLine()) {
@@ -91,6 +93,12 @@ public final class ReceiptMember {
     }
 
     private static int activeVersion(Member member) {
-        return member.status().machines().orElseThrow().details().get(0).versions().active();
+        return member.status()
+                .machines()
+                .orElseThrow()
+                .details()
+                .get(0)
+                .versions()
+                .active();
     }
 }

@@ -40,7 +40,12 @@ public final class StoredDataCheck implements Check {
             new Scenario("compacted-log", "0.1", LogData.class, "write-compacted", List.of("read")),
             new Scenario("compacted-backup", "0.2", LogData.class, "write-compacted-backup", List.of("restore")),
             new Scenario("recipes", "0.1", RecipeData.class, "write level-1", List.of("read level-1")),
-            new Scenario("random-numbers", "0.3", RandomData.class, "write", List.of("read", "restore", "restore-advanced", "recover")),
+            new Scenario(
+                    "random-numbers",
+                    "0.3",
+                    RandomData.class,
+                    "write",
+                    List.of("read", "restore", "restore-advanced", "recover")),
             new Scenario("level-2-recipes", "0.2", RecipeData.class, "write level-2", List.of("read level-2")),
             new Scenario(
                     "quotas-and-sessions",

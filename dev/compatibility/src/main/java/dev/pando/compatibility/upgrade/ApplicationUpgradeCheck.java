@@ -27,7 +27,8 @@ public final class ApplicationUpgradeCheck implements Check {
         List<Child> members = new ArrayList<>();
         List<String> addresses = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
-            List<String> arguments = new ArrayList<>(List.of("1", i == 0 ? "start" : "join", data(sandbox, i), RunningMember.ANY_PORT));
+            List<String> arguments =
+                    new ArrayList<>(List.of("1", i == 0 ? "start" : "join", data(sandbox, i), RunningMember.ANY_PORT));
             arguments.addAll(addresses);
             members.add(sandbox.program(release, ReceiptMember.class, arguments));
             addresses.add(members.get(i).line());
@@ -35,7 +36,10 @@ public final class ApplicationUpgradeCheck implements Check {
         }
         for (int i = MEMBERS - 1; i >= 0; i--) {
             members.get(i).finishSuccessfully();
-            members.set(i, sandbox.program(current, ReceiptMember.class, List.of("2", "resume", data(sandbox, i), addresses.get(i))));
+            members.set(
+                    i,
+                    sandbox.program(
+                            current, ReceiptMember.class, List.of("2", "resume", data(sandbox, i), addresses.get(i))));
             members.get(i).line();
             request(members.get(i), "compare");
             for (Child member : members) {
