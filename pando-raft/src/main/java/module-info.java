@@ -22,6 +22,8 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.client.hosts to
             dev.pando.testkit;
+    exports dev.pando.client.tail to
+            dev.pando.testkit;
     exports dev.pando.fleet.metadata to
             dev.pando.testkit;
     exports dev.pando.fleet.placement to

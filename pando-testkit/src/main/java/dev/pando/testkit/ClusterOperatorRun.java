@@ -11,7 +11,6 @@ import dev.pando.testkit.trace.Trace;
 /** A run in which a simulated operator loses and recovers a cluster without hosts. */
 final class ClusterOperatorRun extends Run {
     private static final long SLICE_NANOS = 50_000_000;
-    private static final long GROW_NANOS = 60_000_000_000L;
 
     private final Site site;
     private final ClusterOperator operator;
@@ -38,15 +37,7 @@ final class ClusterOperatorRun extends Run {
 
     @Override
     void start() {
-        for (int i = 0; i < plan.members(); i++) {
-            operator.addMember();
-            while (!operator.areAllReady()) {
-                if (world.nowNanos() > GROW_NANOS) {
-                    throw new Violation("Liveness", "the cluster did not reach its planned size");
-                }
-                pass(SLICE_NANOS);
-            }
-        }
+        site.grow(plan.members(), () -> pass(SLICE_NANOS));
         operator.backUp();
     }
 

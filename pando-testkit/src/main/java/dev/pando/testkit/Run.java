@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * One simulation run, of a cluster or of hosts. It starts the servers, runs a workload under the planned faults, heals
  * all faults and verifies the outcome.
  */
-abstract sealed class Run permits ClusterOperatorRun, ClusterRun, FleetOperatorRun, HostRun {
+abstract sealed class Run permits ClusterOperatorRun, ClusterRun, FaultyAppsRun, FleetOperatorRun, HostRun {
     /** High enough that each member scrubs all its data several times per run. */
     private static final int SCRUB_BYTES_PER_SECOND = 16 << 20;
 

@@ -30,6 +30,12 @@ public final class Simulation {
 
     /** Like {@link #situations(LogUse)}, for runs with these options, which may have groups. */
     public static List<String> situations(SimulationOptions options) {
+        if (options.faultyApps()) {
+            return Arrays.stream(Situation.values())
+                    .filter(Situation::isGoalWithFaultyApps)
+                    .map(Situation::name)
+                    .toList();
+        }
         if (options.operator()) {
             return Arrays.stream(Situation.values())
                     .filter(situation -> situation.isGoalWithOperator(options.groups() > 0))
@@ -51,6 +57,9 @@ public final class Simulation {
 
     /** Like {@link #run(SimulationOptions, long)}, and reports every event to {@code trace}. */
     public static SimulationResult run(SimulationOptions options, long seed, Trace trace) {
+        if (options.faultyApps()) {
+            return new FaultyAppsRun(options, seed, trace).run();
+        }
         if (options.operator()) {
             return options.groups() > 0
                     ? new FleetOperatorRun(options, seed, trace).run()

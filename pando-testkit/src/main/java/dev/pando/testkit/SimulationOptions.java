@@ -26,6 +26,8 @@ import java.util.Set;
  * @param operator whether a simulated operator destroys quorums, recovers from that, and makes mistakes with commands
  *     and disks; false by default. The run then checks {@code NoSilentLoss}, {@code NoWayBack}, {@code TheLastCopy} and
  *     {@code AWayOut}
+ * @param faultyApps whether the operator instead looks after applications with defects, in a single cluster; false by
+ *     default. The run then checks that no acknowledged result is contradicted. Set {@code operator} first
  * @apiNote Application API.
  * @since 0.1
  */
@@ -40,7 +42,8 @@ public record SimulationOptions(
         PlanLimits plan,
         int groups,
         boolean standalone,
-        boolean operator) {
+        boolean operator,
+        boolean faultyApps) {
 
     private static final int MAX_GROUPS = 100;
 
@@ -69,6 +72,10 @@ public record SimulationOptions(
             throw new IllegalArgumentException(
                     "A simulation of the operator cannot have standalone hosts, a raw log or state in files.");
         }
+        if (faultyApps && (!operator || groups > 0)) {
+            throw new IllegalArgumentException(
+                    "A simulation of faulty applications needs operator(true), and cannot have groups.");
+        }
         faults = copyOf(faults);
         often = copyOf(often);
     }
@@ -96,6 +103,7 @@ public record SimulationOptions(
                 plan,
                 groups,
                 standalone,
+                false,
                 false);
     }
 
@@ -132,7 +140,7 @@ public record SimulationOptions(
 
     public SimulationOptions members(int min, int max) {
         return new SimulationOptions(
-                min, max, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, groups, standalone, operator);
+                min, max, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, groups, standalone, operator, faultyApps);
     }
 
     public SimulationOptions faultTime(Duration time) {
@@ -147,12 +155,13 @@ public record SimulationOptions(
                 plan,
                 groups,
                 standalone,
-                operator);
+                operator,
+                faultyApps);
     }
 
     public SimulationOptions operationsPerSecond(int max) {
         return new SimulationOptions(
-                minMembers, maxMembers, faultTime, max, faults, often, logUse, plan, groups, standalone, operator);
+                minMembers, maxMembers, faultTime, max, faults, often, logUse, plan, groups, standalone, operator, faultyApps);
     }
 
     public SimulationOptions faults(Set<FaultKind> kinds) {
@@ -167,7 +176,8 @@ public record SimulationOptions(
                 plan,
                 groups,
                 standalone,
-                operator);
+                operator,
+                faultyApps);
     }
 
     public SimulationOptions often(Set<FaultKind> kinds) {
@@ -182,7 +192,8 @@ public record SimulationOptions(
                 plan,
                 groups,
                 standalone,
-                operator);
+                operator,
+                faultyApps);
     }
 
     public SimulationOptions logUse(LogUse use) {
@@ -197,7 +208,8 @@ public record SimulationOptions(
                 plan,
                 groups,
                 standalone,
-                operator);
+                operator,
+                faultyApps);
     }
 
     public SimulationOptions plan(PlanLimits limits) {
@@ -212,7 +224,8 @@ public record SimulationOptions(
                 limits,
                 groups,
                 standalone,
-                operator);
+                operator,
+                faultyApps);
     }
 
     public SimulationOptions groups(int count) {
@@ -227,7 +240,8 @@ public record SimulationOptions(
                 plan,
                 count,
                 standalone,
-                operator);
+                operator,
+                faultyApps);
     }
 
     /** @since 0.3 */
@@ -243,7 +257,8 @@ public record SimulationOptions(
                 plan,
                 groups,
                 withoutFleet,
-                operator);
+                operator,
+                faultyApps);
     }
 
     /** @since 0.4 */
@@ -259,6 +274,24 @@ public record SimulationOptions(
                 plan,
                 groups,
                 standalone,
-                withOperator);
+                withOperator,
+                faultyApps);
+    }
+
+    /** @since 0.4 */
+    public SimulationOptions faultyApps(boolean withDefects) {
+        return new SimulationOptions(
+                minMembers,
+                maxMembers,
+                faultTime,
+                maxOperationsPerSecond,
+                faults,
+                often,
+                logUse,
+                plan,
+                groups,
+                standalone,
+                operator,
+                withDefects);
     }
 }

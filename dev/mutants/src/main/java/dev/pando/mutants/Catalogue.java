@@ -13,6 +13,7 @@ final class Catalogue {
                     PeerListMutants.ALL,
                     ClusterRecoveryMutants.ALL,
                     FleetRecoveryMutants.ALL,
+                    FaultyAppMutants.ALL,
                     VersionMutants.ALL,
                     TransferMutants.ALL,
                     ReadMutants.ALL,

@@ -59,6 +59,6 @@ final class ClusterRecoveryMutants {
                     RAFT.edit("internal/MemberRemedy", "MEMBER_REMOVED, DISPLACED,", "MEMBER_REMOVED,")));
 
     private static Mutant mutant(String name, String breaks, Edit edit) {
-        return Mutant.of(name, breaks, edit).withOperator(0);
+        return Mutant.of(name, breaks, edit).simulatedIn(SimulationMode.CLUSTER_OPERATOR);
     }
 }

@@ -68,6 +68,6 @@ final class FleetRecoveryMutants {
                     RAFT.edit("fleet/survey/HostTroubles", "address), retiring(address));", "address));")));
 
     private static Mutant mutant(String name, String breaks, Edit... edits) {
-        return Mutant.of(name, breaks, edits).withOperator(3);
+        return Mutant.of(name, breaks, edits).simulatedIn(SimulationMode.FLEET_OPERATOR);
     }
 }

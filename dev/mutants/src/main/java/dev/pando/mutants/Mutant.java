@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -22,7 +21,7 @@ import java.util.regex.Pattern;
  * @param edits at least one source edit
  * @param detectors the detectors that may run
  * @param note why only the rule tests run; otherwise empty
- * @param operatorGroups present if the simulation has an operator: its number of groups, or 0 for a single cluster
+ * @param mode the mode in which the simulator runs
  */
 record Mutant(
         String name,
@@ -31,7 +30,7 @@ record Mutant(
         List<Edit> edits,
         Set<Detector> detectors,
         String note,
-        OptionalInt operatorGroups) {
+        SimulationMode mode) {
     private static final Pattern NAME = Pattern.compile("[a-z0-9]+(-[a-z0-9]+)+");
     private static final Pattern ROW = Pattern.compile("[SLP]\\d+");
 
@@ -54,7 +53,7 @@ record Mutant(
         if (all.stream().allMatch(edit -> edit.module() == SourceModule.CORE)) {
             detectors.add(Detector.EXPLORATION);
         }
-        Mutant mutant = new Mutant(name, rows, breaks, all, detectors, "", OptionalInt.empty());
+        Mutant mutant = new Mutant(name, rows, breaks, all, detectors, "", SimulationMode.CLUSTER);
         return all.stream().anyMatch(edit -> edit.module().isSimulated())
                 ? mutant
                 : mutant.ruleTestsAlone("The simulator does not run this module.");
@@ -64,17 +63,17 @@ record Mutant(
     Mutant alsoOf(String... more) {
         List<String> all = new ArrayList<>(rows);
         all.addAll(List.of(more));
-        return new Mutant(name, all, breaks, edits, detectors, note, operatorGroups);
+        return new Mutant(name, all, breaks, edits, detectors, note, mode);
     }
 
     /** Returns a copy that only the rule tests check, for the given reason. */
     Mutant ruleTestsAlone(String why) {
-        return new Mutant(name, rows, breaks, edits, EnumSet.of(Detector.RULE_TESTS), why, operatorGroups);
+        return new Mutant(name, rows, breaks, edits, EnumSet.of(Detector.RULE_TESTS), why, mode);
     }
 
-    /** Returns a copy whose simulation has an operator and this many groups, or a single cluster for 0. */
-    Mutant withOperator(int groups) {
-        return new Mutant(name, rows, breaks, edits, detectors, note, OptionalInt.of(groups));
+    /** Returns a copy that is simulated in another mode. */
+    Mutant simulatedIn(SimulationMode other) {
+        return new Mutant(name, rows, breaks, edits, detectors, note, other);
     }
 
     /** Returns the modules whose tests are this mutant's rule tests. */

@@ -187,7 +187,7 @@ final class MutantRunner implements AutoCloseable {
                     isAny ? "1" : seed,
                     isAny ? Integer.toString(budget.seeds()) : seed,
                     Integer.toString(budget.seconds()),
-                    Integer.toString(mutant.operatorGroups().orElse(SimulatingWorker.NO_OPERATOR)));
+                    mutant.mode().name());
             return new Forks.Task(root, changed, arguments, SEED_TIMEOUT_SECONDS, !isAny, /* usesLogback= */ false);
         };
     }

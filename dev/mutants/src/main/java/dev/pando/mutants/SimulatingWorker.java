@@ -7,15 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Simulates consecutive seeds until one fails or the budget is exhausted. */
 final class SimulatingWorker {
-    static final int NO_OPERATOR = -1;
-
     private SimulatingWorker() {}
-
-    /** Returns the options of {@code pando sim}, or of {@code pando sim --operator} with this many groups. */
-    static SimulationOptions options(int operatorGroups) {
-        SimulationOptions options = SimulationOptions.DEFAULT.operator(operatorGroups != NO_OPERATOR);
-        return operatorGroups > 0 ? options.groups(operatorGroups).members(3, 5) : options;
-    }
 
     /**
      * @param first the first seed

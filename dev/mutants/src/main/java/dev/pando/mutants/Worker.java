@@ -33,7 +33,7 @@ final class Worker {
                         Long.parseLong(args.get(1)),
                         Long.parseLong(args.get(2)),
                         Integer.parseInt(args.get(3)),
-                        SimulatingWorker.options(Integer.parseInt(args.get(4))),
+                        SimulationMode.valueOf(args.get(4)).options(),
                         report);
             case SCENARIOS -> RuleTestWorker.run(Path.of(args.get(1)), SCENARIO_PACKAGES, args.get(2), report);
             case RULE_TESTS -> RuleTestWorker.run(Path.of(args.get(1)), List.of(""), args.get(2), report);

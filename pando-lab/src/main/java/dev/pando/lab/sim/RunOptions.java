@@ -66,6 +66,12 @@ final class RunOptions {
     private boolean operator;
 
     @Option(
+            names = "--faulty-apps",
+            description = "With --operator: the state machines throw, diverge and stall, and the operator skips,"
+                    + " retires, restarts and upgrades. Checks that no acknowledged result is contradicted.")
+    private boolean faultyApps;
+
+    @Option(
             names = "--seconds",
             paramLabel = "S",
             defaultValue = "30",
@@ -151,6 +157,8 @@ final class RunOptions {
                 "--groups must be 1 to " + MAX_GROUPS + ", not " + groups);
         check(groups == null || logUse != LogUse.RAW, "--log raw cannot be combined with --groups");
         check(groups != null || !standalone, "--standalone needs --groups");
+        check(operator || !faultyApps, "--faulty-apps needs --operator");
+        check(groups == null || !faultyApps, "--faulty-apps cannot be combined with --groups");
         check(!operator || !standalone, "--standalone cannot be combined with --operator");
         check(
                 !operator || logUse == LogUse.ANY || logUse == LogUse.MACHINES,
@@ -174,7 +182,8 @@ final class RunOptions {
                 .plan(plan)
                 .groups(groups == null ? 0 : groups)
                 .standalone(standalone)
-                .operator(operator);
+                .operator(operator)
+                .faultyApps(faultyApps);
     }
 
     /** Rejects a list of faults of which none can occur. A list may have others too, as {@code all} does. */

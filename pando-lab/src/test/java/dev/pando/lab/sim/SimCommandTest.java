@@ -279,6 +279,21 @@ final class SimCommandTest {
     }
 
     @Test
+    void replayOfFaultyApplicationsKeepsTheFlags() {
+        simulator.failing = Set.of(6L);
+
+        assertThat(run("--seed 6 --operator --faulty-apps")).isEqualTo(1);
+
+        assertThat(cli.out()).contains("./pando sim --seed 6 --operator --faulty-apps ");
+    }
+
+    @Test
+    void faultyApplicationsNeedTheOperatorOfASingleCluster() {
+        assertRejected("--faulty-apps", "--faulty-apps needs --operator");
+        assertRejected("--operator --faulty-apps --groups 3", "--faulty-apps cannot be combined with --groups");
+    }
+
+    @Test
     void optionsThatDoNotFitGroupsAreRejected() {
         assertRejected("--standalone", "--standalone needs --groups");
         assertRejected("--groups 0", "--groups must be 1 to 100, not 0");

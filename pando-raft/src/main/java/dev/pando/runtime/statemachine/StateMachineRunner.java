@@ -389,7 +389,7 @@ public final class StateMachineRunner
         } catch (IOException e) {
             corruption.found(e, () -> loop.execute(this::recover));
             return;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             node.loop().execute(() -> node.fail(e));
             return;
         }

@@ -15,6 +15,9 @@ final class OperatorPlan {
     private static final int DISASTER_PER_MILLE = 850;
     private static final int SECOND_DISASTER_PER_MILLE = 250;
 
+    /** The defects of faulty applications strike as further actions. */
+    private static final int DEFECTS_PER_MINUTE = 10;
+
     private OperatorPlan() {}
 
     static List<PlannedFault> generate(SimulationOptions options, SeededRandom random, long faultNanos) {
@@ -22,13 +25,16 @@ final class OperatorPlan {
         if (faultNanos == 0) {
             return planned;
         }
-        if (random.happens(DISASTER_PER_MILLE)) {
+        if (!options.faultyApps() && random.happens(DISASTER_PER_MILLE)) {
             planned.add(fault(FaultKind.DISASTER, random.nextLong(faultNanos) / 2, random));
         }
         if (random.happens(SECOND_DISASTER_PER_MILLE) || options.often().contains(FaultKind.DISASTER)) {
             planned.add(fault(FaultKind.DISASTER, random.nextLong(faultNanos), random));
         }
         int perMinute = random.nextInt(4, options.often().contains(FaultKind.OPERATOR_ACTION) ? 72 : 24);
+        if (options.faultyApps()) {
+            perMinute += DEFECTS_PER_MINUTE;
+        }
         long actions = faultNanos * perMinute / (60 * SECOND);
         for (long i = 0; i < actions; i++) {
             planned.add(fault(FaultKind.OPERATOR_ACTION, random.nextLong(faultNanos), random));

@@ -6,7 +6,6 @@ import dev.pando.Consistency;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.runtime.local.LocalMember;
-import dev.pando.testkit.Violation;
 import dev.pando.testkit.fault.OperatorCheck;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
@@ -48,14 +47,8 @@ public final class Callers {
         this.intervalNanos = 1_000_000_000L / Math.min(maxPerSecond, MAX_PER_SECOND);
         this.onResult = onResult;
         this.random = site.world.newRandom("callers");
-        SimulatedMachine.Owner owner = new SimulatedMachine.Owner() {
-            @Override
-            public void broke(SimulatedMachine machine, Throwable thrown) {
-                site.violated(new Violation("Simulation", "a client's task threw " + thrown, thrown));
-            }
-        };
-        this.lastingMachine = site.newMachine(owner);
-        this.briefMachine = site.newMachine(owner);
+        this.lastingMachine = site.newClientMachine();
+        this.briefMachine = site.newClientMachine();
     }
 
     public long completed() {

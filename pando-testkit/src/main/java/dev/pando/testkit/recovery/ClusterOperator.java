@@ -47,20 +47,6 @@ public final class ClusterOperator implements OperatorFaults.Operator {
         this.commands = new Commands(site);
     }
 
-    /** Starts the first member, or joins one more. */
-    public void addMember() {
-        Node node = site.add();
-        if (site.addresses().size() == 1) {
-            node.bootstrap();
-        } else {
-            node.join(null);
-        }
-    }
-
-    public boolean areAllReady() {
-        return site.nodes(node -> !node.canCommit()).isEmpty();
-    }
-
     /** Takes a backup, and a copy of every serving member's directory. */
     public void backUp() {
         List<Node> serving = site.serving();
@@ -81,10 +67,7 @@ public final class ClusterOperator implements OperatorFaults.Operator {
 
     @Override
     public List<SimulatedMachine> restartable() {
-        return site.nodes(node -> !node.isAway && !node.machine.isUp()).stream()
-                .filter(node -> site.world.nowNanos() - node.startedNanos > 4 * site.electionTimeoutNanos)
-                .map(node -> node.machine)
-                .toList();
+        return site.restartable();
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.pando.InvalidDataException;
 import dev.pando.MachinesStatus;
 import dev.pando.Peer;
 import dev.pando.Recovery;
+import dev.pando.Status;
 import dev.pando.backup.BackupReader;
 import dev.pando.backup.BackupWriter;
 import dev.pando.core.membership.ClusterId;
@@ -25,10 +26,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The operator's commands, run through the library calls behind the CLI. The oracle learns each confirmed plan. */
-final class Commands {
+public final class Commands {
     private final Site site;
     private @Nullable StoredBackup backup;
 
@@ -47,12 +50,12 @@ final class Commands {
 
     private record Candidate(Node node, long lastTerm, long lastIndex) {}
 
-    Commands(Site site) {
+    public Commands(Site site) {
         this.site = site;
     }
 
     /** Stops the survivors, and returns the one with the latest log; null if none can be recovered. */
-    @Nullable Node bestOf(List<Node> survivors) {
+    public @Nullable Node bestOf(List<Node> survivors) {
         List<Candidate> candidates = new ArrayList<>();
         for (Node node : survivors) {
             node.stop();
@@ -69,7 +72,7 @@ final class Commands {
     }
 
     /** Stops a member, runs {@code pando recover --yes}, and starts it. Returns false if the command is rejected. */
-    boolean recover(Node node) {
+    public boolean recover(Node node) {
         node.stop();
         try (LocalRecovery plan = (LocalRecovery) node.openRecovery(Node.DATA)) {
             Generation.Confirmed confirmed = new Generation.Confirmed(
@@ -91,7 +94,7 @@ final class Commands {
     }
 
     /** Starts a new member with an empty directory at a machine's address. */
-    void rejoin(Node node) {
+    public void rejoin(Node node) {
         site.note(node, "starts with an empty directory");
         node.wipe();
         node.isAway = false;
@@ -118,11 +121,16 @@ final class Commands {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        backup = new StoredBackup(bytes, site.oracle.generation(member.cluster()), lastIndex);
+        keepBackup(bytes, member.cluster(), lastIndex);
+    }
+
+    /** Makes a backup the one that {@link #restore} uses. */
+    public void keepBackup(ByteArrayOutputStream bytes, ClusterId cluster, long lastIndex) {
+        backup = new StoredBackup(bytes, site.oracle.generation(cluster), lastIndex);
     }
 
     /** Empties a machine, and starts a new cluster there from the latest backup. */
-    void restore(Node node) {
+    public void restore(Node node) {
         StoredBackup source = Objects.requireNonNull(backup);
         node.wipe();
         node.isAway = false;
@@ -141,6 +149,20 @@ final class Commands {
         site.note(node, "is restored as " + restored);
         site.reached.reached(Situation.BACKUP_RESTORED);
         node.start();
+    }
+
+    /** Asks a serving member to remove the members that run nowhere. */
+    public void removeAbsent(Node node) {
+        LocalMember member = Objects.requireNonNull(node.serving());
+        List<MemberId> running = site.membersOf(node.generation).stream()
+                .flatMap(each -> Stream.ofNullable(each.machine.member()))
+                .map(each -> each.self().id())
+                .toList();
+        for (Status.MemberStatus listed : member.briefStatus().members()) {
+            if (!running.contains(listed.id())) {
+                CompletableFuture<?> unused = member.removeAsync(listed.id());
+            }
+        }
     }
 
     /** Skips the command at which a state machine has halted, or retires the state machine if it is the spare one. */

@@ -25,14 +25,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** One machine of the operator, with its data directory and the command that its supervisor repeats. */
-final class Node implements SimulatedMachine.Owner {
+public final class Node implements SimulatedMachine.Owner {
     static final Path DATA = Path.of("/data");
     static final long NEVER = Long.MAX_VALUE;
 
-    final SimulatedMachine machine;
+    public final SimulatedMachine machine;
     private final Site site;
 
     /** Whether the machine is lost or switched off, so that its supervisor does not restart it. */
@@ -48,7 +49,7 @@ final class Node implements SimulatedMachine.Owner {
     @Nullable Status status;
 
     /** Why the latest process ended by itself; null if it did not. */
-    @Nullable Throwable failure;
+    public @Nullable Throwable failure;
 
     /** The cluster in which this data has stopped because of a recovery. */
     @Nullable Generation displacedIn;
@@ -56,7 +57,7 @@ final class Node implements SimulatedMachine.Owner {
     /** The addresses that the latest process was given, and when it started. */
     List<String> via = List.of();
 
-    long startedNanos;
+    public long startedNanos;
     boolean hasStartedEmpty;
 
     /** Since when the member has been serving without interruption. */
@@ -67,6 +68,9 @@ final class Node implements SimulatedMachine.Owner {
 
     private @Nullable LogStore store;
 
+    /** The member that last started from this data, even if it has not finished joining. */
+    private @Nullable MemberId startedAs;
+
     /** A copy of a data directory, with what is known about it. */
     record Image(Map<Path, byte[]> files, Generation generation, Status status) {}
 
@@ -75,23 +79,23 @@ final class Node implements SimulatedMachine.Owner {
         this.machine = site.newMachine(this);
     }
 
-    String address() {
+    public String address() {
         return machine.address();
     }
 
     /** Returns the member if it has joined or resumed, and has not stopped. */
-    @Nullable LocalMember serving() {
+    public @Nullable LocalMember serving() {
         LocalMember member = machine.member();
         boolean isServing =
                 member != null && machine.isReady() && member.readiness().state() != Readiness.State.STOPPED;
         return isServing ? member : null;
     }
 
-    boolean hasServedSince(long nanos) {
+    public boolean hasServedSince(long nanos) {
         return servingSinceNanos <= nanos && serving() != null;
     }
 
-    boolean canCommit() {
+    public boolean canCommit() {
         LocalMember member = serving();
         return member != null && member.briefStatus().canCommit();
     }
@@ -106,7 +110,7 @@ final class Node implements SimulatedMachine.Owner {
     }
 
     /** Runs the usual command: {@code pando run}, or else {@code pando resume} or {@code pando join}. */
-    void start() {
+    public void start() {
         if (machine.isUp() || isAway) {
             return;
         }
@@ -117,7 +121,9 @@ final class Node implements SimulatedMachine.Owner {
             prepare(List.of());
             failed(machine.start(Intent.RESUME, List.of()));
         } else {
-            join(site.memberListedAt(address()));
+            MemberId listed = site.memberListedAt(address());
+            boolean isOwn = listed != null && listed.equals(startedAs);
+            join(isOwn ? null : listed);
         }
     }
 
@@ -132,25 +138,25 @@ final class Node implements SimulatedMachine.Owner {
         hasStartedEmpty = machine.disk().used() == 0;
         startedNanos = site.world.nowNanos();
         via = site.addresses().stream().filter(each -> !each.equals(address())).toList();
-        machine.tune(base -> (peers.isEmpty() ? base : base.peers(peers))
+        machine.tune(base -> site.application
+                .register(this, peers.isEmpty() ? base : base.peers(peers))
                 .dataDir(DATA)
                 .segmentBytes(16 << 10)
-                .scrubBytesPerSecond(0)
-                .machine(IdSet.DATA, IdSet::new)
-                .machine(IdSet.SPARE, IdSet::new));
+                .scrubBytesPerSecond(0));
     }
 
     /** Ends the process, and cancels any disk fault that waits for the next write. */
-    void stop() {
+    public void stop() {
         machine.kill();
         machine.disk().recover();
     }
 
-    void wipe() {
+    public void wipe() {
         stop();
         machine.disk().wipe();
         generation = null;
         status = null;
+        startedAs = null;
         failure = null;
         displacedIn = null;
         storedCommitIndex = 0;
@@ -212,6 +218,11 @@ final class Node implements SimulatedMachine.Owner {
     }
 
     @Override
+    public void started(SimulatedMachine started, LocalMember member, Executor executor) {
+        startedAs = member.self().id();
+    }
+
+    @Override
     public void ended(SimulatedMachine ended) {
         servingSinceNanos = NEVER;
     }
@@ -249,6 +260,16 @@ final class Node implements SimulatedMachine.Owner {
             site.note(this, "has stopped: " + cause.getMessage());
             site.oracle.stopped(this, cause);
         }
+    }
+
+    String describe() {
+        LocalMember member = machine.member();
+        if (member == null) {
+            return this + " has no member, after " + failure;
+        }
+        Readiness readiness = member.readiness();
+        return this + " of " + generation + " is " + readiness.state() + " " + readiness.reason()
+                + (machine.isReady() ? "" : member.lastJoinErrors());
     }
 
     @Override

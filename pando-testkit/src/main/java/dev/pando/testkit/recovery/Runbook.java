@@ -1,9 +1,6 @@
 package dev.pando.testkit.recovery;
 
-import dev.pando.Readiness;
 import dev.pando.Roster;
-import dev.pando.Status;
-import dev.pando.core.membership.MemberId;
 import dev.pando.internal.MemberRemedy;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.OperatorCheck;
@@ -14,7 +11,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +49,7 @@ public final class Runbook {
             }
             step(probe.getNow(null));
         }
-        throw OperatorCheck.A_WAY_OUT.violation("the remedies did not lead to a healthy cluster: " + describe());
+        throw OperatorCheck.A_WAY_OUT.violation("the remedies did not lead to a healthy cluster: " + site.describe());
     }
 
     private boolean isHealthy() {
@@ -83,7 +79,9 @@ public final class Runbook {
             site.nodes(node -> node.generation != null && node.generation != kept)
                     .forEach(commands::rejoin);
         }
-        tidy(Collections.max(working, Comparator.comparing(Node::canCommit)));
+        Node best = Collections.max(working, Comparator.comparing(Node::canCommit));
+        commands.endHalts(Objects.requireNonNull(best.serving()));
+        commands.removeAbsent(best);
         site.nodes(node -> node.serving() == null).forEach(this::remedy);
     }
 
@@ -125,21 +123,6 @@ public final class Runbook {
         site.nodes(node -> node != first).forEach(commands::rejoin);
     }
 
-    /** Ends halts, and removes the members whose data is gone. */
-    private void tidy(Node node) {
-        LocalMember member = Objects.requireNonNull(node.serving());
-        commands.endHalts(member);
-        List<MemberId> running = site.membersOf(node.generation).stream()
-                .flatMap(each -> Stream.ofNullable(each.machine.member()))
-                .map(each -> each.self().id())
-                .toList();
-        for (Status.MemberStatus listed : member.briefStatus().members()) {
-            if (!running.contains(listed.id())) {
-                CompletableFuture<?> unused = member.removeAsync(listed.id());
-            }
-        }
-    }
-
     private void remedy(Node node) {
         Throwable failure = node.failure;
         boolean hasTimedOut = site.world.nowNanos() - node.startedNanos > JOIN_TIMEOUTS * site.electionTimeoutNanos;
@@ -149,19 +132,5 @@ public final class Runbook {
         } else {
             node.start();
         }
-    }
-
-    private String describe() {
-        return site.nodes(node -> true).stream().map(Runbook::describe).collect(Collectors.joining("; "));
-    }
-
-    private static String describe(Node node) {
-        LocalMember member = node.machine.member();
-        if (member == null) {
-            return node + " has no member, after " + node.failure;
-        }
-        Readiness readiness = member.readiness();
-        return node + " of " + node.generation + " is " + readiness.state() + " " + readiness.reason()
-                + (node.machine.isReady() ? "" : member.lastJoinErrors());
     }
 }

@@ -1,6 +1,7 @@
 package dev.pando.testkit.recovery;
 
 import dev.pando.Peer;
+import dev.pando.RaftOptions;
 import dev.pando.Status;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.local.LocalMember;
@@ -21,11 +22,12 @@ import org.jspecify.annotations.Nullable;
 /** The operator's machines. They may run members of several clusters at once. */
 public final class Site implements FaultTargets, FaultListener {
     private static final int MAX_NODES = 12;
+    private static final long GROW_NANOS = 60_000_000_000L;
 
-    final World world;
-    final SituationCounter reached;
+    public final World world;
+    public final SituationCounter reached;
     final RecoveryOracle oracle = new RecoveryOracle(this);
-    final long electionTimeoutNanos;
+    public final long electionTimeoutNanos;
 
     /** Whether members start with {@code pando run --peers}. */
     final boolean usesPeers;
@@ -44,6 +46,15 @@ public final class Site implements FaultTargets, FaultListener {
     /** When the firewall between returned members and the others goes. It does not affect clients. */
     long firewallUntilNanos;
 
+    Application application =
+            (node, options) -> options.machine(IdSet.DATA, IdSet::new).machine(IdSet.SPARE, IdSet::new);
+
+    /** The application that the members run. */
+    public interface Application {
+        /** Registers the state machines of a process that is starting. */
+        RaftOptions register(Node node, RaftOptions options);
+    }
+
     public Site(
             World world,
             int electionTimeoutMs,
@@ -61,6 +72,21 @@ public final class Site implements FaultTargets, FaultListener {
         this.ids = world.newRandom("recovered ids");
     }
 
+    /** Replaces the default application. Call it before the first member starts. */
+    public void install(Application replacement) {
+        application = replacement;
+    }
+
+    /** Adds a machine for clients. */
+    public SimulatedMachine newClientMachine() {
+        return newMachine(new SimulatedMachine.Owner() {
+            @Override
+            public void broke(SimulatedMachine machine, Throwable thrown) {
+                violated(new Violation("Simulation", "a client's task threw " + thrown, thrown));
+            }
+        });
+    }
+
     SimulatedMachine newMachine(SimulatedMachine.Owner owner) {
         SimulatedMachine machine = world.machine(owner);
         onMachine.accept(machine);
@@ -73,15 +99,44 @@ public final class Site implements FaultTargets, FaultListener {
         return node;
     }
 
+    /** Bootstraps a cluster and joins members one by one. {@code passTime} advances virtual time a little. */
+    public void grow(int members, Runnable passTime) {
+        for (int i = 0; i < members; i++) {
+            if (i == 0) {
+                add().bootstrap();
+            } else {
+                add().join(null);
+            }
+            while (!nodes.stream().allMatch(Node::canCommit)) {
+                if (world.nowNanos() > GROW_NANOS) {
+                    throw new Violation("Liveness", "the cluster did not reach its planned size");
+                }
+                passTime.run();
+            }
+        }
+    }
+
+    /** Returns the machines that are down, and that their supervisor would restart. */
+    public List<SimulatedMachine> restartable() {
+        return nodes(node -> !node.isAway && !node.machine.isUp()).stream()
+                .filter(node -> world.nowNanos() - node.startedNanos > 4 * electionTimeoutNanos)
+                .map(node -> node.machine)
+                .toList();
+    }
+
+    public List<Node> nodes() {
+        return List.copyOf(nodes);
+    }
+
     boolean isFull() {
         return nodes.size() >= MAX_NODES;
     }
 
-    List<Node> nodes(Predicate<Node> filter) {
+    public List<Node> nodes(Predicate<Node> filter) {
         return nodes.stream().filter(filter).toList();
     }
 
-    List<Node> serving() {
+    public List<Node> serving() {
         return nodes(node -> node.serving() != null && node.generation != null);
     }
 
@@ -90,7 +145,7 @@ public final class Site implements FaultTargets, FaultListener {
     }
 
     /** Returns all addresses, including those of lost machines: the operator never tidies the list. */
-    List<String> addresses() {
+    public List<String> addresses() {
         return nodes.stream().map(Node::address).toList();
     }
 
@@ -119,7 +174,7 @@ public final class Site implements FaultTargets, FaultListener {
         return present > voters.size() / 2;
     }
 
-    boolean isCalmSince(long nanos) {
+    public boolean isCalmSince(long nanos) {
         return calmFromNanos < nanos;
     }
 
@@ -143,11 +198,16 @@ public final class Site implements FaultTargets, FaultListener {
         calmFromNanos = Math.max(calmFromNanos, world.nowNanos() + nanos);
     }
 
-    void note(Node node, String what) {
+    /** Describes the readiness of every member. */
+    public String describe() {
+        return String.join("; ", nodes.stream().map(Node::describe).toList());
+    }
+
+    public void note(Node node, String what) {
         trace.happened(node.machine, what);
     }
 
-    void violated(Violation violation) {
+    public void violated(Violation violation) {
         onViolation.accept(violation);
     }
 

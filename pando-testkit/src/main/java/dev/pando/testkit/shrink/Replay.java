@@ -34,6 +34,9 @@ public final class Replay {
         if (options.operator()) {
             arguments.add("--operator");
         }
+        if (options.faultyApps()) {
+            arguments.add("--faulty-apps");
+        }
         if (options.groups() > 0) {
             arguments.addAll(List.of("--groups", String.valueOf(options.groups()), "--members", members(options)));
             if (options.standalone()) {

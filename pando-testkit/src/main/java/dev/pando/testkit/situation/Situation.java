@@ -274,7 +274,44 @@ public enum Situation {
     /** The operator restored a group from a backup. */
     GROUP_RESTORED,
     /** The operator applied a remedy from a fleet's listing. */
-    FLEET_REMEDY_APPLIED;
+    FLEET_REMEDY_APPLIED,
+
+    // The rest need faulty applications.
+
+    /** A factory returned an instance that had applied commands. */
+    INSTANCE_REUSED,
+    /** A state machine threw while it handled a deadline. */
+    DEADLINE_FAILED,
+    /** The operator postponed a failing deadline. */
+    DEADLINE_POSTPONED,
+    /** A request to skip an entry was rejected. */
+    SKIP_REJECTED,
+    /** The operator tried to skip a command that a responsive member had applied. */
+    SKIP_OF_APPLIED_COMMAND,
+    /** A caller got a wrong result before the divergence was detected. */
+    WRONG_RESULT_BEFORE_DETECTION,
+    /** A member restarted while its state was known to be wrong. */
+    DIVERGED_MEMBER_RESTARTED,
+    /** A diverged member served the right state again, without being replaced. */
+    DIVERGED_MEMBER_HEALED,
+    /** Members that encode results differently served together. */
+    RESULT_ENCODINGS_MIXED,
+    /** A command was applied with a later version than the first. */
+    MACHINE_VERSION_ACTIVATED,
+    /** A member did not start, because its code was older than the active version. */
+    OLD_CODE_REJECTED,
+    /** A method other than {@code apply} and {@code onDeadline} threw. */
+    HOOK_THREW,
+    /** A member was unready because its store stalled. */
+    MEMBER_STUCK,
+    /** A store reported corruption. */
+    STORE_CORRUPTED,
+    /** The operator emptied a member's directory, and a new member took its place. */
+    MEMBER_WIPED;
+
+    /** The situations of other runs that a run with faulty applications must also reach. */
+    private static final Set<Situation> ALSO_OF_FAULTY_APPS = EnumSet.of(
+            MACHINES_HALTED, COMMAND_SKIPPED, MACHINE_RETIRED, DIVERGED_MEMBER_HALTED, BACKUP_RESTORED, RECOVERY_RAN);
 
     private static final Set<Situation> OF_ALL_OPERATORS = EnumSet.of(RECOVERY_RAN, LOST_HOST_RETURNED);
 
@@ -345,6 +382,11 @@ public enum Situation {
     public boolean isGoalWithOperator(boolean withGroups) {
         return OF_ALL_OPERATORS.contains(this)
                 || (withGroups ? OF_FLEET_OPERATORS : OF_CLUSTER_OPERATORS).contains(this);
+    }
+
+    /** Returns whether a long series of runs with faulty applications must reach this situation. */
+    public boolean isGoalWithFaultyApps() {
+        return compareTo(INSTANCE_REUSED) >= 0 || ALSO_OF_FAULTY_APPS.contains(this);
     }
 
     /** Returns whether this situation can occur in a single cluster with the given use of the log. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Stores a state in a directory: most of it in immutable chunks, and the rest in a mutable head file. Each batch is
  * appended to the head, so a directory that was not reset to a checkpoint is recognized.
  */
-final class StateFiles {
+public final class StateFiles {
     private static final String HEAD = "head";
     private static final String CHUNKS = "chunks";
 
@@ -30,12 +30,12 @@ final class StateFiles {
     /** Null until the first batch. */
     private @Nullable OutputStream batches;
 
-    StateFiles(Path directory) {
+    public StateFiles(Path directory) {
         this.directory = directory;
     }
 
     /** Returns the state in the directory, or null if there is none. */
-    byte @Nullable [] read() throws IOException {
+    public byte @Nullable [] read() throws IOException {
         if (Files.notExists(directory.resolve(HEAD))) {
             return null;
         }
@@ -63,7 +63,7 @@ final class StateFiles {
     }
 
     /** Writes a checkpoint, and returns its immutable files. A chunk that differs is replaced under the same name. */
-    Set<Path> checkpoint(byte[] state, Path target) throws IOException {
+    public Set<Path> checkpoint(byte[] state, Path target) throws IOException {
         Set<Path> immutable = new TreeSet<>();
         int offset = 0;
         for (int i = 0; offset + chunkBytes(i) <= state.length; offset += chunkBytes(i++)) {

@@ -1,0 +1,49 @@
+package dev.pando.mutants;
+
+import static dev.pando.mutants.SourceModule.RAFT;
+import static dev.pando.mutants.SourceModule.STORAGE;
+
+import java.util.List;
+
+/** Mutants of what keeps a faulty application and its operator from changing committed results. */
+final class FaultyAppMutants {
+    private FaultyAppMutants() {}
+
+    static final List<Mutant> ALL = List.of(
+            mutant(
+                    "faulty-used-instance-replays",
+                    "The log is replayed into an instance that the factory has returned before.",
+                    RAFT.edit("runtime/statemachine/HostedMachines", "if (machine.needsReset()) {", "if (false) {")),
+            mutant(
+                    "faulty-divergence-is-forgotten",
+                    "A diverged member serves its wrong state after a restart.",
+                    STORAGE.edit("directory/IdentityFile", "text.append(DIVERGED + \" \" + machine + \" \" + index + \"\\n\")", "{}")),
+            mutant(
+                    "faulty-deadline-blames-a-command",
+                    "A failing deadline offers a skip, which drops a sound command.",
+                    RAFT.edit("runtime/statemachine/Halt", "if (machine.hasDeadlineFailed()) {", "if (false) {")),
+            mutant(
+                    "faulty-skip-ignores-followers",
+                    "A skip undoes a command that a responsive follower has applied.",
+                    RAFT.edit("runtime/health/SkipCheck", "return checkFollowers(remedy, machine, target);", "return null;")),
+            mutant(
+                    "faulty-new-encoding-halts",
+                    "Members of two releases halt each other over the encoding of a result.",
+                    RAFT.edit("internal/evolution/ResultFormat", "id + type.version(), Kind.BYTES", "0, Kind.BYTES")),
+            mutant(
+                    "faulty-random-ids-repeat",
+                    "The random sequences of successive commands overlap.",
+                    RAFT.edit("internal/evolution/CommandRandom", "return seed == 0\n", "return true\n")),
+            mutant(
+                    "faulty-stall-is-ignored",
+                    "A member whose store stalls its writes stays ready.",
+                    RAFT.edit("runtime/statemachine/StuckMonitor", "= machine.writeStall();", "= machine.writeStall().filter(any -> false);")),
+            mutant(
+                    "faulty-joiner-is-never-repaired",
+                    "A join fails at every start, before the repair of its divergence ends.",
+                    RAFT.edit("runtime/membership/MembershipLifecycle", "!health.isRepairing()", "true")));
+
+    private static Mutant mutant(String name, String breaks, Edit edit) {
+        return Mutant.of(name, breaks, edit).simulatedIn(SimulationMode.FAULTY_APPS);
+    }
+}

@@ -1,0 +1,21 @@
+package dev.pando.mutants;
+
+import dev.pando.testkit.SimulationOptions;
+
+/** The mode of {@code pando sim} that looks for a mutant. */
+enum SimulationMode {
+    CLUSTER,
+    CLUSTER_OPERATOR,
+    FLEET_OPERATOR,
+    FAULTY_APPS;
+
+    SimulationOptions options() {
+        SimulationOptions usual = SimulationOptions.DEFAULT;
+        return switch (this) {
+            case CLUSTER -> usual;
+            case CLUSTER_OPERATOR -> usual.operator(true);
+            case FLEET_OPERATOR -> usual.operator(true).groups(3).members(3, 5);
+            case FAULTY_APPS -> usual.operator(true).faultyApps(true);
+        };
+    }
+}

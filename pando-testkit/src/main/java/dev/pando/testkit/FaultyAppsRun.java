@@ -1,0 +1,80 @@
+package dev.pando.testkit;
+
+import dev.pando.testkit.fault.Faults;
+import dev.pando.testkit.fault.OperatorFaults;
+import dev.pando.testkit.faulty.AppOperator;
+import dev.pando.testkit.faulty.Deployment;
+import dev.pando.testkit.faulty.HealthChecks;
+import dev.pando.testkit.faulty.Traffic;
+import dev.pando.testkit.faulty.WayOut;
+import dev.pando.testkit.recovery.Site;
+import dev.pando.testkit.trace.Trace;
+
+/** A run in which a simulated operator looks after a cluster whose application has defects. */
+final class FaultyAppsRun extends Run {
+    private static final long SLICE_NANOS = 50_000_000;
+
+    private final Site site;
+    private final Deployment deployment;
+    private final Traffic traffic;
+    private final AppOperator operator;
+    private final HealthChecks health;
+    private final Faults faults;
+
+    FaultyAppsRun(SimulationOptions options, long seed, Trace trace) {
+        super(options, seed, trace);
+        site = new Site(world, plan.electionTimeoutMs(), reporter, reporter::machine, reached, this::violated);
+        deployment = new Deployment(site);
+        site.install(deployment);
+        traffic = new Traffic(
+                deployment, options.plan().operations(), options.maxOperationsPerSecond(), this::fingerprint);
+        operator = new AppOperator(deployment, traffic);
+        health = new HealthChecks(deployment);
+        faults = new OperatorFaults(world, site, site, plan.workload(), operator);
+    }
+
+    @Override
+    Faults faults() {
+        return faults;
+    }
+
+    @Override
+    long completedOperations() {
+        return traffic.completed();
+    }
+
+    @Override
+    void start() {
+        site.grow(plan.members(), () -> pass(SLICE_NANOS));
+        operator.begin();
+        pass(site.electionTimeoutNanos);
+    }
+
+    @Override
+    void runWorkload() {
+        traffic.run();
+        pass(plan.faultNanos());
+    }
+
+    @Override
+    void heal() {
+        reporter.happened(null, "all faults end");
+        traffic.stop();
+        faults.healAll();
+        operator.end();
+    }
+
+    @Override
+    void verify() {
+        new WayOut(deployment, operator, traffic, this::pass).follow();
+    }
+
+    private void pass(long nanos) {
+        for (long left = nanos; left > 0; left -= SLICE_NANOS) {
+            world.time().runFor(Math.min(left, SLICE_NANOS));
+            site.observe();
+            health.observe();
+            throwViolation();
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package dev.pando.testkit.faulty;
+
+import dev.pando.Codec;
+import dev.pando.testkit.recovery.Node;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * A command of the {@link Ledger}. It names the code that mishandles it, so a replay on the same code fails again.
+ *
+ * @param id positive, and unique in the run
+ * @param affected the machines that mishandle the command, with a bit for each machine number
+ * @param fixedIn the first release that handles the command correctly everywhere
+ */
+record Command(int id, Kind kind, int affected, int fixedIn) {
+    static final int BYTES = 4 * Integer.BYTES;
+    static final int ALL_MACHINES = -1;
+    static final Command QUERY = new Command(0, Kind.REPORT, 0, 0);
+
+    static final Codec<Command> CODEC = new Codec<>() {
+        @Override
+        public byte[] encode(Command command) {
+            return ByteBuffer.allocate(BYTES)
+                    .putInt(command.id)
+                    .putInt(KINDS.indexOf(command.kind))
+                    .putInt(command.affected)
+                    .putInt(command.fixedIn)
+                    .array();
+        }
+
+        @Override
+        public Command decode(byte[] bytes) {
+            ByteBuffer in = ByteBuffer.wrap(bytes);
+            return new Command(in.getInt(), KINDS.get(in.getInt()), in.getInt(), in.getInt());
+        }
+    };
+
+    private static final List<Kind> KINDS = List.of(Kind.values());
+
+    /** Every kind adds a line to the ledger. */
+    enum Kind {
+        /** Returns the whole state. The results of the other kinds reveal nothing. */
+        REPORT,
+        /** Leaves a wrong state on the affected machines. */
+        DEPOSIT,
+        /** Throws on the affected machines, after it has changed the state. */
+        POISON,
+        /** Sets a deadline, which throws on the affected machines. */
+        TIMER
+    }
+
+    static int bitOf(Node node) {
+        return 1 << node.machine.number();
+    }
+
+    boolean isMishandledBy(Node node, int release) {
+        return (affected & bitOf(node)) != 0 && release < fixedIn;
+    }
+}

@@ -1,0 +1,180 @@
+package dev.pando.testkit.faulty;
+
+import dev.pando.CommandRejectedException;
+import dev.pando.Consistency;
+import dev.pando.Machine;
+import dev.pando.MachineHaltedException;
+import dev.pando.client.ThreadlessClient;
+import dev.pando.testkit.recovery.Node;
+import dev.pando.testkit.recovery.Site;
+import dev.pando.testkit.world.SeededRandom;
+import dev.pando.testkit.world.SimulatedMachine;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Submits commands and reads through members and through a client, and passes every outcome to the checks. */
+public final class Traffic {
+    /** A low rate is enough, because a result shows all commands. */
+    private static final int MAX_PER_SECOND = 6;
+
+    private static final int MAX_PENDING = 6;
+    private static final int SPARE_PER_MILLE = 200;
+    private static final int CLIENT_PER_MILLE = 300;
+    private static final int TIMER_PER_MILLE = 100;
+
+    private final Deployment deployment;
+    private final Site site;
+    private final SeededRandom random;
+    private final long intervalNanos;
+    private final LongConsumer onResult;
+    private final SimulatedMachine clientMachine;
+
+    /** How many of 1,000 commands reveal the state. With few, a divergence stays undetected for long. */
+    private final int reportPerMille;
+
+    private final List<CompletableFuture<?>> clientCalls = new ArrayList<>();
+    private @Nullable ThreadlessClient client;
+    private int remaining;
+    private int lastId;
+    private long completed;
+
+    /** @param onResult receives a hash of each result */
+    public Traffic(Deployment deployment, int maxOperations, int maxPerSecond, LongConsumer onResult) {
+        this.deployment = deployment;
+        this.site = deployment.site;
+        this.remaining = maxOperations;
+        this.intervalNanos = 1_000_000_000L / Math.min(maxPerSecond, MAX_PER_SECOND);
+        this.onResult = onResult;
+        this.random = site.world.newRandom("callers");
+        this.reportPerMille = random.nextInt(100, 700);
+        this.clientMachine = site.newClientMachine();
+    }
+
+    public long completed() {
+        return completed;
+    }
+
+    /** Makes calls until {@link #stop}. */
+    public void run() {
+        if (remaining == 0) {
+            return;
+        }
+        remaining--;
+        clientCalls.removeIf(CompletableFuture::isDone);
+        List<Node> serving = site.serving();
+        boolean prefersClient = random.happens(CLIENT_PER_MILLE);
+        if (prefersClient && clientCalls.size() < MAX_PENDING) {
+            clientCalls.add(call(null));
+        } else if (!serving.isEmpty()) {
+            CompletableFuture<?> unused = call(random.oneOf(serving));
+        }
+        site.world.time().schedule(intervalNanos, this::run);
+    }
+
+    public void stop() {
+        remaining = 0;
+    }
+
+    /** Ends the client with its pending calls. The next call opens another. */
+    void closeClient() {
+        clientMachine.kill();
+        clientCalls.clear();
+        client = null;
+    }
+
+    static String chooseLedger(SeededRandom random) {
+        return random.happens(SPARE_PER_MILLE) ? Ledger.SPARE : Ledger.MAIN;
+    }
+
+    private CompletableFuture<?> call(@Nullable Node via) {
+        String ledger = chooseLedger(random);
+        return switch (random.nextInt(4)) {
+            case 0 -> read(via, ledger, Consistency.LINEARIZABLE);
+            case 1 -> read(via, ledger, Consistency.LOCAL);
+            default -> submit(via, ledger, chooseKind(), 0);
+        };
+    }
+
+    private Command.Kind chooseKind() {
+        int choice = random.nextInt(1_000);
+        if (choice < TIMER_PER_MILLE) {
+            return Command.Kind.TIMER;
+        }
+        return choice < TIMER_PER_MILLE + reportPerMille ? Command.Kind.REPORT : Command.Kind.DEPOSIT;
+    }
+
+    /**
+     * @param via a serving member, or null for the client
+     * @param affected the machines that mishandle the command until the next release
+     */
+    CompletableFuture<Statement> submit(@Nullable Node via, String ledger, Command.Kind kind, int affected) {
+        lastId++;
+        Command command = new Command(lastId, kind, affected, deployment.latestRelease() + 1);
+        BitSet required = deployment.results.required(ledger);
+        required.set(command.id());
+        Consumer<Statement> check = checker("the result of command " + command.id(), via, ledger, required);
+        CompletableFuture<Statement> outcome = via == null
+                ? client().submit(Ledger.type(ledger, Statement.CODEC), command)
+                : machine(via, ledger).submitAsync(command);
+        return outcome.whenComplete((result, failure) -> {
+            if (failure == null || failure instanceof MachineHaltedException) {
+                deployment.results.committed(ledger, command.id());
+            } else if (failure instanceof CommandRejectedException) {
+                deployment.skips.rejected(command, failure);
+            }
+            if (failure == null && kind == Command.Kind.REPORT) {
+                check.accept(result);
+            }
+            count(result);
+        });
+    }
+
+    CompletableFuture<Statement> read(@Nullable Node via, String ledger, Consistency consistency) {
+        boolean isLocal = consistency.equals(Consistency.LOCAL);
+        BitSet required = isLocal ? new BitSet() : deployment.results.required(ledger);
+        Consumer<Statement> check = checker(isLocal ? "a local read" : "a read", via, ledger, required);
+        CompletableFuture<Statement> outcome = via == null
+                ? client().read(Ledger.type(ledger, Statement.CODEC), Command.QUERY, consistency)
+                : machine(via, ledger).readAsync(Command.QUERY, consistency);
+        return outcome.thenApply(result -> {
+            check.accept(result);
+            count(result);
+            return result;
+        });
+    }
+
+    private Consumer<Statement> checker(String call, @Nullable Node via, String ledger, BitSet required) {
+        long beganNanos = site.world.nowNanos();
+        String source = call + " of " + ledger + " through " + (via == null ? "the client" : via.address());
+        return result -> {
+            deployment.results.check(source, ledger, required, result);
+            deployment.divergence.checkResult(source, via, ledger, beganNanos, result.error());
+        };
+    }
+
+    private void count(@Nullable Statement result) {
+        if (result != null) {
+            completed++;
+            onResult.accept(Arrays.hashCode(Statement.CODEC.encode(result)));
+        }
+    }
+
+    private Machine<Command, Statement> machine(Node node, String ledger) {
+        return Objects.requireNonNull(node.serving()).machine(deployment.process(node).type(ledger));
+    }
+
+    private ThreadlessClient client() {
+        if (client == null) {
+            clientMachine.startClient((loop, transport) ->
+                    client = new ThreadlessClient(loop, transport, random.split(), site.addresses()));
+        }
+        return Objects.requireNonNull(client);
+    }
+}
