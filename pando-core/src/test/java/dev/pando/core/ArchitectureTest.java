@@ -31,6 +31,7 @@ class ArchitectureTest {
                     "java.nio.charset",
                     "java.util",
                     "java.util.function",
+                    "java.util.regex",
                     "java.util.stream",
                     "java.util.zip",
                     "org.jspecify.annotations",

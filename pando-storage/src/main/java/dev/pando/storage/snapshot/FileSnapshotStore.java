@@ -1,6 +1,5 @@
 package dev.pando.storage.snapshot;
 
-import dev.pando.Snapshot;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
