@@ -48,10 +48,14 @@ final class ReturningMembersTest {
     }
 
     private Node addMember() {
-        operator.addMember();
+        Node node = site.add();
+        if (site.addresses().size() == 1) {
+            node.bootstrap();
+        } else {
+            node.join(null);
+        }
         pass(3);
-        List<Node> all = site.nodes(node -> true);
-        return all.get(all.size() - 1);
+        return node;
     }
 
     private void pass(int seconds) {
