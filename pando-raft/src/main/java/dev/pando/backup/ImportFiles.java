@@ -8,17 +8,21 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemLoopException;
 import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** The files of one database import: a working directory beside the backup, and the backup itself. Not thread-safe. */
 public final class ImportFiles implements AutoCloseable {
@@ -30,11 +34,11 @@ public final class ImportFiles implements AutoCloseable {
 
     /** @throws FileAlreadyExistsException if the backup exists */
     public ImportFiles(Path backup, Collection<Path> databases) throws IOException {
-        this.backup = backup.toAbsolutePath().normalize();
+        this.backup = withoutLinks(backup.toAbsolutePath());
         for (Path database : databases) {
             checkSource(database);
         }
-        if (Files.exists(backup)) {
+        if (Files.exists(this.backup, LinkOption.NOFOLLOW_LINKS)) {
             throw new FileAlreadyExistsException(backup.toString(), null, "The backup needs a new file name.");
         }
         Path parent = Objects.requireNonNull(this.backup.getParent());
@@ -42,6 +46,15 @@ public final class ImportFiles implements AutoCloseable {
             Files.createDirectories(parent);
         }
         this.work = Files.createTempDirectory(parent, "pando-import-");
+    }
+
+    /** Resolves the symbolic links of an absolute path, as far as the path exists. */
+    private static Path withoutLinks(Path path) throws IOException {
+        Path parent = path.getParent();
+        if (parent == null || Files.exists(path)) {
+            return path.toRealPath();
+        }
+        return withoutLinks(parent).resolve(path.getFileName()).normalize();
     }
 
     private void checkSource(Path database) throws IOException {
@@ -52,7 +65,7 @@ public final class ImportFiles implements AutoCloseable {
             throw new IllegalArgumentException(
                     database + " is a file. Give the directory that holds the database's files.");
         }
-        if (backup.startsWith(database.toAbsolutePath().normalize())) {
+        if (backup.startsWith(database.toRealPath())) {
             throw new IllegalArgumentException("Write the backup outside the database's directory, " + database + ".");
         }
     }
@@ -85,11 +98,36 @@ public final class ImportFiles implements AutoCloseable {
 
     private static Map<Path, Stamp> stamps(Path directory) throws IOException {
         Map<Path, Stamp> stamps = new TreeMap<>();
-        try (Stream<Path> tree = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
-            for (Path file : tree.filter(Files::isRegularFile).toList()) {
-                stamps.put(directory.relativize(file), new Stamp(Files.size(file), Files.getLastModifiedTime(file)));
+        Path lostAndFound = directory.resolve("lost+found"); // at the top of a volume, and readable only by root
+        Files.walkFileTree(directory, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path subdirectory, BasicFileAttributes attributes) {
+                return subdirectory.equals(lostAndFound) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
             }
-        }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                if (attributes.isSymbolicLink()) {
+                    throw new IOException(file + " is a link to " + Files.readSymbolicLink(file)
+                            + ", which cannot be read. Restore that file, or delete the link if it holds no data.");
+                }
+                if (attributes.isRegularFile()) {
+                    stamps.put(directory.relativize(file), new Stamp(attributes.size(), attributes.lastModifiedTime()));
+                }
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+                if (failure instanceof FileSystemLoopException) {
+                    throw new IOException(file + " is a link to a directory that contains it. Delete the link.", failure);
+                }
+                if (!file.equals(lostAndFound)) {
+                    throw failure;
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
         return stamps;
     }
 

@@ -18,6 +18,8 @@ import org.rocksdb.RocksDBException;
 /** Checks that a directory holds a whole database that every member can read alike, or none. */
 final class ExistingFiles {
     private static final String WAL_DIR = "wal_dir=";
+    private static final String WAL_REMEDY = "Copy the .log files to its other files before the import. If all writes"
+            + " were flushed, delete its OPTIONS files instead.";
     private static final String MERGE_REMEDY = "Before the import, open it with its merge operator, and run"
             + " compactRange() with BottommostLevelCompaction.kForce on each column family.";
 
@@ -32,6 +34,14 @@ final class ExistingFiles {
     }
 
     static void checkBeforeOpen(Path directory, Set<String> files) throws IOException {
+        if (directory.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
+            throw new IllegalArgumentException("RocksDB's Java API cannot open " + directory
+                    + ", because the path has a character above U+FFFF, such as an emoji. Use another directory.");
+        }
+        if (files.stream().anyMatch(name -> name.matches("\\d+\\.ldb"))) {
+            throw new IllegalArgumentException(
+                    "The database has tables of LevelDB. Before the import, rename its .ldb files to .sst.");
+        }
         Path current = directory.resolve("CURRENT");
         if (!files.contains("CURRENT")) {
             // RocksDB would create an empty database, and delete the tables.
@@ -40,15 +50,20 @@ final class ExistingFiles {
             }
             return;
         }
-        if (!files.contains(Files.readString(current, ISO_8859_1).strip())) {
+        String manifest = Files.readString(current, ISO_8859_1).strip();
+        if (!files.contains(manifest)) {
             throw new CorruptFileException(current, "the manifest that it names is missing");
         }
+        if (!files.contains(CheckpointVerifier.MARKER)) {
+            // RocksDB would ignore an incomplete last record, and delete the tables that the lost records name.
+            FileChecksums.verifyManifest(directory.resolve(manifest));
+        }
         if (files.stream().noneMatch(name -> name.matches("\\d+\\.log"))) {
-            checkNoWalElsewhere(directory, files);
+            checkNeedsNoWal(directory, files);
         }
     }
 
-    private static void checkNoWalElsewhere(Path directory, Set<String> files) throws IOException {
+    private static void checkNeedsNoWal(Path directory, Set<String> files) throws IOException {
         Optional<String> options = files.stream()
                 .filter(name -> name.matches("OPTIONS-\\d+"))
                 .max(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
@@ -59,9 +74,11 @@ final class ExistingFiles {
             String option = line.strip();
             if (option.startsWith(WAL_DIR) && !option.equals(WAL_DIR)) {
                 throw new IllegalArgumentException("The database lacks its write-ahead log, which was in "
-                        + option.substring(WAL_DIR.length()) + ". Copy the .log files to its other files before the"
-                        + " import. If all writes were flushed, delete its OPTIONS files instead.");
+                        + option.substring(WAL_DIR.length()) + ". " + WAL_REMEDY);
             }
+        }
+        if (files.contains("IDENTITY")) { // a checkpoint lacks this file, and may have no log
+            throw new IllegalArgumentException("The database lacks its write-ahead log. " + WAL_REMEDY);
         }
     }
 

@@ -54,6 +54,7 @@ final class FileChecksums {
                     check(file, checksum(block, block.position(), length) == expected);
                     block.position(block.position() + length);
                 }
+                check(file, !block.hasRemaining() || left >= LOG_BLOCK_BYTES); // only a full block has padding
             }
         }
     }

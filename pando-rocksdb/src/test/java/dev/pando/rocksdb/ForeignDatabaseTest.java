@@ -8,10 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.CorruptStoreException;
 import dev.pando.StoreMetrics;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.BuiltinComparator;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -99,6 +102,63 @@ final class ForeignDatabaseTest {
         try (Scripted machine = new Scripted(old())) {
             assertThat(machine.contents()).containsExactly("a=1,2");
         }
+    }
+
+    /** Writes a database with one key in a table and one in the log. Returns its file that matches a glob. */
+    private Path writeDatabase(String glob) throws Exception {
+        try (RocksDB db = RocksDB.open(old().toString())) {
+            db.put(bytes("a"), bytes("1"));
+            db.compactRange();
+            db.put(bytes("b"), bytes("2"));
+        }
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(old(), glob)) {
+            return files.iterator().next();
+        }
+    }
+
+    @Test
+    void manifestThatEndsWithinARecordIsRejected() throws Exception {
+        Path manifest = writeDatabase("MANIFEST-*");
+        byte[] data = Files.readAllBytes(manifest);
+
+        for (int length : List.of(data.length - 1, data.length + 3)) { // within data, and within a header
+            Files.write(manifest, Arrays.copyOf(data, length));
+            assertThatThrownBy(() -> new Scripted(old())).isInstanceOf(CorruptStoreException.class);
+        }
+    }
+
+    @Test
+    void copyWithoutTheWriteAheadLogIsRejected() throws Exception {
+        Files.delete(writeDatabase("*.log"));
+
+        assertRejected("Copy the .log files");
+    }
+
+    @Test
+    void databaseThatWasFlushedBeforeItClosedIsAccepted() throws Exception {
+        writeDatabase("CURRENT");
+        try (RocksDB db = RocksDB.open(old().toString())) {
+            db.compactRange();
+        }
+
+        try (Scripted machine = new Scripted(old())) {
+            assertThat(machine.contents()).containsExactly("a=1", "b=2");
+        }
+    }
+
+    @Test
+    void tableWithTheSuffixOfLevelDbIsRejected() throws Exception {
+        Path table = writeDatabase("*.sst");
+        Files.move(table, Path.of(table.toString().replace(".sst", ".ldb")));
+
+        assertRejected("rename its .ldb files");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "sun.jnu.encoding", matches = "UTF-8")
+    void pathThatTheNativeLibraryWouldMisreadIsRejected() {
+        assertThatThrownBy(() -> new Scripted(dir.resolve(Character.toString(0x1F600))))
+                .hasMessageContaining("above U+FFFF");
     }
 
     private void assertRejected(String message) {

@@ -1,0 +1,47 @@
+package dev.pando;
+
+import static dev.pando.SumFile.TYPE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores an imported database as a group, on real hosts. */
+@Tag("real-clock")
+final class FleetImportTest {
+    private static final RaftOptions OPTIONS = Raft.options().machineInDirectory(TYPE, SumFile::new);
+
+    @TempDir
+    Path dir;
+
+    @Tag("slow")
+    @Test
+    void importedDatabaseReachesEveryReplicaOfAGroup() throws IOException {
+        Path database = Files.createDirectory(dir.resolve("old"));
+        Files.writeString(database.resolve("sum"), "1000");
+        OPTIONS.importDatabases(Map.of(TYPE, database), dir.resolve("import.backup"));
+        try (LoopbackHosts hosts = new LoopbackHosts(dir)) {
+            List<Host> all = Stream.generate(() -> hosts.add("127.0.0.1:0", name -> OPTIONS))
+                    .limit(3)
+                    .toList();
+            PandoClient client = hosts.connect(all);
+
+            for (long advanceIndexBy : List.of(0L, 1_000_000L)) {
+                String name = "sum-" + advanceIndexBy;
+                client.groups().restore(Map.of(name, dir.resolve("import.backup")), 3, advanceIndexBy);
+
+                assertThat(client.group(name).machine(TYPE).submit(1L)).isEqualTo(1_001);
+                assertThat(all)
+                        .map(host -> host.member(name).orElseThrow().machine(TYPE).read(0L))
+                        .containsOnly(1_001L);
+            }
+        }
+    }
+}
