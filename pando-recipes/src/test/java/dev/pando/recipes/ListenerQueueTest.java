@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -94,8 +95,12 @@ final class ListenerQueueTest {
             public void changed(String key, Optional<MapValue> value) {
                 events.add(key);
                 delivered.countDown();
-                if (key.equals("7")) {
-                    throw new IllegalStateException("The watch has a bug.");
+                switch (key) {
+                    case "7" -> throw new IllegalStateException("The watch has a bug.");
+                    case "8" -> throw new NoClassDefFoundError("The watch has a bug.");
+                    case "9" -> sneak(new IOException("The watch has a bug."));
+                    case "10" -> sneak(new Throwable("The watch has a bug."));
+                    default -> {}
                 }
             }
 
@@ -113,5 +118,10 @@ final class ListenerQueueTest {
         } finally {
             pool.shutdown();
         }
+    }
+
+    @SuppressWarnings("unchecked") // as in a language without checked exceptions
+    private static <E extends Throwable> void sneak(Throwable failure) throws E {
+        throw (E) failure;
     }
 }

@@ -1,10 +1,12 @@
 package dev.pando.internal.call;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A future that applies a {@link BlockingGuard} before it lets a thread wait. Derived futures inherit the guard. The
@@ -37,6 +39,40 @@ public abstract class GuardedFuture<T extends @Nullable Object> extends Completa
     @Override
     public final <U extends @Nullable Object> CompletableFuture<U> newIncompleteFuture() {
         return guard().newFuture();
+    }
+
+    @Override
+    public boolean complete(T value) {
+        try {
+            return super.complete(value);
+        } catch (RuntimeException e) {
+            runRemainingContinuations();
+            return true;
+        }
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable failure) {
+        return completeWithFailure(Objects.requireNonNull(failure, "failure"));
+    }
+
+    private boolean completeWithFailure(Throwable failure) {
+        try {
+            return super.completeExceptionally(failure);
+        } catch (RuntimeException e) {
+            runRemainingContinuations();
+            return true;
+        }
+    }
+
+    /**
+     * The JDK calls {@code toString} on a continuation's exception. If that throws too, the exception reaches the
+     * completing thread, which may have other futures to complete. Completing again keeps the result, and continues.
+     */
+    private void runRemainingContinuations() {
+        LoggerFactory.getLogger(GuardedFuture.class)
+                .warn("A continuation threw an exception that cannot be printed. Its future will not complete.");
+        completeWithFailure(new IllegalStateException("The future is already complete."));
     }
 
     private void checkMayWait() {
