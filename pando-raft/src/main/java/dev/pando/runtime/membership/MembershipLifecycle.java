@@ -120,16 +120,20 @@ public final class MembershipLifecycle {
     /** The leader promotes no unhealthy learner. A full disk, a halt on all members or a repair may end in time. */
     private void checkJoiningHealth() {
         Readiness problem = health.problem();
-        joinProblem = problem == null
-                ? ""
-                : " Only a healthy member can become a voter. " + Failures.sentence(problem.reason())
-                        + " Fix that first.";
+        joinProblem = problem == null ? "" : describeJoinProblem(problem);
         if (problem != null
                 && node.configuration().isLearner(node.self())
                 && health.isHaltedUnlikeLeader()
                 && !health.isRepairing()) {
             resources.voting().completeExceptionally(new JoinException("The join has failed." + joinProblem));
         }
+    }
+
+    private static String describeJoinProblem(Readiness problem) {
+        String reason = Failures.sentence(problem.reason());
+        return problem.state() == Readiness.State.RESTORING
+                ? " " + reason + " If restoring takes this long, raise the join timeout."
+                : " Only a healthy member can become a voter. " + reason + " Fix that first.";
     }
 
     void joinRejected(String detail) {
