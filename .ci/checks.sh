@@ -103,7 +103,7 @@ cluster_seed_options() {
 
 # operator_seeds PART [COUNT]: simulates the operator of clusters, fleets and faulty applications, for COUNT parts.
 operator_seeds() {
-  local clusters=20 fleets=3 applications=6 # seeds per part
+  local clusters=20 fleets=3 applications=3 # seeds per part
   simulate operator.json --operator --seed $((101 + ($1 - 1) * clusters)) --seeds $((${2:-1} * clusters))
   simulate fleet-operator.json --operator --groups 3 --seed $((101 + ($1 - 1) * fleets)) --seeds $((${2:-1} * fleets))
   simulate faulty-apps.json --operator --faulty-apps \

@@ -33,7 +33,7 @@ final class FaultyAppMutants {
             mutant(
                     "faulty-random-ids-repeat",
                     "The random sequences of successive commands overlap.",
-                    RAFT.edit("internal/evolution/CommandRandom", "return seed == 0\n", "return true\n")),
+                    RAFT.edit("internal/evolution/CommandRandom", "new CommandRandom(seed, index, term, machine)", "new SplittableRandom(index * GOLDEN_RATIO ^ term)")),
             mutant(
                     "faulty-stall-is-ignored",
                     "A member whose store stalls its writes stays ready.",
