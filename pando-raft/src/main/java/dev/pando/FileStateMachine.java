@@ -42,7 +42,8 @@ public interface FileStateMachine<C, R> extends StateMachine<C, R> {
      * schema, does not count.
      *
      * @return empty (the default) if unknown. If the factory has then written files, a new cluster's first member
-     *     passes them on in a checkpoint, and any other member logs a warning when it begins to use its own
+     *     passes them on in a checkpoint, and any other member logs a warning when it begins to use its own. A
+     *     follower halts the state machine if the size of its files is far from that of the leader's
      * @since 0.4
      */
     default Optional<Boolean> hasInitialState() {

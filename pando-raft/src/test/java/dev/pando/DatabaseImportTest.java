@@ -92,6 +92,27 @@ final class DatabaseImportTest {
     }
 
     @Test
+    void backupIsNotReplayedOntoInitialState() throws IOException {
+        Path backup = dir.resolve("backup");
+        try (Member first = options("first").start(LISTEN);
+                PandoClient client = PandoClient.connect(first.self().address());
+                OutputStream out = Files.newOutputStream(backup)) {
+            first.machine(TYPE).submit(1L);
+            client.backup(out);
+        }
+        RaftOptions filling = SumFile.options(dir.resolve("restored"), context -> new SumFile(context) {
+            @Override
+            public Optional<Boolean> hasInitialState() {
+                return Optional.of(true);
+            }
+        });
+
+        assertThatThrownBy(() -> filling.restore(LISTEN, backup, 1_000).close())
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContaining("importDatabases");
+    }
+
+    @Test
     void wrongOrCorruptSourceLeavesNothingBehind() throws IOException {
         Path database = database("garbage");
 

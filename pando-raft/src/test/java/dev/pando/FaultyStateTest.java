@@ -181,6 +181,37 @@ final class FaultyStateTest {
     }
 
     @Test
+    void commandThatAnEarlierProcessAppliedIsSkippedOnlyWithoutItsRecord() throws IOException {
+        RaftOptions tolerant = bare("a").machine(SUM, () -> new Sum(0) {
+            @Override
+            public Long apply(CommandContext context, Long number) {
+                return number;
+            }
+        });
+        try (Member member = tolerant.start(ANY)) {
+            member.machine(SUM).submit(-1L);
+        }
+        for (int restarts = 0; restarts < 2; restarts++) {
+            try (Member member = fresh("a", 0).resume(ANY)) {
+                long index = haltedIndex(member);
+                assertThatThrownBy(() -> member.skip(index)).hasMessageContaining("has applied it");
+            }
+        }
+
+        Path record = dir.resolve("a/groups/0000000000000000/applied");
+        assertThat(record).content().matches("pando-applied 1\ncluster \\w{32}\nmachine -?\\d+ \\d+\ncrc \\w{8}\n");
+        Files.writeString(record, "torn");
+        try (Member member = fresh("a", 0).resume(ANY)) {
+            member.skip(haltedIndex(member));
+        }
+    }
+
+    private static long haltedIndex(Member member) {
+        assertThatThrownBy(() -> member.machine(SUM).read(0L)).isInstanceOf(MachineHaltedException.class);
+        return member.status().machines().orElseThrow().haltedIndex();
+    }
+
+    @Test
     void divergedDataIsRecoveredOnlyIfTheOperatorAcceptsIt() throws IOException {
         try (Member first = fresh("a", 0).start(ANY);
                 Member second = fresh("b", 0).join(ANY, first.self().address());

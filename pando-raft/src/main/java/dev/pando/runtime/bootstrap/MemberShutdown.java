@@ -34,6 +34,9 @@ record MemberShutdown(
         member.nodeStopped(reason);
         if (components.machines != null) {
             components.machines.close(reason);
+            if (cause == null) { // after a failure, the directory may no longer be this member's
+                components.machines.saveHistory();
+            }
         }
         resources.loops().abandonLongTasks(reason);
         resources.voting().completeExceptionally(reason);

@@ -307,6 +307,10 @@ public final class NodeComponents {
             if (stateRepair != null) {
                 stateRepair.onStatusOf(from);
             }
+            Packet.StatusReply ofLeader = poller.ofLeader();
+            if (machines != null && ofLeader != null) {
+                machines.initialFiles().compareWith(ofLeader.vitals().figures());
+            }
         } else {
             packetRouter.onResponse(from, packet);
         }

@@ -300,6 +300,9 @@ public final class StatusPublisher {
         if (components.stateRepair != null) {
             components.stateRepair.addMetrics(metrics);
         }
+        if (components.machines != null && node.isLeader()) {
+            components.machines.initialFiles().addMetrics(metrics);
+        }
         return metrics;
     }
 

@@ -50,6 +50,7 @@ public final class BackupReplay {
     private final int level;
     private final CallTracker calls = CallTracker.onCallerThread();
     private final Map<Integer, StoreContext> contexts = new TreeMap<>();
+    private final Set<Integer> checkpointed = new HashSet<>();
     private final RaftOptions options;
     private final boolean ignoresRawEntries;
     private final Map<Integer, CatalogEntry> catalog = new TreeMap<>();
@@ -177,6 +178,7 @@ public final class BackupReplay {
         Map<Integer, Path> targets = new TreeMap<>();
         contexts.forEach((id, context) -> targets.put(id, context.directory()));
         SnapshotCodec.Input in = new SnapshotCodec.Input(archive.extract(targets), index);
+        contexts.keySet().stream().filter(archive::hasCheckpointOf).forEach(checkpointed::add);
         state = AppliedState.of(reader.snapshot(), in.sessions());
         catalogs.reset(reader.snapshot().configuration().configuration());
         hasEventSnapshot = !in.hasStateMachines();
@@ -298,10 +300,18 @@ public final class BackupReplay {
                 }
                 machine.setPostponed(skips.postponed());
                 machines.put(id, machine);
+                checkInitialState(machine);
                 return machine;
             }
         }
         return null;
+    }
+
+    private void checkInitialState(HostedMachine<?, ?> machine) {
+        boolean isNew = !checkpointed.contains(machine.id()) && !machine.needsReset();
+        if (isNew && InitialFiles.hasData(machine).orElse(false)) {
+            throw InitialFiles.rejection(machine);
+        }
     }
 
     private void checkIsReset(HostedMachine<?, ?> machine) {

@@ -1,7 +1,6 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.core.membership.CatalogEntry;
-import dev.pando.internal.LongMap;
 import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.metrics.NodeMonitor;
@@ -29,15 +28,14 @@ public final class HaltController {
     /** The divergences that become halts once they are on disk. Used on the state machine loop. */
     private int recordings;
 
-    /** By id, the last entry that any instance has applied, in a mutable cell. Used on the state machine loop. */
-    private final LongMap<long[]> highestApplied = new LongMap<>();
-
+    private final AppliedHistory history;
     private final RepairBackoff backoff = new RepairBackoff();
 
     /** The time from which a wrong state may be replaced. */
     private volatile long repairAtNanos;
 
-    HaltController(NodeContext node, NodeMonitor monitor) {
+    HaltController(NodeContext node, NodeMonitor monitor, AppliedHistory history) {
+        this.history = history;
         this.node = node;
         this.monitor = monitor;
         this.repairAtNanos = node.loop().nanoTime();
@@ -62,10 +60,10 @@ public final class HaltController {
         return null;
     }
 
-    /** Records and reports a halt. It replaces an earlier halt of the same state machine, except a divergence. */
+    /** Records and reports a halt. It replaces an earlier halt of the state machine, unless that awaits a snapshot. */
     void add(Halt halt) {
         Halt earlier = of(halt.machine());
-        if (earlier != null && earlier.reason() == Halt.Reason.DIVERGED) {
+        if (earlier != null && earlier.awaitsSnapshot()) {
             return;
         }
         halts = Stream.concat(halts.stream().filter(other -> other.machine() != halt.machine()), Stream.of(halt))
@@ -140,12 +138,7 @@ public final class HaltController {
 
     /** Notes that an instance of a state machine has applied an entry. */
     void applied(int machine, long index) {
-        long[] highest = highestApplied.get(machine);
-        if (highest == null) {
-            highestApplied.put(machine, new long[] {index});
-        } else {
-            highest[0] = Math.max(highest[0], index);
-        }
+        history.add(machine, index);
     }
 
     /** Returns, by id, the index up to which each halted state machine's entries have taken effect on this member. */
@@ -155,9 +148,8 @@ public final class HaltController {
         }
         Map<Integer, Long> applied = new TreeMap<>();
         for (Halt halt : halts) {
-            long[] highest = highestApplied.get(halt.machine());
             long inEarlierRuns = Math.max(snapshotIndex, halt.reason() == Halt.Reason.DIVERGED ? halt.index() : 0);
-            applied.put(halt.machine(), Math.max(inEarlierRuns, highest == null ? 0 : highest[0]));
+            applied.put(halt.machine(), Math.max(inEarlierRuns, history.highestOf(halt.machine())));
         }
         return applied;
     }

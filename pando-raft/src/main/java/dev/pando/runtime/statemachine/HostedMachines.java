@@ -287,7 +287,7 @@ final class HostedMachines {
         }
     }
 
-    private void haltWithoutState(int id, String problem, @Nullable Throwable cause) {
+    void haltWithoutState(int id, String problem, @Nullable Throwable cause) {
         String message = "State machine " + nameOf(id) + " is halted on this member, because it " + problem;
         long index = Objects.requireNonNull(state).index();
         halts.add(new Halt(id, nameOf(id), index, Halt.Reason.NO_STATE, message, cause));

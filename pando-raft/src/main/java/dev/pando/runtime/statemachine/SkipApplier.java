@@ -9,6 +9,8 @@ import dev.pando.storage.LogStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,11 +91,8 @@ final class SkipApplier {
     /** Rebuilds an entry's state machine if that has passed the entry; or all of them, if the entry is unreadable. */
     private void rebuildFrom(long index, long requestIndex) {
         LogEntry entry = read(index);
-        for (HostedMachine<?, ?> machine : machines.all()) {
-            int id = machine.id();
-            Halt halt = halts.of(id);
-            boolean hasPassed = halt == null || (halt.index() >= index && halt.isFailureAtEntry());
-            if (!hasPassed || (entry != null && entry.machine() != id)) {
+        for (int id : mayHaveApplied(index)) {
+            if (entry != null && entry.machine() != id) {
                 continue;
             }
             if (index <= snapshots.latestIndex()) {
@@ -101,13 +100,30 @@ final class SkipApplier {
                         + " was to be skipped, or its deadline postponed, but this member has already applied it"
                         + " and taken a snapshot. It resumes once it has copied the snapshot of a healthy leader. If all"
                         + " members halt here, none of them skipped it: skip entry " + requestIndex + ".";
-                halts.add(new Halt(id, machine.type().name(), requestIndex, Halt.Reason.LATE_SKIP, message, null));
+                halts.add(new Halt(id, machines.nameOf(id), requestIndex, Halt.Reason.LATE_SKIP, message, null));
                 machines.withholdWrongResults();
             } else {
                 halts.end(later -> later.machine() == id); // the entry may have caused it
                 machines.discard(id);
             }
         }
+    }
+
+    /** Returns the ids of the state machines whose state may include the entry at an index. */
+    private Set<Integer> mayHaveApplied(long index) {
+        Set<Integer> ids = new TreeSet<>();
+        for (HostedMachine<?, ?> machine : machines.all()) {
+            Halt halt = halts.of(machine.id());
+            if (halt == null || (halt.index() >= index && halt.isFailureAtEntry())) {
+                ids.add(machine.id());
+            }
+        }
+        for (Halt halt : halts.all()) {
+            if (halt.reason() == Halt.Reason.CORRUPT && index <= snapshots.latestIndex()) {
+                ids.add(halt.machine()); // its repair would start from that snapshot
+            }
+        }
+        return ids;
     }
 
     /** Returns null if the entry is compacted or corrupt. The scrubber reports any corruption. */

@@ -60,6 +60,8 @@ public final class StateMachineRunner
     private final EventLoop loop;
     private final HostedMachines machines;
     private final HaltController halts;
+    private final AppliedHistory history;
+    private final InitialFilesComparison initialFiles;
     private final AppliedIndexWaiters indexWaiters;
     private final ResultWaiters resultWaiters;
     private final ClientResultSender clients;
@@ -96,7 +98,8 @@ public final class StateMachineRunner
         this.resources = resources;
         this.corruption = corruption;
         this.loop = resources.loops().machines;
-        this.halts = new HaltController(node, monitor);
+        this.history = new AppliedHistory(resources);
+        this.halts = new HaltController(node, monitor, history);
         this.machines = new HostedMachines(resources, halts);
         this.indexWaiters = new AppliedIndexWaiters(machines);
         this.resultWaiters = new ResultWaiters(machines, resources.loops().callbacks::executeHere);
@@ -109,6 +112,7 @@ public final class StateMachineRunner
         this.divergences = new DivergenceHalts(resources, machines, halts, snapshots, this::recover);
         this.skipTargets = new SkipTargets(machines.skips(), halts, snapshots, indexWaiters, this::progress);
         this.storeRepair = new StoreRepair(resources, machines, halts, snapshots, corruption, this::recover);
+        this.initialFiles = new InitialFilesComparison(loop, machines, this::isReplaying, this::recover);
         this.skips = new SkipApplier(resources, machines, halts, snapshots);
         this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots);
         this.dispatcher = new EntryDispatcher(
@@ -342,6 +346,11 @@ public final class StateMachineRunner
         });
     }
 
+    /** Records which entries the state machines have applied. Called before {@link #closeInstances}. */
+    public void saveHistory() {
+        loop.execute(history::save);
+    }
+
     /** Closes the state machines after {@link #close}, and then runs a task on their loop. */
     public void closeInstances(Runnable then) {
         loop.execute(() -> machines.close(() -> {
@@ -362,6 +371,10 @@ public final class StateMachineRunner
                 recover();
             }
         });
+    }
+
+    public InitialFilesComparison initialFiles() {
+        return initialFiles;
     }
 
     /** Makes snapshots include the files that the factories wrote. Returns whether there are any. Runs on their loop. */
@@ -457,6 +470,9 @@ public final class StateMachineRunner
         indexWaiters.setHighestApplied(state.index()); // before any caller is notified
         isRestoring = !machines.isCaughtUp();
         if (machines.isCaughtUp()) {
+            if (state.index() >= replayIndex) {
+                history.afterReplay();
+            }
             long haltedIndex = halts.isEmpty() ? 0 : halts.all().get(0).index();
             boolean hasResumed = progress.isHalted() && haltedIndex == 0;
             progress = new Progress(

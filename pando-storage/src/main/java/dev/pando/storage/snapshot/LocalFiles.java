@@ -76,22 +76,21 @@ public final class LocalFiles {
         }
     }
 
-    /** Returns whether a tree has a file that is not empty. A running store may delete files meanwhile. */
-    public static boolean hasContent(Path path) throws IOException {
+    /** Returns the total size of the files in a tree. A running store may delete files meanwhile. */
+    public static long totalBytes(Path path) throws IOException {
         try {
             if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-                return Files.size(path) > 0;
+                return Files.size(path);
             }
+            long bytes = 0;
             try (Stream<Path> children = Files.list(path)) {
                 for (Path child : children.toList()) {
-                    if (hasContent(child)) {
-                        return true;
-                    }
+                    bytes += totalBytes(child);
                 }
             }
-            return false;
+            return bytes;
         } catch (NoSuchFileException e) {
-            return false;
+            return 0;
         }
     }
 

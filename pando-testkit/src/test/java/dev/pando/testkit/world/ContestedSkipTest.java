@@ -40,7 +40,7 @@ final class ContestedSkipTest extends BuildsScenario {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void skipAfterARolledBackFixHaltsNoMember(boolean hasEarlierCommand) {
+    void skipAfterARolledBackFixIsRejected(boolean hasEarlierCommand) {
         if (hasEarlierCommand) {
             cluster.await(submit(first, A, "0"));
         }
@@ -52,7 +52,8 @@ final class ContestedSkipTest extends BuildsScenario {
             cluster.runFor(5_000);
         }
 
-        cluster.await(member(first).skipAsync(index));
+        assertThat(cluster.failureOf(member(first).skipAsync(index))).isInstanceOf(NotDoneException.class);
+        all.forEach(machine -> cluster.restart(machine, Build.CORRECTED));
         cluster.runFor(10_000);
 
         assertThat(all).extracting(machine -> status(machine).trouble()).containsOnly("");

@@ -75,6 +75,11 @@ final class SimulatedCluster implements SimulatedMachine.Owner {
         return random;
     }
 
+    /** Deletes the real directories of the state machines. */
+    void deleteFiles() {
+        world.close();
+    }
+
     MemoryNetwork network() {
         return world.network();
     }

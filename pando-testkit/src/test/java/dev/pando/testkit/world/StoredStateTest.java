@@ -1,0 +1,149 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.JournalMachine.status;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.Consistency;
+import dev.pando.CorruptStoreException;
+import dev.pando.FileStateMachine;
+import dev.pando.MachineContext;
+import dev.pando.MachineType;
+import dev.pando.RaftOptions;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Neither a store's repair nor a factory's files give one member another state than the others. */
+final class StoredStateTest {
+    private static final MachineType<Long, Long> TYPE = new MachineType<>("sum", Codec.longs(), Codec.longs());
+    private static final MachineType<Long, Long> LATER = new MachineType<>("later", Codec.longs(), Codec.longs());
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final List<SimulatedMachine> all = cluster.grow(3, 4, build(false));
+    private final SimulatedMachine first = all.get(0);
+    private final SimulatedMachine third = all.get(2);
+    private MachineContext lastContext;
+
+    /** Adds numbers. A negative number needs the fix. */
+    private static final class Sum implements FileStateMachine<Long, Long> {
+        private final boolean isFixed;
+        private long sum;
+
+        Sum(MachineContext context, boolean isFixed, int initialBytes) {
+            this.isFixed = isFixed;
+            Path file = context.directory().resolve("sum");
+            try {
+                sum = Files.exists(file) ? Long.parseLong(Files.readString(file)) : 0;
+                Files.write(context.directory().resolve("initial"), new byte[initialBytes]);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public Long apply(CommandContext context, Long number) {
+            if (number < 0 && !isFixed) {
+                throw new IllegalStateException("a bug");
+            }
+            sum += number;
+            return sum;
+        }
+
+        @Override
+        public Long query(Long unused) {
+            return sum;
+        }
+
+        @Override
+        public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
+            Files.writeString(empty.resolve("sum"), Long.toString(sum));
+            return Set::of;
+        }
+    }
+
+    @AfterEach
+    void deleteFiles() {
+        cluster.deleteFiles();
+    }
+
+    private UnaryOperator<RaftOptions> build(boolean isFixed) {
+        return options -> options.machineInDirectory(TYPE, context -> {
+            lastContext = isFixed ? context : lastContext;
+            return new Sum(context, isFixed, 0);
+        });
+    }
+
+    private static CompletableFuture<Long> read(SimulatedMachine machine, MachineType<Long, Long> type) {
+        return member(machine).machine(type).readAsync(0L, Consistency.LOCAL);
+    }
+
+    private void corrupt() {
+        lastContext.reportCorruption(new CorruptStoreException("A compaction failed.", new IOException()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void storeIsNotRebuiltFromACheckpointWithASkippedCommand(boolean isCorruptBeforeTheRequest) {
+        cluster.await(member(first).machine(TYPE).submitAsync(10L));
+        cluster.failureOf(member(first).machine(TYPE).submitAsync(-1L));
+        cluster.restart(third, build(true));
+        cluster.runFor(3_000);
+        cluster.await(member(third).compactAsync());
+        cluster.cutOff(third, cluster.othersThan(third));
+        cluster.runFor(5_000);
+        cluster.await(member(first).skipAsync(status(first).haltedIndex()));
+
+        cluster.network().healAll();
+        if (isCorruptBeforeTheRequest) {
+            third.stallSnapshotsFor(10_000_000_000L);
+        } else {
+            cluster.runUntil(() -> status(third).haltedIndex() != 0, 10_000, "the halt");
+        }
+        corrupt();
+        cluster.runFor(20_000);
+
+        assertThat(all).extracting(each -> cluster.await(read(each, TYPE))).containsOnly(10L);
+    }
+
+    @Test
+    void joinerWhoseFactoryAloneWritesFilesHalts() {
+        SimulatedMachine joiner = cluster.machine();
+        joiner.tune(options -> options.machineInDirectory(TYPE, context -> new Sum(context, false, 1)));
+        cluster.up(joiner, MemberBootstrap.Intent.JOIN, first);
+        cluster.runFor(1_000);
+
+        assertThat(cluster.failureOf(read(joiner, TYPE))).hasMessageContaining("importDatabases");
+        assertThat(all).extracting(each -> status(each).trouble()).containsOnly("");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1, true", "1, 0, true", "8192, 2000000, true", "8192, 8192, false", "8192, 65536, false"})
+    void addedStateMachineHaltsIfNoSchemaExplainsItsFiles(int usualBytes, int thirdBytes, boolean halts) {
+        for (SimulatedMachine each : all) {
+            int bytes = each == third ? thirdBytes : usualBytes;
+            cluster.restart(each, options -> build(false)
+                    .apply(options)
+                    .machineInDirectory(LATER, context -> new Sum(context, false, bytes)));
+            cluster.runFor(5_000);
+        }
+
+        assertThat(all)
+                .extracting(each -> status(each).trouble().contains("importDatabases"))
+                .containsExactly(false, false, halts);
+    }
+}
