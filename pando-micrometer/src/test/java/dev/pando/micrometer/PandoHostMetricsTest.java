@@ -130,7 +130,8 @@ final class PandoHostMetricsTest {
                         snapshots.taken=28 snapshots.received=29 scrubbed=30 repairs=31
                         fenced=1 replicas.fenced=40 replicas.pending=41 replicas.orphaned=42 trash.replicas=45 trash.size=46
                         log.size=32 snapshot.size=33 disk.stalled=1 journal.commits=34 journal.written=35
-                        journal.checkpoints=36 connections=37 sent=38 received=39 peers=2 state.size=0 worst.quota.used=0""".split(
+                        journal.checkpoints=36 connections=37 sent=38 received=39 peers=2 state.size=0 worst.quota.used=0
+                        store.size=0 store.memtables=0 store.compaction.pending=0 store.stalled=0""".split(
                         "\\s", -1));
         assertThat(fleetValues()).contains("groups.lost=43", "groups.conflicting=44");
         assertThat(reads).hasValue(1);

@@ -49,7 +49,7 @@ public final class CommandRandom implements RandomGenerator {
     /** Returns the seed that a cluster records for its new entries; never 0. */
     public static long seedOf(ClusterId cluster) {
         long seed = Checksums.extend(Checksums.extend(GOLDEN_RATIO, cluster.high()), cluster.low());
-        return seed == 0 ? 1 : seed;
+        return seed != 0 ? seed : 1;
     }
 
     /** Returns the catalog with which a restored or recovered cluster continues. */
