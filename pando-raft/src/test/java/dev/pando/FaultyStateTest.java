@@ -3,6 +3,12 @@ package dev.pando;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.backup.BackupReader;
+import dev.pando.backup.BackupWriter;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.Proposal;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.bootstrap.OfflineBackup;
 import dev.pando.storage.offline.OfflineDirectory;
@@ -143,6 +149,32 @@ final class FaultyStateTest {
         }
 
         assertThatThrownBy(() -> held("c").restore(ANY, backup, 1_000)).hasMessageContaining("already applied");
+    }
+
+    @Test
+    void backupWhoseSnapshotIncludesASkippedCommandIsNotAdvanced() throws IOException {
+        Path backup = dir.resolve("backup");
+        try (Member member = fresh("a", 0).start(ANY);
+                PandoClient client = PandoClient.connect(member.self().address());
+                OutputStream out = Files.newOutputStream(backup)) {
+            member.machine(SUM).submit(100L);
+            member.compactAsync().join();
+            client.backup(out);
+        }
+        Path withSkip = dir.resolve("with-skip");
+        try (BackupReader reader = BackupReader.open(BackupReader.Source.of(backup));
+                OutputStream out = Files.newOutputStream(withSkip)) {
+            var last = reader.snapshot();
+            BackupWriter writer = new BackupWriter(out, Backup.verify(backup).cluster(), last, reader.snapshotContent());
+            byte[] target = Codec.longs().encode(last.index());
+            Proposal skip = new Proposal(EntryKind.DATA, 0, 0, OperatorEntries.MACHINE, target);
+            writer.write(LogEntry.encode(0, last.index() + 1, last.term(), last.timeMs(), skip));
+            writer.finish();
+        }
+
+        assertThatThrownBy(() -> fresh("b", 0).restore(ANY, withSkip, 1_000).close())
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContaining("its snapshot includes entry");
     }
 
     @Test

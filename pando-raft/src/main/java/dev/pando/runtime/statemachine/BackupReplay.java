@@ -29,6 +29,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,7 @@ public final class BackupReplay {
 
     /** @throws InvalidDataException if the backup's state cannot be computed, or cannot be stored as a snapshot */
     public void run() throws IOException {
-        findSkips();
+        List<Request> lateRequests = findSkips();
         for (RegisteredMachine<?, ?> spec : options.machines()) {
             StoreContext context = directories.prepare(spec);
             if (context != null) {
@@ -90,6 +91,7 @@ public final class BackupReplay {
             if (reader.snapshot().index() > 0) {
                 restore(reader);
             }
+            lateRequests.forEach(this::checkIsInSnapshot);
             long batchBytes = 0;
             for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
                 apply(entry);
@@ -150,10 +152,16 @@ public final class BackupReplay {
         return false;
     }
 
-    /** Reads the skip requests ahead, because each follows the entry that it skips, which may be another request. */
-    private void findSkips() throws IOException {
+    /**
+     * Reads the skip requests ahead, because each follows the entry that it skips, which may be another request.
+     *
+     * @return the requests for entries that the snapshot covers
+     */
+    private List<Request> findSkips() throws IOException {
+        long snapshotIndex;
         TreeMap<Long, Request> requests = new TreeMap<>();
         try (BackupReader reader = BackupReader.open(source)) {
+            snapshotIndex = reader.snapshot().index();
             for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
                 if (entry.machine() == OperatorEntries.MACHINE
                         && OperatorEntries.targetIndex(ByteBuffer.wrap(entry.payload())) != 0) {
@@ -161,12 +169,26 @@ public final class BackupReplay {
                 }
             }
         }
+        List<Request> late = new ArrayList<>();
         requests.descendingMap().forEach((index, request) -> {
-            if (!skips.isSkipped(index)) {
+            if (skips.isSkipped(index)) {
+                return;
+            }
+            if (OperatorEntries.targetIndex(request.payload()) <= snapshotIndex) {
+                late.add(request);
+            } else {
                 skips.add(request.payload(), request.timeMs());
             }
         });
         skipRequests.addAll(requests.keySet());
+        return late;
+    }
+
+    private void checkIsInSnapshot(Request request) {
+        if (!skips.contains(request.payload())) {
+            throw failure("its snapshot includes entry " + OperatorEntries.targetIndex(request.payload())
+                    + ", which an operator later skipped or postponed. Use a backup of another member.");
+        }
     }
 
     /** A request to skip an entry or postpone a deadline. */

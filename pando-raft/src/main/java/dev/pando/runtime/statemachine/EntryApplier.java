@@ -241,7 +241,7 @@ final class EntryApplier {
     }
 
     private Halt haltAsMissing(int id, long index) {
-        String message = "Entry " + index + " is for " + machines.describeMissing(id, machines.nameOf(id));
+        String message = "Entry " + index + " is for " + machines.loader().describeMissing(id, machines.nameOf(id));
         return halt(id, index, Halt.Reason.ENTRY, message, null);
     }
 

@@ -1,6 +1,5 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.MachineType;
 import dev.pando.RaftException;
 import dev.pando.RegisteredMachine;
 import dev.pando.core.SnapshotPoint;
@@ -11,7 +10,6 @@ import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.evolution.CatalogHistory;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
-import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.snapshot.AppliedState;
@@ -151,7 +149,7 @@ final class HostedMachines {
         }
         repaired = corruption;
         for (RegisteredMachine<?, ?> spec : resources.config().options().machines()) {
-            if (spec.factory() instanceof DirectoryFactory && !isExcluded(spec.type())) {
+            if (spec.factory() instanceof DirectoryFactory && !loader.isExcluded(spec.type())) {
                 halts.end(halt ->
                         halt.machine() == spec.type().id() && !halt.awaitsSnapshot()); // may recur in the replay
                 discard(spec.type().id());
@@ -296,7 +294,7 @@ final class HostedMachines {
     private void create(IntPredicate which, @Nullable FileSnapshotReader reader) throws IOException {
         try {
             for (RegisteredMachine<?, ?> spec : resources.config().options().machines()) {
-                if (which.test(spec.type().id()) && !isExcluded(spec.type())) {
+                if (which.test(spec.type().id()) && !loader.isExcluded(spec.type())) {
                     HostedMachine<?, ?> machine = loader.create(spec, reader);
                     if (machine != null) {
                         adopt(machine);
@@ -308,30 +306,14 @@ final class HostedMachines {
         }
     }
 
-    /** Returns whether the catalog has retired a registered type, or has another state machine under its id. */
-    private boolean isExcluded(MachineType<?, ?> type) {
-        CatalogEntry entry = catalogEntry(type.id());
-        return entry != null
-                && (entry.isRetired()
-                        || !entry.name().equals(type.name())
-                        || !MachineRegistry.areCompatible(entry.kind(), type.kind()));
-    }
-
     private void publishInstances() {
         sorted = byId.values().stream()
                 .sorted(Comparator.comparingInt(HostedMachine::id))
                 .toList();
     }
 
-    /** Completes a sentence about a state machine that this member cannot run. */
-    String describeMissing(int id, String name) {
-        CatalogEntry entry = catalogEntry(id);
-        String subject = name.isEmpty() ? "the state machine with id " + id : "state machine '" + name + "'";
-        return subject + (entry == null || entry.kind().isEmpty() ? "" : " of kind '" + entry.kind() + "'")
-                + ", which is not registered on this member. Registered state machines: "
-                + MachineRegistry.names(
-                        resources.config().options().machines().stream().map(RegisteredMachine::type))
-                + ". Register the same state machines on all members, then resume this member.";
+    MachineLoader loader() {
+        return loader;
     }
 
     /** Adopts an applied configuration: drops the instances that it excludes, and has those rebuilt that it readmits. */
@@ -339,7 +321,7 @@ final class HostedMachines {
         configuration = next;
         catalogs.add(index, next);
         for (HostedMachine<?, ?> machine : sorted) {
-            if (isExcluded(machine.type())) {
+            if (loader.isExcluded(machine.type())) {
                 remove(machine.id());
                 if (used.contains(machine.id()) && !isRetired(machine.id())) { // a snapshot must not omit it
                     haltWithoutState(
@@ -353,7 +335,7 @@ final class HostedMachines {
         publishInstances();
         for (RegisteredMachine<?, ?> spec : resources.config().options().machines()) {
             int id = spec.type().id();
-            if (byId.get(id) == null && halts.of(id) == null && !used.contains(id) && !isExcluded(spec.type())) {
+            if (byId.get(id) == null && halts.of(id) == null && !used.contains(id) && !loader.isExcluded(spec.type())) {
                 discard(id);
             }
         }
@@ -391,7 +373,7 @@ final class HostedMachines {
     /** Makes a state machine whose halt has ended catch up from its halting entry. */
     void resume(int id, long fromIndex) {
         boolean isRegistered = resources.config().options().machines().stream()
-                .anyMatch(spec -> spec.type().id() == id && !isExcluded(spec.type()));
+                .anyMatch(spec -> spec.type().id() == id && !loader.isExcluded(spec.type()));
         if (isRegistered && byId.get(id) == null) {
             discard(id); // its factory failed when it was rebuilt
         } else {
@@ -451,7 +433,7 @@ final class HostedMachines {
         return entry != null && entry.isRetired();
     }
 
-    private @Nullable CatalogEntry catalogEntry(int id) {
+    @Nullable CatalogEntry catalogEntry(int id) {
         return configuration.machines().stream()
                 .filter(entry -> MachineIds.of(entry.name()) == id)
                 .findAny()

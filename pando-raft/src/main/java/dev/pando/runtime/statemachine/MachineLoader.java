@@ -5,6 +5,7 @@ import dev.pando.InvalidDataException;
 import dev.pando.MachineType;
 import dev.pando.RegisteredMachine;
 import dev.pando.core.SnapshotPoint;
+import dev.pando.core.membership.CatalogEntry;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.format.MachineIds;
@@ -89,6 +90,26 @@ final class MachineLoader {
         }
     }
 
+    /** Completes a sentence about a state machine that this member cannot run. */
+    String describeMissing(int id, String name) {
+        CatalogEntry entry = machines.catalogEntry(id);
+        String subject = name.isEmpty() ? "the state machine with id " + id : "state machine '" + name + "'";
+        return subject + (entry == null || entry.kind().isEmpty() ? "" : " of kind '" + entry.kind() + "'")
+                + ", which is not registered on this member. Registered state machines: "
+                + MachineRegistry.names(
+                        resources.config().options().machines().stream().map(RegisteredMachine::type))
+                + ". Register the same state machines on all members, then resume this member.";
+    }
+
+    /** Returns whether the catalog has retired a registered type, or has another state machine under its id. */
+    boolean isExcluded(MachineType<?, ?> type) {
+        CatalogEntry entry = machines.catalogEntry(type.id());
+        return entry != null
+                && (entry.isRetired()
+                        || !entry.name().equals(type.name())
+                        || !MachineRegistry.areCompatible(entry.kind(), type.kind()));
+    }
+
     boolean isOutdated(MachineType<?, ?> type, long index) {
         return machines.catalogs().versionAt(type.id(), index) > type.version();
     }
@@ -135,7 +156,7 @@ final class MachineLoader {
             return; // the halt says why there is no instance
         }
         if (machine == null || !machine.type().name().equals(name)) {
-            String message = "The snapshot up to index " + index + " contains " + machines.describeMissing(id, name);
+            String message = "The snapshot up to index " + index + " contains " + describeMissing(id, name);
             halts.add(new Halt(id, name, index, Halt.Reason.NO_STATE, message, null));
             return;
         }

@@ -399,7 +399,7 @@ public final class MachineReader {
         return new NotDoneException(
                 machines.isRetired(machine)
                         ? "State machine '" + name + "' is retired, and its state is gone."
-                        : "The query is for " + machines.describeMissing(machine, name));
+                        : "The query is for " + machines.loader().describeMissing(machine, name));
     }
 
     private void fail(CompletableFuture<?> result, Throwable failure) {

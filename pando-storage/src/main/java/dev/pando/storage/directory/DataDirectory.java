@@ -307,8 +307,8 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Durably and atomically saves an identity: after a crash, either the old or the new one is present.
      *
-     * <p>The exception is a {@linkplain Identity#isOver terminal} identity on a full disk. It overwrites the old one in
-     * place, and a crash during that write can leave neither.
+     * <p>The exception is a {@linkplain Identity#isOver terminal} identity or a new divergence on a full disk. It
+     * overwrites the old one in place, and a crash during that write can leave neither.
      *
      * @throws IllegalArgumentException if the identity belongs to another member
      * @throws StorageFullException if the disk is full; the old identity is still present
@@ -337,11 +337,11 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Overwrites the identity in place. A full disk must not let a member in a terminal state start again, and a
+     * Overwrites the identity in place. A full disk must not let a member forget a terminal state or a divergence, and a
      * half-written identity also prevents a start.
      */
     private void saveInPlace(Identity newIdentity, DiskFullException full) throws IOException {
-        if (identity == null || !newIdentity.isOver()) {
+        if (identity == null || !IdentityFile.mayOverwrite(identity, newIdentity)) {
             throw new StorageFullException(directory, 1, full);
         }
         // Without the permission to rejoin, because the file cannot grow.

@@ -285,6 +285,21 @@ class DataDirectoryTest {
     }
 
     @Test
+    void divergence_is_saved_without_space_for_another_file() throws IOException {
+        Identity established = JOINER.withState(Identity.State.ESTABLISHED);
+        Identity diverged = established.withWrongSnapshot(7, 100);
+        try (DataDirectory directory = open()) {
+            directory.save(established);
+            disk.setCapacity(disk.used() + 32); // the rest of the file's block
+            directory.save(diverged);
+        }
+        disk.crash(1);
+        try (DataDirectory directory = open()) {
+            assertThat(directory.identity()).contains(diverged);
+        }
+    }
+
+    @Test
     void saving_another_member_id_is_rejected() throws IOException {
         try (DataDirectory directory = open()) {
             directory.save(JOINER);
