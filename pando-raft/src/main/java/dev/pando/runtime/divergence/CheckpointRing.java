@@ -9,8 +9,8 @@ final class CheckpointRing {
     /** A checkpoint takes three slots: its index, its result and its sum. */
     private static final int SLOTS = 3;
 
-    /** From the first JSON result on, it takes four more: the shape and outline of the result and of the sum. */
-    private static final int JSON_SLOTS = 7;
+    /** With details, it takes five more: the shape and outline of the result and of the sum, and the rejections. */
+    private static final int DETAILED_SLOTS = 8;
 
     private static final int FIRST_CAPACITY = 4;
 
@@ -37,7 +37,7 @@ final class CheckpointRing {
     }
 
     /** Completes the checkpoint that was added last. Once called, it must be called for every checkpoint. */
-    void addJson(long shape, long outline, long shapeSum, long outlineSum) {
+    void addDetails(long shape, long outline, long shapeSum, long outlineSum, long rejections) {
         if (width == SLOTS) {
             widen();
         }
@@ -46,16 +46,17 @@ final class CheckpointRing {
         slots[slot + 4] = outline;
         slots[slot + 5] = shapeSum;
         slots[slot + 6] = outlineSum;
+        slots[slot + 7] = rejections;
     }
 
     private void widen() {
         int count = slots.length / SLOTS;
-        long[] wide = new long[JSON_SLOTS * count];
+        long[] wide = new long[DETAILED_SLOTS * count];
         for (int i = 0; i < count; i++) {
-            System.arraycopy(slots, SLOTS * i, wide, JSON_SLOTS * i, SLOTS);
+            System.arraycopy(slots, SLOTS * i, wide, DETAILED_SLOTS * i, SLOTS);
         }
         slots = wide;
-        width = JSON_SLOTS;
+        width = DETAILED_SLOTS;
     }
 
     int size() {
@@ -102,12 +103,13 @@ final class CheckpointRing {
     private Checkpoint get(long number) {
         int slot = slotOf(number);
         if (width == SLOTS) {
-            return new Checkpoint(slots[slot], new Digest(slots[slot + 1], 0, 0), new Digest(slots[slot + 2], 0, 0));
+            return new Checkpoint(slots[slot], new Digest(slots[slot + 1], 0, 0), new Digest(slots[slot + 2], 0, 0), 0);
         }
         return new Checkpoint(
                 slots[slot],
                 new Digest(slots[slot + 1], slots[slot + 3], slots[slot + 4]),
-                new Digest(slots[slot + 2], slots[slot + 5], slots[slot + 6]));
+                new Digest(slots[slot + 2], slots[slot + 5], slots[slot + 6]),
+                slots[slot + 7]);
     }
 
     private int slotOf(long number) {

@@ -21,37 +21,38 @@ import java.util.regex.Pattern;
  * @param lastFields the JSON fields of the last checkpoint's result; may be empty
  */
 record ChecksumReport(long format, List<Checkpoint> checkpoints, Map<Long, Long> lastFields) {
-    /** The name, the format, and the number of checkpoints if they have JSON digests. */
+    /** The name, the format, and the number of checkpoints if they have details. */
     private static final Pattern WITH_SUFFIX = Pattern.compile("(?s)(.*)\\x00([0-9a-f]{16})([0-9a-f]{2})");
 
-    /** A checkpoint with JSON digests takes three rows of the packet. */
-    private static final int ROWS = 3;
+    /** A checkpoint with details, which are its JSON digests and rejections, takes four rows of the packet. */
+    private static final int ROWS = 4;
 
-    private static final int MAX_WITH_JSON = (Packet.Checksums.MAX_CHECKPOINTS - JsonStructure.MAX_FIELDS) / ROWS;
+    private static final int MAX_WITH_DETAILS = (Packet.Checksums.MAX_CHECKPOINTS - JsonStructure.MAX_FIELDS) / ROWS;
 
     /** The report must have a checkpoint. */
     Packet.Checksums toPacket(String machine, long instance, boolean isFromStart) {
         List<Checkpoint> sent = new ArrayList<>(checkpoints);
         Checkpoint last = sent.get(sent.size() - 1);
-        boolean hasJson = last.sum().hasJson();
-        if (hasJson && sent.size() > MAX_WITH_JSON) { // the sums on both sides of the gap still cover it
-            sent.subList(1, 1 + sent.size() - MAX_WITH_JSON).clear();
+        boolean hasDetails = last.sum().hasJson() || (format != 0 && last.rejections() != 0);
+        if (hasDetails && sent.size() > MAX_WITH_DETAILS) { // the sums on both sides of the gap still cover it
+            sent.subList(1, 1 + sent.size() - MAX_WITH_DETAILS).clear();
         }
         List<Packet.Checkpoint> rows = new ArrayList<>();
         for (Checkpoint each : sent) {
             rows.add(new Packet.Checkpoint(
                     each.index(), each.result().checksum(), each.sum().checksum()));
-            if (hasJson) {
+            if (hasDetails) {
                 rows.add(new Packet.Checkpoint(
                         each.index(), each.result().shape(), each.sum().shape()));
                 rows.add(new Packet.Checkpoint(
                         each.index(), each.result().outline(), each.sum().outline()));
+                rows.add(new Packet.Checkpoint(each.index(), 0, each.rejections()));
             }
         }
         lastFields.forEach((path, value) -> rows.add(new Packet.Checkpoint(last.index(), path, value)));
         String name = machine;
-        if (hasJson || format != 0) {
-            byte count = (byte) (hasJson ? sent.size() : 0);
+        if (hasDetails || format != 0) {
+            byte count = (byte) (hasDetails ? sent.size() : 0);
             name += '\0' + HexFormat.of().toHexDigits(format) + HexFormat.of().toHexDigits(count);
         }
         return new Packet.Checksums(name, instance, isFromStart, rows);
@@ -66,30 +67,32 @@ record ChecksumReport(long format, List<Checkpoint> checkpoints, Map<Long, Long>
         List<Packet.Checkpoint> rows = packet.checkpoints();
         Matcher name = WITH_SUFFIX.matcher(packet.machine());
         if (!name.matches()) {
-            return withoutJson(0, rows);
+            return withoutDetails(0, rows);
         }
         long format = HexFormat.fromHexDigitsToLong(name.group(2));
         int count = HexFormat.fromHexDigits(name.group(3));
-        return count == 0 ? withoutJson(format, rows) : withJson(format, rows, Math.min(count, rows.size() / ROWS));
+        return count == 0 ? withoutDetails(format, rows) : withDetails(format, rows, Math.min(count, rows.size() / ROWS));
     }
 
-    private static ChecksumReport withoutJson(long format, List<Packet.Checkpoint> rows) {
+    private static ChecksumReport withoutDetails(long format, List<Packet.Checkpoint> rows) {
         List<Checkpoint> checkpoints = rows.stream()
-                .map(row -> new Checkpoint(row.index(), new Digest(row.result(), 0, 0), new Digest(row.sum(), 0, 0)))
+                .map(row -> new Checkpoint(row.index(), new Digest(row.result(), 0, 0), new Digest(row.sum(), 0, 0), 0))
                 .toList();
         return new ChecksumReport(format, checkpoints, Map.of());
     }
 
-    private static ChecksumReport withJson(long format, List<Packet.Checkpoint> rows, int count) {
+    private static ChecksumReport withDetails(long format, List<Packet.Checkpoint> rows, int count) {
         List<Checkpoint> checkpoints = new ArrayList<>();
         for (int row = 0; row < ROWS * count; row += ROWS) {
             Packet.Checkpoint checksum = rows.get(row);
             Packet.Checkpoint shape = rows.get(row + 1);
             Packet.Checkpoint outline = rows.get(row + 2);
+            Packet.Checkpoint rejections = rows.get(row + 3);
             checkpoints.add(new Checkpoint(
                     checksum.index(),
                     new Digest(checksum.result(), shape.result(), outline.result()),
-                    new Digest(checksum.sum(), shape.sum(), outline.sum())));
+                    new Digest(checksum.sum(), shape.sum(), outline.sum()),
+                    rejections.sum()));
         }
         Map<Long, Long> fields = new TreeMap<>();
         rows.subList(ROWS * count, rows.size()).forEach(row -> fields.put(row.result(), row.sum()));

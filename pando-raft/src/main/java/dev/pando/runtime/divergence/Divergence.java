@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param differing one or more members that have other results, all of them the same
  */
 record Divergence(String machine, Mismatch mismatch, List<MemberId> agreeing, List<MemberId> differing) {
+    private static final String ADVICE = "Make the state machine deterministic and its snapshot complete."
+            + " If the members run different releases, check that the new one raises MachineType.withVersion,"
+            + " and keeps the old behaviour while context.version() is lower."
+            + " If only the encoding of equal results differs, override Codec.resultChecksum.";
 
     /** Returns the member that is the odd one out, or else one that differs from this member. */
     MemberId about() {
@@ -31,19 +35,17 @@ record Divergence(String machine, Mismatch mismatch, List<MemberId> agreeing, Li
         String results = mismatch.describe();
         MemberId odd = oddOneOut();
         String remedy = odd == null
-                ? "replace the members whose state is wrong."
-                : "replace member " + odd.brief() + ", which is the odd one out.";
+                ? "Unless a majority of the voters agrees, replace the members whose state is wrong."
+                : "The odd one out is member " + odd.brief()
+                        + ". It halts and repairs itself if a majority of the voters contradicts it.";
         return "State machine " + machine + " has diverged: " + results + " differs between " + names(agreeing)
-                + " and " + names(differing) + ". Make the state machine deterministic and its snapshot complete, then "
-                + remedy + " If only the encoding of equal results differs, override Codec.resultChecksum.";
+                + " and " + names(differing) + ". " + remedy + " " + ADVICE;
     }
 
     /** Returns the reason for halting this member's state machine. */
     static String describeOwn(String machine, Mismatch mismatch) {
         return "State machine " + machine + " has diverged, and is halted on this member: " + mismatch.describe()
-                + " differs from that of the other voters. Make the state machine deterministic and its snapshot"
-                + " complete. If only the encoding of equal results differs, override"
-                + " Codec.resultChecksum.";
+                + " differs from that of the other voters. " + ADVICE;
     }
 
     private static String names(List<MemberId> members) {

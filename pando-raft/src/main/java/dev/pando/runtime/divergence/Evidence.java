@@ -12,6 +12,11 @@ import java.util.Objects;
  * @param hasPeerJson whether the peer has reported a JSON result, which older versions of Pando never do
  */
 record Evidence(ResultFormat format, long peerFormat, boolean hasPeerJson) {
+    /** Returns whether the peer's checkpoint is known to include {@link Checkpoint#rejections}. */
+    boolean hasPeerRejections() {
+        return peerFormat != 0 || hasPeerJson;
+    }
+
     /** Judges two digests of the same commands whose checksums differ. */
     boolean provesDivergence(Digest ours, Digest theirs) {
         boolean isSameFormat = format.id() == peerFormat;

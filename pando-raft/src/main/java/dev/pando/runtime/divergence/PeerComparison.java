@@ -57,6 +57,18 @@ final class PeerComparison {
     /** The latest differences in single results. */
     private final Set<Long> resultDifferences = new LinkedHashSet<>();
 
+    /** Whether both members' sums of rejections were known at {@link #comparedIndex}. */
+    private boolean areRejectionsKnown;
+
+    /** The peer's sum of rejections minus this member's, at {@link #comparedIndex}. */
+    private long rejectionOffset;
+
+    /** That offset when it was first known. */
+    private long firstRejectionOffset;
+
+    /** Like {@link #totalDifferences}, for rejections alone. */
+    private final Set<Long> rejectionDifferences = new LinkedHashSet<>();
+
     /** Whether a majority of the voters has contradicted the peer's instance. */
     private boolean isOutvoted;
 
@@ -107,27 +119,43 @@ final class PeerComparison {
             firstIndex = index;
             agreedFromIndex = index;
         } else {
+            boolean hasOtherRejections =
+                    areRejectionsKnown && theirs.rejectionsBefore() - ours.rejectionsBefore() != rejectionOffset;
             inGap = compareGap(
                     evidence,
+                    hasOtherRejections,
                     index,
                     ours.sumBefore().minus(ourSum),
                     theirs.sumBefore().minus(theirSum));
         }
         Mismatch inResult = compareResults(evidence, own, ours, theirs);
+        if (own.tracksRejections() && evidence.hasPeerRejections()) {
+            trackRejections(ours, theirs);
+        }
         comparedIndex = index;
         ourSum = ours.sum();
         theirSum = theirs.sum();
         return inGap != null ? inGap : inResult;
     }
 
+    private void trackRejections(Checkpoint ours, Checkpoint theirs) {
+        if (!areRejectionsKnown) {
+            areRejectionsKnown = true;
+            firstRejectionOffset = theirs.rejectionsBefore() - ours.rejectionsBefore();
+        }
+        rejectionOffset = theirs.rejections() - ours.rejections();
+        remember(rejectionDifferences, rejectionOffset - firstRejectionOffset);
+    }
+
     /** Compares the results after {@link #comparedIndex} and before an index. */
-    private @Nullable Mismatch compareGap(Evidence evidence, long index, Digest ours, Digest theirs) {
+    private @Nullable Mismatch compareGap(
+            Evidence evidence, boolean hasOtherRejections, long index, Digest ours, Digest theirs) {
         long gapDifference = theirs.checksum() - ours.checksum();
         if (gapDifference == 0) {
             return null;
         }
         agreedFromIndex = index;
-        if (!evidence.provesDivergence(ours, theirs)) {
+        if (!hasOtherRejections && !evidence.provesDivergence(ours, theirs)) {
             hasOtherEncoding = true;
             return null;
         }
@@ -194,10 +222,17 @@ final class PeerComparison {
     /**
      * Returns whether this peer and another differ from this member in the same way. Single results count only if the
      * totals cannot match, because with random results each member would soon be outvoted on one.
+     *
+     * <p>With another encoding, a total also depends on which checkpoints the peer happened to send. The rejections
+     * do not.
      */
     boolean sidesWith(PeerComparison other) {
         if (firstMismatch == null || other.firstMismatch == null) {
             return false;
+        }
+        if ((hasOtherEncoding || other.hasOtherEncoding)
+                && !Collections.disjoint(rejectionDifferences, other.rejectionDifferences)) {
+            return true;
         }
         boolean haveSameOrigin =
                 firstMismatch.fromIndex() >= other.firstIndex && other.firstMismatch.fromIndex() >= firstIndex;

@@ -32,7 +32,7 @@ public final class ResultChecksums {
     private static final int KEPT_WINDOWS = 256;
 
     /** The most memory that the checkpoints of recent commands take. */
-    public static final int RECENT_BYTES = 7 * Long.BYTES * KEPT_COMMANDS;
+    public static final int RECENT_BYTES = 8 * Long.BYTES * KEPT_COMMANDS;
 
     private static final int FEW_COMMANDS = 16;
 
@@ -54,6 +54,9 @@ public final class ResultChecksums {
     private long sum;
     private long shapeSum;
     private long outlineSum;
+
+    /** See {@link Checkpoint#rejections}. */
+    private long rejections;
 
     /** The last command's result, if it is JSON and small. */
     private byte @Nullable [] lastJson;
@@ -90,18 +93,26 @@ public final class ResultChecksums {
         shapeSum += shape;
         outlineSum += outline;
         sum += result;
+        if (checksum == REJECTED && tracksRejections()) {
+            rejections += result;
+        }
         if (first == null) {
             Digest digest = new Digest(result, shape, outline);
-            first = new Checkpoint(index, digest, digest);
+            first = new Checkpoint(index, digest, digest, rejections);
         }
         long changedBits = index ^ lastIndex;
         for (int level = 0; level < LEVELS && changedBits != 0; level++, changedBits >>>= BITS_PER_LEVEL) {
             levels[level].add(index, result, sum);
-            if (outlineSum != 0) {
-                levels[level].addJson(shape, outline, shapeSum, outlineSum);
+            if (outlineSum != 0 || rejections != 0) {
+                levels[level].addDetails(shape, outline, shapeSum, outlineSum, rejections);
             }
         }
         lastIndex = index;
+    }
+
+    /** Returns whether rejections have a sum of their own. With a stable encoding, the sum of all results suffices. */
+    boolean tracksRejections() {
+        return format.kind() != ResultFormat.Kind.STABLE;
     }
 
     /** Mixes the index into a checksum, so that swapped results do not cancel. */

@@ -202,10 +202,12 @@ final class DivergenceTest {
         assertThat(gauges()).containsOnly(1L);
     }
 
-    private String message(long index, String sides, String whom) {
+    private String message(long index, String sides, String outcome) {
         return "State machine counter has diverged: the result of entry " + index + " differs between " + sides
-                + ". Make the state machine deterministic and its snapshot complete, then replace " + whom
-                + ". If only the encoding of equal results differs, override Codec.resultChecksum.";
+                + ". " + outcome + " Make the state machine deterministic and its snapshot complete."
+                + " If the members run different releases, check that the new one raises MachineType.withVersion,"
+                + " and keeps the old behaviour while context.version() is lower."
+                + " If only the encoding of equal results differs, override Codec.resultChecksum.";
     }
 
     @Test
@@ -218,14 +220,15 @@ final class DivergenceTest {
             assertAllName(2);
 
             String odd = "member " + id(2).brief();
-            String whom = odd + ", which is the odd one out";
-            String onFirst = message(index, "members " + id(0).brief() + ", " + id(1).brief() + " and " + odd, whom);
+            String outcome = "The odd one out is " + odd
+                    + ". It halts and repairs itself if a majority of the voters contradicts it.";
+            String onFirst = message(index, "members " + id(0).brief() + ", " + id(1).brief() + " and " + odd, outcome);
             String others =
                     Stream.of(id(0), id(1)).sorted().map(MemberId::brief).collect(Collectors.joining(", "));
             assertThat(events(0)).map(MemberEvent::detail).containsExactly(onFirst);
             assertThat(events(2))
                     .map(MemberEvent::detail)
-                    .containsExactly(message(index, odd + " and members " + others, whom));
+                    .containsExactly(message(index, odd + " and members " + others, outcome));
             assertThat(lines.take())
                     .hasSize(4) // a report on each member, and the halt
                     .allMatch(line -> line.contains("ERROR"))
@@ -242,7 +245,7 @@ final class DivergenceTest {
         String sides = "member " + id(0).brief() + " and member " + id(1).brief();
         assertThat(events(0))
                 .map(MemberEvent::detail)
-                .containsExactly(message(index, sides, "the members whose state is wrong"));
+                .containsExactly(message(index, sides, "Unless a majority of the voters agrees, replace the members whose state is wrong."));
         assertThat(events(1)).map(MemberEvent::about).containsExactly(Optional.of(id(0)));
     }
 
