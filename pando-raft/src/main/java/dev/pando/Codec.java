@@ -75,6 +75,9 @@ public interface Codec<T> {
      * Returns the state machine's {@linkplain MachineType#withVersion version} that introduced a command; 0 by default.
      * Until that version is active, submitting the command fails with {@link NotDoneException}.
      *
+     * <p>Older code lacks this check, so the command may still enter the log earlier. A state machine that accepts such
+     * an entry without reading {@link CommandContext#version} is halted.
+     *
      * @since 0.4
      */
     default int requiredVersion(T command) {

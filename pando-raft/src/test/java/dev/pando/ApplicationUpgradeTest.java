@@ -39,6 +39,9 @@ final class ApplicationUpgradeTest {
 
         @Override
         public String apply(CommandContext context, String command) {
+            if (command.equals("unguarded")) {
+                return "";
+            }
             String id = "v" + context.version() + " " + context.random().nextLong() + ";";
             ids += id;
             return id;
@@ -122,6 +125,25 @@ final class ApplicationUpgradeTest {
         String first = checkAndContinue(options("a", 1).restore(LISTEN, backup, advanceBy), state);
         String second = checkAndContinue(options("b", 1).restore(LISTEN, backup, advanceBy), state);
         assertThat(first).startsWith("v1").isNotEqualTo(second);
+    }
+
+    @Test
+    void restoreFailsIfAnEarlyCommandIsAcceptedWithoutAGuard() throws IOException {
+        Path backup = dir.resolve("backup");
+        try (Member member = options("data", 0).start(LISTEN);
+                PandoClient client = PandoClient.connect(List.of(member.self().address()), RealClock.TIMEOUT);
+                OutputStream out = Files.newOutputStream(backup)) {
+            member.machine(TYPE).submit("unguarded");
+            client.backup(out);
+        }
+        Codec<String> commands = Codec.strings().withRequiredVersion(command -> 1);
+        RaftOptions upgraded = Raft.options()
+                .dataDir(dir.resolve("restored"))
+                .machine(new MachineType<>("ids", commands, Codec.strings()).withVersion(1), Ids::new);
+
+        assertThatThrownBy(() -> upgraded.restore(LISTEN, backup, 1_000).close())
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContaining("requires version 1");
     }
 
     @Test

@@ -127,6 +127,12 @@ public final class MachineVersions {
             List<MemberId> awaited = isAhead(own) ? awaited(own) : List.of();
             byName.put(own.name(), new Versions(own.version(), committed(own.name()), awaited));
         }
+        for (Packet.MachineRef newest : members.newest()) {
+            Versions own = byName.getOrDefault(newest.name(), Versions.NONE);
+            if (own.supported() <= own.active() && isAhead(newest)) { // only other members have been upgraded
+                byName.put(newest.name(), new Versions(own.supported(), own.active(), awaited(newest)));
+            }
+        }
         return byName.isEmpty() ? Map.of() : byName;
     }
 

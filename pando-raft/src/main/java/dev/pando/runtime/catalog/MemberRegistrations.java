@@ -7,6 +7,7 @@ import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,19 @@ public final class MemberRegistrations {
     /** Returns the version of a state machine that a member supports; 0 if it has stated none. */
     int versionOf(MemberId member, String name) {
         return MachineRegistry.versionIn(stated.getOrDefault(member, List.of()), name);
+    }
+
+    /** Returns each versioned state machine as the member with its highest version has stated it. */
+    Collection<Packet.MachineRef> newest() {
+        Map<String, Packet.MachineRef> byName = new HashMap<>();
+        for (Server server : node.configuration().servers()) {
+            for (Packet.MachineRef machine : of(server)) {
+                if (machine.version() > 0) {
+                    byName.merge(machine.name(), machine, (one, other) -> one.version() > other.version() ? one : other);
+                }
+            }
+        }
+        return byName.values();
     }
 
     /** Returns the state machine with this id that a member has registered, or null. */

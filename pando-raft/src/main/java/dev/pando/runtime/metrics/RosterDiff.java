@@ -1,5 +1,6 @@
 package dev.pando.runtime.metrics;
 
+import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
@@ -28,6 +29,12 @@ final class RosterDiff {
         }
         if (now.level() != before.level()) {
             changes.add("The protocol level is " + now.level());
+        }
+        for (CatalogEntry entry : now.machines()) {
+            int former = before.machine(entry.name()).map(CatalogEntry::version).orElse(0);
+            if (entry.version() > former) {
+                changes.add("State machine " + entry.name() + " moves to version " + entry.version());
+            }
         }
         before.removedBy(now).forEach(id -> changes.add(id.brief() + " is removed"));
         String what = changes.isEmpty() ? "The change is complete" : String.join(", ", changes);

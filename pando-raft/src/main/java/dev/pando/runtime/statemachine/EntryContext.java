@@ -1,6 +1,7 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.CommandContext;
+import dev.pando.MachineType;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.evolution.CatalogHistory;
 import java.util.Objects;
@@ -15,6 +16,7 @@ final class EntryContext implements CommandContext {
     private @Nullable RandomGenerator random;
     private long session;
     private int machine;
+    private boolean wasVersionRead;
     private @Nullable CatalogHistory catalogs;
     private @Nullable WaitLines waiters;
 
@@ -26,6 +28,28 @@ final class EntryContext implements CommandContext {
         timeMs = first.timeMs();
         session = first.session();
         random = null;
+        wasVersionRead = false;
+    }
+
+    /**
+     * Checks a command that the state machine has accepted. A leader with older code may have admitted the command
+     * before its version was active. Only the application knows whether that code rejected the command or ignored a new
+     * field, so the state machine must have read the version.
+     *
+     * @throws IllegalStateException if the command may have had another effect than with the older code
+     */
+    <C> void checkVersionGuard(MachineType<C, ?> type, C command) {
+        if (wasVersionRead || type.version() == 0) {
+            return;
+        }
+        int active = activeVersion();
+        int required = active < type.version() ? type.commands().requiredVersion(command) : active;
+        if (required > active) {
+            throw new IllegalStateException("The command requires version " + required
+                    + ", but entered the log at version " + active + ", and apply() accepted it without reading"
+                    + " context.version(). Keep the old behaviour in apply() while context.version() is below "
+                    + required);
+        }
     }
 
     void setWaiters(WaitLines lines) {
@@ -49,6 +73,11 @@ final class EntryContext implements CommandContext {
 
     @Override
     public int version() {
+        wasVersionRead = true;
+        return activeVersion();
+    }
+
+    private int activeVersion() {
         return Objects.requireNonNull(catalogs).versionAt(machine, index);
     }
 

@@ -278,6 +278,10 @@ final class HostedMachine<C, R> {
             outcome =
                     new CommandOutcome<>(null, Objects.requireNonNullElse(e.getMessage(), "The command was rejected."));
         }
+        if (outcome.value() != null) {
+            calls.moveTo(MachineCall.CHECK_VERSION);
+            context.checkVersionGuard(type, command);
+        }
         updateDeadline();
         return outcome;
     }

@@ -6,6 +6,7 @@ enum MachineCall {
     HAS_INITIAL_STATE("hasInitialState()"),
     DECODE_COMMAND("the command codec's decode()"),
     APPLY("apply()"),
+    CHECK_VERSION("the check of requiredVersion()"),
     ENCODE_RESULT("the result codec's encode()"),
     RESULT_CHECKSUM("the result codec's resultChecksum()"),
     ON_DEADLINE("onDeadline()"),

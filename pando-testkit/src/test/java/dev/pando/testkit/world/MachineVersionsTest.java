@@ -11,6 +11,7 @@ import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MachinesStatus.Versions;
+import dev.pando.MemberEvent;
 import dev.pando.NotDoneException;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
@@ -148,6 +149,36 @@ final class MachineVersionsTest {
         cluster.up(replica, Intent.RESUME);
         cluster.runFor(5_000);
         assertThat(statusOf(replica).versions()).isEqualTo(new Versions(2, 2, List.of()));
+    }
+
+    @Test
+    void oldLeaderNamesTheAwaitedMembers() {
+        grow(3, 4, OLD);
+        upgrade(all.get(2));
+
+        assertThat(statusOf(all.get(0)).versions().awaited())
+                .containsExactlyInAnyOrder(
+                        member(all.get(0)).self().id(),
+                        member(all.get(1)).self().id());
+    }
+
+    @Test
+    void activationEventNamesTheVersion() {
+        grow(2, 4, OLD);
+        all.forEach(this::upgrade);
+
+        assertThat(member(all.get(0)).status().events())
+                .map(MemberEvent::detail)
+                .contains("State machine trail moves to version 2; 2 voters now.");
+    }
+
+    @Test
+    void guardedReleaseReplaysAnEarlyCommandThatTheOldReleaseAccepted() {
+        grow(1, 4, OLD);
+        String trail = submit(OLD, "new");
+        upgrade(all.get(0));
+
+        assertThat(instances.get(all.get(0)).trail).isEqualTo(trail);
     }
 
     @Test
