@@ -38,7 +38,7 @@ public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble
      * @param state {@code running}; {@code pending} while not every member has registered it; {@code halted}; or
      *     {@code retired}
      * @param haltedIndex the index of the entry that it could not apply, or 0 if it is not halted
-     * @param trouble the reason for the halt, or empty if it is not halted
+     * @param trouble the reason for the halt, or a description of a postponed deadline; otherwise empty
      * @param versions its supported and active versions
      * @param remedy what ends the halt, or empty if there is none: {@code skip} for {@link Member#skip};
      *     {@code postpone-deadline} for {@link Member#postponeDeadline}; {@code restart} with the cause removed;

@@ -74,7 +74,9 @@ public interface Member extends AutoCloseable {
      * Ends a halt that a failing deadline has caused, without dropping a command or the deadline. From that entry on, no
      * member calls {@link StateMachine#onDeadline} until the delay has passed, or a command has moved
      * {@link StateMachine#nextDeadlineMs} past the deadline that failed. Deploy a fix meanwhile, or the state machine
-     * halts again. The call needs protocol level 4, and has the conditions and exceptions of {@link #skip}.
+     * halts again. Neither the fix nor a second call changes the delay.
+     *
+     * <p>The call needs protocol level 4, and has the conditions and exceptions of {@link #skip}.
      *
      * @param index the index of the halt, from {@link Status#machines}
      * @param delay the replicated time from now: 1 ms to 365 days

@@ -388,7 +388,8 @@ public interface PandoClient extends AutoCloseable {
 
     /**
      * Like {@link Member#postponeDeadline} on the member that this client is connected to, with the exceptions of
-     * {@link #skip}. Succeeds, and keeps the earlier delay, if the deadline at that index is already postponed.
+     * {@link #skip}. If the deadline at that index is already postponed, the call fails, unless it repeats the same
+     * delay within about a minute. Such a retry succeeds and changes nothing.
      *
      * @since 0.4
      */

@@ -211,7 +211,7 @@ public final class RaftOptions {
      *     machines with {@link #machineInDirectory} first
      * @param backup a new file, which appears only if the import succeeds. The copies are made beside it
      * @throws InvalidDataException if a store cannot open its database, finds corruption, or uses none of the files
-     * @throws IOException if the backup exists or cannot be written, or a database cannot be read or changes meanwhile
+     * @throws IOException if the backup exists or cannot be written, or a database is unreadable, in use or changing
      * @since 0.4
      */
     public Backup importDatabases(Map<? extends MachineType<?, ?>, Path> databases, Path backup) throws IOException {

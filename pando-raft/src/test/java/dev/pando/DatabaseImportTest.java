@@ -117,7 +117,8 @@ final class DatabaseImportTest {
         Path database = database("garbage");
 
         assertThatThrownBy(() -> importFrom(database)).hasMessageContaining("holds no number");
-        assertThatThrownBy(() -> importFrom(database.getParent())).hasMessageContaining("used none of the files");
+        assertThatThrownBy(() -> importFrom(database.getParent()))
+                .hasMessageContainingAll("holds no database that this store opens", "Give the directory");
         assertThatThrownBy(() -> importFrom(database.resolve("sum"))).hasMessageContaining("is a file");
         assertThatThrownBy(() -> importFrom(dir.resolve("missing"))).hasMessageContaining("does not exist");
         assertThatThrownBy(() -> importFrom(dir)).hasMessageContaining("outside the database");

@@ -134,7 +134,8 @@ final class MachinesOfClientTest {
             Machine<String, Long> words = client.machine(WordCount.TYPE);
             assertThatExceptionOfType(MachineHaltedException.class)
                     .isThrownBy(() -> words.submit("?"))
-                    .withMessageContaining("machine words failed to apply entry");
+                    .withMessageContaining("machine words failed to apply entry")
+                    .withMessageContaining("takes effect when the halt ends");
             assertThat(words.read("tree", Consistency.LOCAL)).isZero();
         }
     }

@@ -161,6 +161,11 @@ final class MachineCommandsTest {
         assertThat(cli.run(("skip " + target).split(" "))).isOne();
         assertThat(cli.run(postpone.split(" "))).as(cli.err()).isZero();
         assertThat(member.machine(LEDGER).submit("after")).isEqualTo("after");
+
+        assertThat(cli.run(postpone.replace("1h", "1s").split(" "))).isOne();
+        assertThat(cli.err()).contains("already postponed until");
+        assertThat(cli.run("status", "--via", member.self().address())).isZero();
+        assertThat(cli.out()).contains("is postponed until", "halts again");
     }
 
     @Test

@@ -78,6 +78,7 @@ public final class ImportFiles implements AutoCloseable {
     /** Copies a database into an empty directory. Returns the relative paths of its files. */
     public static Set<Path> copy(Path database, Path target) throws IOException {
         Map<Path, Stamp> before = stamps(database);
+        OpenDatabaseCheck.requireClosed(database, before.keySet());
         for (Path name : before.keySet()) {
             Path copy = target.resolve(name);
             Files.createDirectories(Objects.requireNonNull(copy.getParent()));

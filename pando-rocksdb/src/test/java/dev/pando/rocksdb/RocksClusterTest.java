@@ -25,6 +25,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
 
@@ -77,6 +79,40 @@ final class RocksClusterTest {
 
     private static long count(Member member) {
         return member.machine(TYPE).queries(COUNT).read(0L);
+    }
+
+    private void importFrom(Path database) throws IOException {
+        options("first").importDatabases(Map.of(TYPE, database), dir.resolve("backup"));
+    }
+
+    @Test
+    void databaseThatAnotherProcessHasLockedIsNotImported() throws Exception {
+        Path old = dir.resolve("old");
+        RocksDB.open(old.toString()).close();
+
+        try (OtherProcess other = new OtherProcess(old)) {
+            assertThat(other.hasLock()).isTrue();
+            assertThatThrownBy(() -> importFrom(old))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContainingAll("LOCK", "another process");
+        }
+        assertThat(dir.toFile().list()).containsExactly("old");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void databaseThatIsOpenInThisProcessIsNotImportedAndKeepsItsLock() throws Exception {
+        Path old = dir.resolve("old");
+        Path link = Files.createSymbolicLink(dir.resolve("link"), old);
+        try (RocksDB database = RocksDB.open(old.toString())) {
+            database.put(key(1), key(1));
+
+            assertThatThrownBy(() -> importFrom(link)).hasMessageContaining("this process");
+            try (OtherProcess other = new OtherProcess(old)) {
+                assertThat(other.hasLock()).isFalse();
+            }
+        }
+        importFrom(link);
     }
 
     @Test

@@ -51,7 +51,7 @@ final class MachinesReport {
                 + (showsHalt ? "; halted. " + TerminalText.escape(machines.trouble()) : "");
     }
 
-    /** Returns a table and a paragraph for each halt, each followed by a blank line; empty if there are no details. */
+    /** Returns a table and a paragraph per halt or postponement, each followed by a blank line; empty without details. */
     String details() {
         if (machines.details().isEmpty()) {
             return "";
@@ -63,6 +63,9 @@ final class MachinesReport {
             String kind = machine.kind().isEmpty() ? "-" : TerminalText.escape(machine.kind());
             if (machine.haltedIndex() == 0) {
                 table.row(List.of(name, kind, machine.state()));
+                if (!machine.trouble().isEmpty()) {
+                    halts.append("%s: %s%n%n".formatted(name, TerminalText.escape(machine.trouble())));
+                }
             } else {
                 table.row(List.of(name, kind, Colours.ofThisProcess().error("halted at " + machine.haltedIndex())));
                 halts.append("%s: %s%n%s%n%n".formatted(name, TerminalText.escape(machine.trouble()), advice(machine)));

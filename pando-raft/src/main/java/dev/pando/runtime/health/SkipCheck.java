@@ -44,7 +44,11 @@ public final class SkipCheck {
         /** Returns the id of the state machine that the entry has halted; 0 if there is none. */
         int machineHaltedAt(long index);
 
-        boolean isDone(Remedy remedy, long index);
+        /** Returns whether a request repeats one that has taken effect. A skip has a delay of 0. */
+        boolean isDone(Remedy remedy, long index, long delayMs);
+
+        /** Returns how an earlier request for the entry rules out a different one, or null if none does. */
+        @Nullable String whyNotAgain(Remedy remedy, long index);
     }
 
     public SkipCheck(NodeContext node, ClusterHealth health) {
@@ -62,13 +66,19 @@ public final class SkipCheck {
             return null;
         }
         long target = OperatorEntries.targetIndex(request);
-        Remedy remedy = Postponement.decode(request) == null ? Remedy.SKIP : Remedy.POSTPONE_DEADLINE;
+        Postponement postponement = Postponement.decode(request);
+        long delayMs = postponement == null ? 0 : postponement.delayMs();
+        Remedy remedy = postponement == null ? Remedy.SKIP : Remedy.POSTPONE_DEADLINE;
         if (hasUnapplied() || health.progress().index() < Math.min(target, node.commitIndex())) {
             return UNDECIDED;
         }
         Targets targets = own.skipTargets();
-        if (targets.isDone(remedy, target)) {
+        if (targets.isDone(remedy, target, delayMs)) {
             return null;
+        }
+        String repeated = targets.whyNotAgain(remedy, target);
+        if (repeated != null) {
+            return rejection(remedy, repeated);
         }
         int machine = targets.machineHaltedAt(target);
         if (machine == 0) {

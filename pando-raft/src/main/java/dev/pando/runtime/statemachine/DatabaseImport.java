@@ -158,8 +158,9 @@ public final class DatabaseImport {
         Set<Path> kept =
                 ImportFiles.namesIn(MachineDirectories.checkpointOf(Objects.requireNonNull(machine.directory())));
         if (!hasData && Collections.disjoint(copied, kept)) {
-            throw new IllegalArgumentException("The store has used none of the files there. It expects files such as "
-                    + kept.stream().limit(3).toList() + ".");
+            throw new IllegalArgumentException("The directory holds no database that this store opens. Give the"
+                    + " directory whose content the factory expects in MachineContext.directory(), not one above or"
+                    + " below it.");
         }
     }
 }

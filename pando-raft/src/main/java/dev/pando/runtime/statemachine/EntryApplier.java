@@ -102,6 +102,7 @@ final class EntryApplier {
         LogEntry first = run.first();
         state.apply(run);
         snapshots.applied(run);
+        machines.skips().postponed().advanceTo(first.timeMs());
         if (first.kind() == EntryKind.SESSION || SessionTable.isClosing(first)) {
             machines.results().forget(first.session()); // a new session may have the id of an earlier one
         }
@@ -218,12 +219,12 @@ final class EntryApplier {
     /** Tells the callers of a run's commands, from an offset on, that these wait for a halt to end. */
     private void reportHalted(EntryRun run, int from, Halt halt) {
         long session = run.first().session();
-        byte[] encoded = halt.encodedOutcome();
+        byte[] encoded = halt.encodedCommandOutcome();
         for (int offset = from; session != 0 && offset < run.size(); offset++) {
             long sequence = run.first().sequence() + offset;
             machines.results().add(session, sequence, encoded); // keeps the session's results consecutive
             clients.applied(session, sequence, encoded);
-            resultWaiters.halted(session, sequence, halt.exception());
+            resultWaiters.halted(session, sequence, halt.commandException());
         }
     }
 

@@ -28,11 +28,15 @@ record Halt(
         @Nullable Throwable cause,
         long deadlineMs) {
     /** The part of the message that is cached with each command that waits for the halt to end. */
-    private static final int MAX_CACHED_CHARS = 500;
+    private static final int MAX_CACHED_CHARS = 650;
 
     /** Ends the message of a divergence. A leader of an older version takes no snapshot on request. */
     static final String REPAIR = "The member repairs itself with a snapshot from a healthy leader. If it stays halted, "
             + RejectionMarks.WRONG_SNAPSHOT + " after a further command, or replace the member.";
+
+    /** Keeps the caller of a command that the state machine has passed over from submitting a duplicate. */
+    private static final String COMMITTED = " A command that fails with this error is committed, and takes effect when the"
+            + " halt ends unless an operator drops it, so do not submit it again.";
 
     enum Reason {
         /** The state machine could not apply the entry, or is not registered. */
@@ -71,8 +75,10 @@ record Halt(
             task = "store the commands that precede entry ";
         }
         String name = machine.type().name();
+        String advice = reason == Reason.NO_STATE ? "" : COMMITTED;
         String message = "State machine " + name + " failed to " + task + index
-                + ", and is halted before it on this member: " + machine.lastCall() + " threw " + cause;
+                + ", and is halted before it on this member." + advice + " Cause: " + machine.lastCall()
+                + " threw " + cause;
         return new Halt(machine.id(), name, index, reason, message, cause, machine.deadlineMs());
     }
 
@@ -85,14 +91,35 @@ record Halt(
 
     /** Returns a new exception, so that each caller can add its own stack trace. */
     MachineHaltedException exception() {
-        return cause == null
-                ? new MachineHaltedException(message, index)
-                : new MachineHaltedException(message, index, cause);
+        return exceptionWith(message);
+    }
+
+    /** Like {@link #exception}, for a committed command that waits for this halt to end. */
+    MachineHaltedException commandException() {
+        return exceptionWith(forCommand(message));
+    }
+
+    private MachineHaltedException exceptionWith(String text) {
+        return cause == null ? new MachineHaltedException(text, index) : new MachineHaltedException(text, index, cause);
     }
 
     /** Returns the outcome of the commands that wait for this halt to end. */
+    byte[] encodedCommandOutcome() {
+        return CommandOutcome.encodeHalted(index, forCommand(cachedMessage()));
+    }
+
+    /** Returns an outcome that reports only the halt, and nothing about the command. */
     byte[] encodedOutcome() {
-        return CommandOutcome.encodeHalted(index, message.substring(0, Math.min(message.length(), MAX_CACHED_CHARS)));
+        return CommandOutcome.encodeHalted(index, cachedMessage());
+    }
+
+    private String forCommand(String text) {
+        boolean hasAdvice = isFailureAtEntry() && cause != null; // see afterFailure()
+        return hasAdvice ? text : Failures.sentence(text) + COMMITTED;
+    }
+
+    private String cachedMessage() {
+        return message.substring(0, Math.min(message.length(), MAX_CACHED_CHARS));
     }
 
     /** Returns whether the state machine can serve a read that must see this index. */

@@ -14,17 +14,17 @@ final class MachineStatuses {
     private MachineStatuses() {}
 
     /**
-     * Combines what the member has registered, what the catalog lists and what is halted.
+     * Combines what the member has registered, what the catalog lists and what is postponed or halted.
      *
      * @param halts sorted by index
-     * @param configuration the configuration that the state machines applied last
      */
     static MachinesStatus of(
             long appliedIndex,
             List<Halt> halts,
             SkipTargets targets,
             List<RegisteredMachine<?, ?>> registered,
-            Configuration configuration) {
+            HostedMachines machines) {
+        Configuration configuration = machines.configuration();
         Map<String, MachinesStatus.MachineStatus> byName = new TreeMap<>();
         String unlisted = configuration.level() < FeatureLevel.MACHINE_CATALOG ? "running" : "pending";
         for (RegisteredMachine<?, ?> machine : registered) {
@@ -37,6 +37,15 @@ final class MachineStatuses {
                     entry.name(),
                     entry.kind(),
                     entry.isRetired() ? "retired" : isRegistered ? "running" : "pending");
+        }
+        for (HostedMachine<?, ?> machine : machines.all()) {
+            String postponement = machines.skips().postponed().describe(machine.id(), machine.deadlineMs());
+            if (!postponement.isEmpty()) {
+                byName.computeIfPresent(
+                        machine.type().name(),
+                        (name, known) ->
+                                new MachinesStatus.MachineStatus(name, known.kind(), known.state(), 0, postponement));
+            }
         }
         for (Halt halt : halts) {
             String name = halt.name().isEmpty() ? "#" + halt.machine() : halt.name();

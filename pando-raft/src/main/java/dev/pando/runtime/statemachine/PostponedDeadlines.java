@@ -6,14 +6,25 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The deadlines that an operator has postponed. The state machine loop changes them; any thread may read them. */
 final class PostponedDeadlines {
+    /** For how long a request with the same delay counts as a retry. Requests carry no id that would decide it. */
+    private static final long RETRY_WINDOW_MS = 60_000;
+
+    /** The replicated time of the last applied entry. It is only for responses, and never decides what is applied. */
+    private volatile long appliedTimeMs;
+
     /** By the index at which the deadline failed. They are few. Replaced on each change. */
     private volatile Map<Long, Accepted> byIndex = Map.of();
 
     /** @param timeMs the replicated time of the request's entry */
-    private record Accepted(Postponement request, long timeMs) {}
+    private record Accepted(Postponement request, long timeMs) {
+        long dueMs() {
+            return timeMs + request.delayMs();
+        }
+    }
 
     boolean contains(long index) {
         return byIndex.containsKey(index);
@@ -22,7 +33,49 @@ final class PostponedDeadlines {
     void add(Postponement request, long timeMs) {
         Map<Long, Accepted> changed = new TreeMap<>(byIndex);
         changed.put(request.index(), new Accepted(request, timeMs));
+        advanceTo(timeMs);
         byIndex = changed;
+    }
+
+    void advanceTo(long timeMs) {
+        if (timeMs > appliedTimeMs) {
+            appliedTimeMs = timeMs;
+        }
+    }
+
+    /** Returns whether a request repeats one that was just accepted. */
+    boolean isRetry(long index, long delayMs) {
+        Accepted accepted = byIndex.get(index);
+        return accepted != null
+                && accepted.request().delayMs() == delayMs
+                && appliedTimeMs - accepted.timeMs() < RETRY_WINDOW_MS;
+    }
+
+    /** Returns why the deadline at an index cannot be postponed again, or null if it was never postponed. */
+    @Nullable String whyNotAgain(long index) {
+        Accepted accepted = byIndex.get(index);
+        if (accepted == null) {
+            return null;
+        }
+        String state = accepted.dueMs() <= appliedTimeMs
+                ? "the postponement at entry " + index + " has ended."
+                : "the deadline is already postponed " + until(accepted.dueMs()) + ", which cannot be changed.";
+        return state + " If the state machine halts again, use the index of the new halt.";
+    }
+
+    /** Describes the postponement of a state machine's next deadline; empty if none is in force. */
+    String describe(int machine, long deadlineMs) {
+        long dueMs = dueMs(machine, Long.MAX_VALUE, deadlineMs);
+        if (dueMs == deadlineMs || dueMs <= appliedTimeMs) {
+            return "";
+        }
+        return "A deadline that failed is postponed " + until(dueMs)
+                + ", and later deadlines wait behind it. Without a fix, the state machine then halts again.";
+    }
+
+    private String until(long dueMs) {
+        long seconds = Math.max(1, (dueMs - appliedTimeMs + 999) / 1_000);
+        return "until about " + seconds + " s from now";
     }
 
     void withdraw(long index) {
@@ -37,7 +90,7 @@ final class PostponedDeadlines {
         for (Accepted each : byIndex.values()) {
             Postponement request = each.request();
             if (request.machine() == machine && request.index() <= index && deadlineMs <= request.deadlineMs()) {
-                dueMs = Math.max(dueMs, each.timeMs() + request.delayMs());
+                dueMs = Math.max(dueMs, each.dueMs());
             }
         }
         return dueMs;

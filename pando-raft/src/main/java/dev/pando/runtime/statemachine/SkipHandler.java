@@ -56,25 +56,26 @@ public final class SkipHandler {
 
     /** Handles a client's request, which may be a retry. */
     public void fromClient(Packet.Skip request, Consumer<Packet> reply) {
-        serve(request.requestId(), Remedy.SKIP, request.index(), () -> skip(request.index()), reply);
+        serve(request.requestId(), Remedy.SKIP, request.index(), 0, () -> skip(request.index()), reply);
     }
 
     /** Handles a client's request, which may be a retry. */
     public void fromClient(Packet.PostponeDeadline request, Consumer<Packet> reply) {
         long index = request.index();
         long delayMs = Math.min(request.delayMs(), Postponement.MAX_DELAY.toMillis());
-        serve(request.requestId(), Remedy.POSTPONE_DEADLINE, index, () -> postpone(index, delayMs), reply);
+        serve(request.requestId(), Remedy.POSTPONE_DEADLINE, index, delayMs, () -> postpone(index, delayMs), reply);
     }
 
     private void serve(
             long requestId,
             Remedy remedy,
             long index,
+            long delayMs,
             Supplier<CompletableFuture<String>> start,
             Consumer<Packet> reply) {
         boolean isBehind = runner != null && runner.appliedIndex() < Math.min(index, node.commitIndex());
         String obstacle = obstacle(remedy, index);
-        if (runner != null && runner.skipTargets().isDone(remedy, index)) {
+        if (runner != null && runner.skipTargets().isDone(remedy, index, delayMs)) {
             reply.accept(new Packet.Done(requestId));
         } else if (obstacle != null) {
             reply.accept(Rejections.response(requestId, isBehind ? Code.BUSY : Code.INVALID, obstacle));

@@ -29,6 +29,10 @@ public final class SkipTargets implements SkipCheck.Targets {
 
     @Override
     public @Nullable String obstacle(Remedy remedy, long index) {
+        String repeated = whyNotAgain(remedy, index);
+        if (repeated != null) {
+            return repeated;
+        }
         String useless = halts.whyUseless(remedy, index);
         return useless != null ? useless : whyUnsafe(machineHaltedAt(index), index);
     }
@@ -54,10 +58,15 @@ public final class SkipTargets implements SkipCheck.Targets {
     }
 
     @Override
-    public boolean isDone(Remedy remedy, long index) {
+    public boolean isDone(Remedy remedy, long index, long delayMs) {
         return remedy == Remedy.SKIP
                 ? registry.isSkipped(index)
-                : registry.postponed().contains(index);
+                : registry.postponed().isRetry(index, delayMs);
+    }
+
+    @Override
+    public @Nullable String whyNotAgain(Remedy remedy, long index) {
+        return remedy == Remedy.SKIP ? null : registry.postponed().whyNotAgain(index);
     }
 
     /** Returns the remedy that a status offers. */

@@ -227,7 +227,7 @@ public final class StateMachineRunner
     public MachinesStatus status() {
         long applied = indexWaiters.highestApplied(); // first, so that no halt up to this index is missed
         return MachineStatuses.of(
-                applied, halts.all(), skipTargets, node.config().options().machines(), machines.configuration());
+                applied, halts.all(), skipTargets, node.config().options().machines(), machines);
     }
 
     /** Called by any thread. */

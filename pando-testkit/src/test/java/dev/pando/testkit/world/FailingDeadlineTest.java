@@ -160,6 +160,60 @@ final class FailingDeadlineTest {
         assertThat(status(first).haltedIndex()).isGreaterThan(index);
     }
 
+    private List<Packet> postponeAsClient(long index, Duration delay) {
+        Packet.PostponeDeadline request = new Packet.PostponeDeadline(1, index, delay.toMillis());
+        Requester client = Requester.sendFrom(cluster.machine(), third, request);
+        cluster.runFor(2_000);
+        return List.copyOf(client.responses());
+    }
+
+    @Test
+    void secondPostponementIsRejectedUnlessItIsARetry() {
+        long index = halt();
+        Duration hour = Duration.ofHours(1);
+        postponeAsClient(index, hour);
+
+        assertThat(postponeAsClient(index, hour)).containsExactly(new Packet.Done(1));
+        assertThat(postponeAsClient(index, DELAY).toString()).contains("already postponed until");
+        assertThatThrownBy(() -> member(first).postponeDeadlineAsync(index, DELAY))
+                .hasMessageContaining("already postponed until");
+        cluster.runFor(65_000);
+        assertThat(postponeAsClient(index, hour).toString()).contains("already postponed until");
+    }
+
+    @Test
+    void onlyOneOfTwoConcurrentDelaysIsAccepted() {
+        long index = halt();
+
+        List<CompletableFuture<Void>> requests = List.of(
+                member(first).postponeDeadlineAsync(index, DELAY),
+                member(third).postponeDeadlineAsync(index, DELAY.multipliedBy(2)));
+        cluster.runFor(5_000);
+
+        assertThat(requests)
+                .allMatch(CompletableFuture::isDone)
+                .extracting(CompletableFuture::isCompletedExceptionally)
+                .containsExactlyInAnyOrder(true, false);
+    }
+
+    @Test
+    void statusShowsAPostponementUntilTheDeadlineIsHandled() {
+        cluster.await(member(first).postponeDeadlineAsync(halt(), DELAY));
+        cluster.runFor(2_000);
+        deployFix();
+
+        assertThat(status(third).details().get(0).trouble()).contains("is postponed until", "halts again");
+        cluster.runFor(DELAY.toMillis());
+        assertThat(status(third).details().get(0).trouble()).isEmpty();
+    }
+
+    @Test
+    void commandsFailureSaysThatItTakesEffectLater() {
+        halt();
+
+        assertThat(cluster.failureOf(submit(1))).hasMessageContaining("takes effect when the halt ends");
+    }
+
     @Test
     void skipsThatAnOlderVersionAppendedAtADeadlineStillApply() {
         halt();

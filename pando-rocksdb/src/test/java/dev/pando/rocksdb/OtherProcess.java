@@ -1,0 +1,45 @@
+package dev.pando.rocksdb;
+
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+
+/** A process that tries to lock a database as RocksDB does, and keeps the lock until it is closed. */
+final class OtherProcess implements AutoCloseable {
+    private final Process process;
+    private final boolean hasLock;
+
+    OtherProcess(Path database) throws IOException {
+        process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        OtherProcess.class.getName(),
+                        database.resolve("LOCK").toString())
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        String result = process.inputReader().readLine();
+        if (result == null) {
+            throw new IOException("The process ended before it tried the lock.");
+        }
+        hasLock = Boolean.parseBoolean(result);
+    }
+
+    boolean hasLock() {
+        return hasLock;
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    public static void main(String[] args) throws IOException {
+        try (FileChannel channel = FileChannel.open(Path.of(args[0]), WRITE)) {
+            System.out.println(channel.tryLock() != null);
+            System.in.readAllBytes();
+        }
+    }
+}
