@@ -66,7 +66,8 @@ public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble
      * @param supported the version that the member's code declares
      * @param active the version that the cluster has committed
      * @param awaited the members that keep the supported version from becoming active: they run older code, are
-     *     unreachable, or are held below protocol level 4
+     *     unreachable, or are held below protocol level 4. If the supported version is active, the members that hold
+     *     back the highest version of any member
      * @since 0.4
      */
     public record Versions(int supported, int active, List<MemberId> awaited) {
