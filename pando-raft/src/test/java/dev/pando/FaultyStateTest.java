@@ -165,7 +165,8 @@ final class FaultyStateTest {
         try (BackupReader reader = BackupReader.open(BackupReader.Source.of(backup));
                 OutputStream out = Files.newOutputStream(withSkip)) {
             var last = reader.snapshot();
-            BackupWriter writer = new BackupWriter(out, Backup.verify(backup).cluster(), last, reader.snapshotContent());
+            BackupWriter writer =
+                    new BackupWriter(out, Backup.verify(backup).cluster(), last, reader.snapshotContent());
             byte[] target = Codec.longs().encode(last.index());
             Proposal skip = new Proposal(EntryKind.DATA, 0, 0, OperatorEntries.MACHINE, target);
             writer.write(LogEntry.encode(0, last.index() + 1, last.term(), last.timeMs(), skip));

@@ -68,7 +68,7 @@ final class FleetApplicationTest {
         hosts.connect(List.of(host)).group("g").machine(TYPE).submitAsync("hang");
         hung.join();
 
-        assertThatThrownBy(() -> groups.delete(List.of("g"))).hasMessageContaining("its state machine may be hanging");
+        assertThatThrownBy(() -> groups.delete(List.of("g"))).hasMessageContaining("has been in apply()");
 
         released.complete("");
         assertThat(groups.ensure(List.of("g"), 1)).containsExactly("g");

@@ -39,7 +39,8 @@ final class FleetImportTest {
 
                 assertThat(client.group(name).machine(TYPE).submit(1L)).isEqualTo(1_001);
                 assertThat(all)
-                        .map(host -> host.member(name).orElseThrow().machine(TYPE).read(0L))
+                        .map(host ->
+                                host.member(name).orElseThrow().machine(TYPE).read(0L))
                         .containsOnly(1_001L);
             }
         }

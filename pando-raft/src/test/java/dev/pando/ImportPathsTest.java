@@ -49,8 +49,7 @@ final class ImportPathsTest {
         Path database = database("1");
         Path backup = Files.createSymbolicLink(dir.resolve("link"), database).resolve("../new (1)/backup");
 
-        assertThat(OPTIONS.importDatabases(Map.of(TYPE, database), backup))
-                .isEqualTo(Backup.verify(backup));
+        assertThat(OPTIONS.importDatabases(Map.of(TYPE, database), backup)).isEqualTo(Backup.verify(backup));
     }
 
     @ParameterizedTest

@@ -55,7 +55,8 @@ final class LongRestoreTest {
         try (Member first = options("first", LONG).start(LISTEN)) {
             takeSnapshot(first);
 
-            try (Member second = options("second", LONG).join(LISTEN, first.self().address())) {
+            try (Member second =
+                    options("second", LONG).join(LISTEN, first.self().address())) {
                 assertThat(second.roster().voters()).hasSize(2);
                 assertThat(second.machine(WordCount.TYPE).submit("word")).isEqualTo(2);
             }
@@ -66,7 +67,8 @@ final class LongRestoreTest {
     void joinThatTimesOutNamesTheRestoreAndTheRemedy() {
         try (Member first = options("first", LONG).start(LISTEN)) {
             takeSnapshot(first);
-            RaftOptions second = options("second", RealClock.TIMEOUT).joinTimeout(LONG.plus(TestOptions.BEYOND_A_STALL));
+            RaftOptions second =
+                    options("second", RealClock.TIMEOUT).joinTimeout(LONG.plus(TestOptions.BEYOND_A_STALL));
 
             assertThatThrownBy(() -> second.join(LISTEN, first.self().address()))
                     .isInstanceOf(JoinException.class)

@@ -222,7 +222,7 @@ final class NullArgumentsTest {
                 entry(byte[].class, new byte[1]),
                 entry(Duration.class, Duration.ofSeconds(1)),
                 entry(Path.class, dir.resolve("file")),
-entry(Map.class, Map.of()),
+                entry(Map.class, Map.of()),
                 entry(List.class, List.of("127.0.0.1:0")),
                 entry(TlsOptions.class, TlsOptions.of(dir, dir, dir)),
                 entry(char[].class, new char[0]),

@@ -100,35 +100,42 @@ public final class ImportFiles implements AutoCloseable {
     private static Map<Path, Stamp> stamps(Path directory) throws IOException {
         Map<Path, Stamp> stamps = new TreeMap<>();
         Path lostAndFound = directory.resolve("lost+found"); // at the top of a volume, and readable only by root
-        Files.walkFileTree(directory, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path subdirectory, BasicFileAttributes attributes) {
-                return subdirectory.equals(lostAndFound) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
-            }
+        Files.walkFileTree(
+                directory, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, new SimpleFileVisitor<>() {
+                    @Override
+                    public FileVisitResult preVisitDirectory(Path subdirectory, BasicFileAttributes attributes) {
+                        return subdirectory.equals(lostAndFound)
+                                ? FileVisitResult.SKIP_SUBTREE
+                                : FileVisitResult.CONTINUE;
+                    }
 
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                if (attributes.isSymbolicLink()) {
-                    throw new IOException(file + " is a link to " + Files.readSymbolicLink(file)
-                            + ", which cannot be read. Restore that file, or delete the link if it holds no data.");
-                }
-                if (attributes.isRegularFile()) {
-                    stamps.put(directory.relativize(file), new Stamp(attributes.size(), attributes.lastModifiedTime()));
-                }
-                return FileVisitResult.CONTINUE;
-            }
+                    @Override
+                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                        if (attributes.isSymbolicLink()) {
+                            throw new IOException(
+                                    file + " is a link to " + Files.readSymbolicLink(file)
+                                            + ", which cannot be read. Restore that file, or delete the link if it holds no data.");
+                        }
+                        if (attributes.isRegularFile()) {
+                            stamps.put(
+                                    directory.relativize(file),
+                                    new Stamp(attributes.size(), attributes.lastModifiedTime()));
+                        }
+                        return FileVisitResult.CONTINUE;
+                    }
 
-            @Override
-            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
-                if (failure instanceof FileSystemLoopException) {
-                    throw new IOException(file + " is a link to a directory that contains it. Delete the link.", failure);
-                }
-                if (!file.equals(lostAndFound)) {
-                    throw failure;
-                }
-                return FileVisitResult.CONTINUE;
-            }
-        });
+                    @Override
+                    public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+                        if (failure instanceof FileSystemLoopException) {
+                            throw new IOException(
+                                    file + " is a link to a directory that contains it. Delete the link.", failure);
+                        }
+                        if (!file.equals(lostAndFound)) {
+                            throw failure;
+                        }
+                        return FileVisitResult.CONTINUE;
+                    }
+                });
         return stamps;
     }
 

@@ -93,7 +93,7 @@ public final class Failures {
         return contained(thrown).toString();
     }
 
-    /** Throws the {@link #contained} failure, even if it is checked. The result type lets a caller write {@code throw}. */
+    /** Throws the {@link #contained} failure, even if it is checked. The result type allows a throw statement. */
     @SuppressWarnings("unchecked") // the cast is erased, which is its purpose
     public static <E extends Throwable> RuntimeException rethrowContained(Throwable thrown) throws E {
         throw (E) contained(thrown);

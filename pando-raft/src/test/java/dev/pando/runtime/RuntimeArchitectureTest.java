@@ -46,7 +46,7 @@ final class RuntimeArchitectureTest {
         usesBaseAnd("read", "statemachine");
         usesBaseAnd("leadership", "peer", "append");
         usesBaseAnd("membership", "peer", "catalog", "append", "leadership");
-        usesBaseAnd("repair", "peer", "snapshot", "statemachine");
+        usesBaseAnd("repair", "peer", "snapshot", "statemachine", "divergence");
         usesBaseAnd("recovery", "peer");
         usesBaseAnd("quiescence");
         usesAllAbove("node");

@@ -140,7 +140,18 @@ public record SimulationOptions(
 
     public SimulationOptions members(int min, int max) {
         return new SimulationOptions(
-                min, max, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, groups, standalone, operator, faultyApps);
+                min,
+                max,
+                faultTime,
+                maxOperationsPerSecond,
+                faults,
+                often,
+                logUse,
+                plan,
+                groups,
+                standalone,
+                operator,
+                faultyApps);
     }
 
     public SimulationOptions faultTime(Duration time) {
@@ -161,7 +172,18 @@ public record SimulationOptions(
 
     public SimulationOptions operationsPerSecond(int max) {
         return new SimulationOptions(
-                minMembers, maxMembers, faultTime, max, faults, often, logUse, plan, groups, standalone, operator, faultyApps);
+                minMembers,
+                maxMembers,
+                faultTime,
+                max,
+                faults,
+                often,
+                logUse,
+                plan,
+                groups,
+                standalone,
+                operator,
+                faultyApps);
     }
 
     public SimulationOptions faults(Set<FaultKind> kinds) {

@@ -17,7 +17,10 @@ final class FaultyAppMutants {
             mutant(
                     "faulty-divergence-is-forgotten",
                     "A diverged member serves its wrong state after a restart.",
-                    STORAGE.edit("directory/IdentityFile", "text.append(DIVERGED + \" \" + machine + \" \" + index + \"\\n\")", "{}")),
+                    STORAGE.edit(
+                            "directory/IdentityFile",
+                            "text.append(DIVERGED + \" \" + machine + \" \" + index + \"\\n\")",
+                            "{}")),
             mutant(
                     "faulty-deadline-blames-a-command",
                     "A failing deadline offers a skip, which drops a sound command.",
@@ -25,7 +28,10 @@ final class FaultyAppMutants {
             mutant(
                     "faulty-skip-ignores-followers",
                     "A skip undoes a command that a responsive follower has applied.",
-                    RAFT.edit("runtime/health/SkipCheck", "return checkFollowers(remedy, machine, target);", "return null;")),
+                    RAFT.edit(
+                            "runtime/health/SkipCheck",
+                            "return checkFollowers(remedy, machine, target);",
+                            "return null;")),
             mutant(
                     "faulty-new-encoding-halts",
                     "Members of two releases halt each other over the encoding of a result.",
@@ -33,11 +39,17 @@ final class FaultyAppMutants {
             mutant(
                     "faulty-random-ids-repeat",
                     "The random sequences of successive commands overlap.",
-                    RAFT.edit("internal/evolution/CommandRandom", "new CommandRandom(seed, index, term, machine)", "new SplittableRandom(index * GOLDEN_RATIO ^ term)")),
+                    RAFT.edit(
+                            "internal/evolution/CommandRandom",
+                            "new CommandRandom(seed, index, term, machine)",
+                            "new SplittableRandom(index * GOLDEN_RATIO ^ term)")),
             mutant(
                     "faulty-stall-is-ignored",
                     "A member whose store stalls its writes stays ready.",
-                    RAFT.edit("runtime/statemachine/StuckMonitor", "= machine.writeStall();", "= machine.writeStall().filter(any -> false);")),
+                    RAFT.edit(
+                            "runtime/statemachine/StuckMonitor",
+                            "= machine.writeStall();",
+                            "= machine.writeStall().filter(any -> false);")),
             mutant(
                     "faulty-joiner-is-never-repaired",
                     "A join fails at every start, before the repair of its divergence ends.",

@@ -56,7 +56,8 @@ public final class MemberRegistrations {
         for (Server server : node.configuration().servers()) {
             for (Packet.MachineRef machine : of(server)) {
                 if (machine.version() > 0) {
-                    byName.merge(machine.name(), machine, (one, other) -> one.version() > other.version() ? one : other);
+                    byName.merge(
+                            machine.name(), machine, (one, other) -> one.version() > other.version() ? one : other);
                 }
             }
         }

@@ -71,7 +71,9 @@ record ChecksumReport(long format, List<Checkpoint> checkpoints, Map<Long, Long>
         }
         long format = HexFormat.fromHexDigitsToLong(name.group(2));
         int count = HexFormat.fromHexDigits(name.group(3));
-        return count == 0 ? withoutDetails(format, rows) : withDetails(format, rows, Math.min(count, rows.size() / ROWS));
+        return count == 0
+                ? withoutDetails(format, rows)
+                : withDetails(format, rows, Math.min(count, rows.size() / ROWS));
     }
 
     private static ChecksumReport withoutDetails(long format, List<Packet.Checkpoint> rows) {

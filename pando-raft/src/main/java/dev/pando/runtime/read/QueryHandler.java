@@ -95,8 +95,11 @@ public final class QueryHandler {
     private void read(StateMachineRunner machines, QueryResponder.Slot slot, Packet.Query query, long index) {
         CompletableFuture<QueryOutcome> result = slot.newResult();
         result.whenComplete((outcome, failure) -> { // on the thread of the query
-            if (result.isCancelled()) {
-                slot.defer(() -> read(machines, slot, query, index));
+            Runnable defer = () -> slot.defer(() -> read(machines, slot, query, index));
+            if (result.isCancelled() && slot.isWithdrawn() && !slot.mayWait()) {
+                machines.reader().afterQueuedReads(index, defer); // until then, the query still occupies memory
+            } else if (result.isCancelled()) {
+                defer.run();
             } else if (failure != null) {
                 slot.respond(QueryResponses.notRun(query, failure));
             } else if (query.waitMs() > 0 && !slot.mayWait() && outcome.equals(QueryOutcome.NULL)) {

@@ -199,6 +199,10 @@ final class QueryResponder {
             return mayWait;
         }
 
+        boolean isWithdrawn() {
+            return isWithdrawn;
+        }
+
         /** @param sign 1 to charge the query's memory, or -1 to return it */
         private void count(long sign) {
             long bytes = sign * ((mayWait ? WAIT_OVERHEAD_BYTES : OVERHEAD_BYTES) + (long) request.query().length);

@@ -35,8 +35,9 @@ record Halt(
             + RejectionMarks.WRONG_SNAPSHOT + " after a further command, or replace the member.";
 
     /** Keeps the caller of a command that the state machine has passed over from submitting a duplicate. */
-    private static final String COMMITTED = " A command that fails with this error is committed, and takes effect when the"
-            + " halt ends unless an operator drops it, so do not submit it again.";
+    private static final String COMMITTED =
+            " A command that fails with this error is committed, and takes effect when the"
+                    + " halt ends unless an operator drops it, so do not submit it again.";
 
     enum Reason {
         /** The state machine could not apply the entry, or is not registered. */

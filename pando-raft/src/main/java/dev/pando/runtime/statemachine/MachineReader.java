@@ -150,6 +150,17 @@ public final class MachineReader {
         }.start(index);
     }
 
+    /** Runs a task on the state machine loop, once the earlier reads for an index have left its queues. */
+    public void afterQueuedReads(long index, Runnable task) {
+        loop.execute(() -> {
+            if (machines.isStopped()) {
+                task.run();
+            } else {
+                waiters.await(index, task, stopped -> task.run());
+            }
+        });
+    }
+
     /** Sets the member that submits the commands of abandoned queries. */
     public void submitThrough(Member local) {
         member = local;
@@ -331,7 +342,8 @@ public final class MachineReader {
         private @Nullable Object runHere(HostedMachine<?, ?> machine, QueryTarget<?, ?> target) {
             running = result;
             try {
-                return machine.call(MachineCall.QUERY, () -> target.run(query.query(), isEncoded));
+                return machine.call(MachineCall.QUERY, () -> Optional.ofNullable(target.run(query.query(), isEncoded)))
+                        .orElse(null);
             } finally {
                 running = null;
             }

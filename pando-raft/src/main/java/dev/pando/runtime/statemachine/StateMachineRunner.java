@@ -53,7 +53,7 @@ public final class StateMachineRunner
                 DivergenceDetector.Machines,
                 PressureCompaction.Machines {
     private final NodeContext node;
-    private final NodeResources resources;
+
     private final SkipTargets skipTargets;
     private final DivergenceHalts divergences;
     private final CorruptionListener corruption;
@@ -95,7 +95,7 @@ public final class StateMachineRunner
             BiConsumer<Long, Packet> toClient) {
         this.replayIndex = resources.store().lastIndex();
         this.node = node;
-        this.resources = resources;
+
         this.corruption = corruption;
         this.loop = resources.loops().machines;
         this.history = new AppliedHistory(resources);

@@ -82,7 +82,7 @@ final class RemotePrincipalTest {
                         "Query",
                         "Leave",
                         "Skip",
-"PostponeDeadline",
+                        "PostponeDeadline",
                         "Retire",
                         "ReadIndex",
                         "Reconfigure",

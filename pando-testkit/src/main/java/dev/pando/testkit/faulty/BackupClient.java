@@ -90,7 +90,8 @@ final class BackupClient {
     private ByteArrayOutputStream write() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
-            BackupWriter writer = new BackupWriter(out, cluster, point, new ByteArrayInputStream(snapshot.toByteArray()));
+            BackupWriter writer =
+                    new BackupWriter(out, cluster, point, new ByteArrayInputStream(snapshot.toByteArray()));
             for (LogEntry entry : entries) {
                 writer.write(entry);
             }

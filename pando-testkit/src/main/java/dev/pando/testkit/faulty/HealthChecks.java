@@ -2,8 +2,8 @@ package dev.pando.testkit.faulty;
 
 import dev.pando.InvalidDataException;
 import dev.pando.JoinException;
-import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MachinesStatus;
+import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.Readiness;
 import dev.pando.internal.MemberRemedy;
 import dev.pando.internal.format.Remedy;
@@ -85,12 +85,14 @@ public final class HealthChecks {
         if (remedy == Remedy.AWAIT_SNAPSHOT && process.wasCorrupted(halt.name())) {
             return; // a corrupt store has the same remedy as a divergence
         }
-        boolean hasCause = switch (remedy) {
-            case AWAIT_SNAPSHOT -> deployment.divergence.canBeOutvoted(node, halt.name(), node.serving() != null);
-            case AWAIT_SNAPSHOT_OR_SKIP -> deployment.skips.hasAnyRequest();
-            case RESTART -> process.hasCauseToHalt(halt.name()) || process.isOutdated();
-            default -> process.hasCauseToHalt(halt.name());
-        };
+        boolean hasCause =
+                switch (remedy) {
+                    case AWAIT_SNAPSHOT ->
+                        deployment.divergence.canBeOutvoted(node, halt.name(), node.serving() != null);
+                    case AWAIT_SNAPSHOT_OR_SKIP -> deployment.skips.hasAnyRequest();
+                    case RESTART -> process.hasCauseToHalt(halt.name()) || process.isOutdated();
+                    default -> process.hasCauseToHalt(halt.name());
+                };
         if (!hasCause) {
             fail(node, "has halted: " + halt.trouble());
         }

@@ -107,7 +107,8 @@ final class Procedures {
     void lead(Node node) {
         LocalMember member = node.serving();
         if (member != null) {
-            CompletableFuture<?> unused = member.transferLeadershipAsync(member.self().id());
+            CompletableFuture<?> unused =
+                    member.transferLeadershipAsync(member.self().id());
         }
     }
 

@@ -64,7 +64,8 @@ final class SkipChecks {
         long sinceNanos = site.world.nowNanos() - RESPONSIVE_TIMEOUTS * site.electionTimeoutNanos;
         List<Node> witnesses = mayBeSkipped(id)
                 ? List.of()
-                : site.nodes(node -> isResponsive(node, sinceNanos) && processes.apply(node).hasApplied(id));
+                : site.nodes(node ->
+                        isResponsive(node, sinceNanos) && processes.apply(node).hasApplied(id));
         site.reached.reachedIf(!witnesses.isEmpty(), Situation.SKIP_OF_APPLIED_COMMAND);
         requests.merge(id, 1, Integer::sum);
         CompletableFuture<?> unused = outcome.whenComplete((done, failure) -> {

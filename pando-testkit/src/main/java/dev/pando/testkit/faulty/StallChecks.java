@@ -53,7 +53,8 @@ final class StallChecks {
                 && site.isCalmSince(site.world.nowNanos() - site.electionTimeoutNanos)
                 && !others.isEmpty()
                 && others.stream()
-                        .allMatch(other -> HealthChecks.isReady(other) && !deployment.process(other).isKnownToStall());
+                        .allMatch(other -> HealthChecks.isReady(other)
+                                && !deployment.process(other).isKnownToStall());
     }
 
     /** Returns for how long a condition has held. */

@@ -167,7 +167,8 @@ public final class Traffic {
     }
 
     private Machine<Command, Statement> machine(Node node, String ledger) {
-        return Objects.requireNonNull(node.serving()).machine(deployment.process(node).type(ledger));
+        return Objects.requireNonNull(node.serving())
+                .machine(deployment.process(node).type(ledger));
     }
 
     private ThreadlessClient client() {

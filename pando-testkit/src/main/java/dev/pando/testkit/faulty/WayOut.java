@@ -54,7 +54,8 @@ public final class WayOut {
     }
 
     private boolean areAllReady() {
-        return site.nodes().stream().allMatch(node -> HealthChecks.isReady(node) && HealthChecks.hasAllVoters(node, site));
+        return site.nodes().stream()
+                .allMatch(node -> HealthChecks.isReady(node) && HealthChecks.hasAllVoters(node, site));
     }
 
     /** Writes to each ledger, and then compares it on all members. */
@@ -73,7 +74,8 @@ public final class WayOut {
                 CompletableFuture.completedFuture(expected.error() == 0 || deployment.divergence.mayHavePrevailed());
         for (Node node : site.nodes()) {
             all = all.thenCombine(
-                    traffic.read(node, ledger, Consistency.LINEARIZABLE), (soFar, read) -> soFar && read.equals(expected));
+                    traffic.read(node, ledger, Consistency.LINEARIZABLE),
+                    (soFar, read) -> soFar && read.equals(expected));
         }
         return all;
     }
@@ -99,7 +101,11 @@ public final class WayOut {
 
     /** Members whose releases differ may not compare their results, so a divergence can last as long as an upgrade. */
     private void finishUpgrade() {
-        boolean areMixed = site.nodes().stream().map(node -> deployment.process(node).release).distinct().count() > 1;
+        boolean areMixed = site.nodes().stream()
+                        .map(node -> deployment.process(node).release)
+                        .distinct()
+                        .count()
+                > 1;
         if (areMixed) {
             site.nodes(node -> deployment.process(node).release != soundRelease)
                     .forEach(node -> procedures.deploy(node, soundRelease));
@@ -131,6 +137,7 @@ public final class WayOut {
 
     private static boolean isHaltedAlike(Node node, MachineStatus halt) {
         return HealthChecks.halts(node).stream()
-                .anyMatch(own -> own.haltedIndex() == halt.haltedIndex() && own.remedy().equals(halt.remedy()));
+                .anyMatch(own ->
+                        own.haltedIndex() == halt.haltedIndex() && own.remedy().equals(halt.remedy()));
     }
 }

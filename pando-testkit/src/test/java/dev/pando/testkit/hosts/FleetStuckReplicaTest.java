@@ -26,8 +26,8 @@ final class FleetStuckReplicaTest {
     private static final byte[] STALL = {1};
     private static final byte[] RECOVER = {0};
 
-    private final FleetScenario fleet =
-            new FleetScenario(3, 1, group -> Raft.options().segmentBytes(16 << 10).machine(TYPE, Store::new));
+    private final FleetScenario fleet = new FleetScenario(
+            3, 1, group -> Raft.options().segmentBytes(16 << 10).machine(TYPE, Store::new));
 
     /** A query starts or ends the stall, because a query reaches only one replica. */
     private static final class Store implements StateMachine<byte[], byte[]> {

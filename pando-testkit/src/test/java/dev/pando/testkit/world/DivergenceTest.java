@@ -245,7 +245,10 @@ final class DivergenceTest {
         String sides = "member " + id(0).brief() + " and member " + id(1).brief();
         assertThat(events(0))
                 .map(MemberEvent::detail)
-                .containsExactly(message(index, sides, "Unless a majority of the voters agrees, replace the members whose state is wrong."));
+                .containsExactly(message(
+                        index,
+                        sides,
+                        "Unless a majority of the voters agrees, replace the members whose state is wrong."));
         assertThat(events(1)).map(MemberEvent::about).containsExactly(Optional.of(id(0)));
     }
 

@@ -146,8 +146,10 @@ final class LeadershipTest {
         machine.start(MemberBootstrap.Intent.RESUME, List.of());
         machine.stallDiskFor(20_000_000_000L);
         cluster.runUntil(() -> term(machine) > term, 1_000, "the member campaigns");
-long firstCampaign = term(machine);
-cluster.runFor(20_000); cluster.await(SimulatedCluster.append(machine, "at last")); assertThat(term(machine)).isEqualTo(firstCampaign);
+        long firstCampaign = term(machine);
+        cluster.runFor(20_000);
+        cluster.await(SimulatedCluster.append(machine, "at last"));
+        assertThat(term(machine)).isEqualTo(firstCampaign);
     }
 
     @Test
