@@ -1,6 +1,7 @@
 package dev.pando.rocksdb;
 
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.RocksDB;
@@ -11,34 +12,55 @@ import org.rocksdb.WriteOptions;
 
 /** Writes batches without the write-ahead log. Thread-safe. */
 final class Writer {
+    private static final int POLLS_PER_SECOND = 500;
+
     private final RocksDB db;
     private final BooleanSupplier isClosed;
-    private final WriteOptions waiting;
+
     private final WriteOptions notWaiting;
 
     Writer(RocksDB db, Resources resources, BooleanSupplier isClosed) {
         this.db = db;
         this.isClosed = isClosed;
-        this.waiting = resources.add(new WriteOptions().setDisableWAL(true));
+
         this.notWaiting = resources.add(new WriteOptions().setDisableWAL(true).setNoSlowdown(true));
     }
 
-    /** Polls while RocksDB has stopped writes, because its own wait ignores interrupts and may never end. */
+    /**
+     * Polls while RocksDB delays or stops writes. Its own wait ignores interrupts, and never ends if a delay turns into
+     * a lasting stop.
+     */
     void write(WriteBatch batch) throws RocksDBException {
+        // RocksDB charges a rejected write against its rate too, so each wait is twice as long as the last.
+        long bytes = batch.getDataSize();
         while (true) {
             boolean isWritten = tryWrite(batch);
             if (isWritten) {
                 return;
             }
-            if (db.getLongProperty("rocksdb.is-write-stopped") == 0) {
-                db.write(waiting, batch); // only delayed
+            bytes = isStopped() ? batch.getDataSize() : Math.min(2 * bytes, Integer.MAX_VALUE);
+            awaitAllowance(bytes);
+        }
+    }
+
+    /** Waits for the time that these bytes take at the delayed rate, but only briefly if there is no such rate. */
+    private void awaitAllowance(long bytes) throws RocksDBException {
+        long remaining = bytes;
+        while (remaining > 0) {
+            if (Thread.currentThread().isInterrupted() || isClosed.getAsBoolean()) {
+                throw new CancellationException("A write was interrupted while RocksDB was stalling writes.");
+            }
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1) / POLLS_PER_SECOND);
+            long bytesPerSecond = db.getLongProperty("rocksdb.actual-delayed-write-rate");
+            if (bytesPerSecond == 0 || isStopped()) {
                 return;
             }
-            if (Thread.currentThread().isInterrupted() || isClosed.getAsBoolean()) {
-                throw new CancellationException("A write was interrupted while RocksDB had stopped all writes.");
-            }
-            LockSupport.parkNanos(5_000_000);
+            remaining -= Math.max(1, bytesPerSecond / POLLS_PER_SECOND);
         }
+    }
+
+    private boolean isStopped() throws RocksDBException {
+        return db.getLongProperty("rocksdb.is-write-stopped") != 0;
     }
 
     /** An empty write reports the error that has stopped the flushes, if RocksDB has not recovered from it. */

@@ -50,6 +50,38 @@ final class WriteStallTest {
     }
 
     @Test
+    void delayedWriteCompletesOrIsInterrupted() throws Exception {
+        RocksDB.loadLibrary();
+        try (SstFileManager space = new SstFileManager(Env.getDefault());
+                Scripted machine =
+                        new Scripted(dir.resolve("live"), (family, options) -> options.setSstFileManager(space)
+                                .setLevel0SlowdownWritesTrigger(4)
+                                .setDelayedWriteRate(32 << 10))) {
+            space.setMaxAllowedSpaceUsage(1 << 20);
+            space.setCompactionBufferSize(1 << 20);
+            for (int i = 0; i < 4; i++) {
+                machine.put("a", "" + i);
+                machine.checkpointTo(dir.resolve("copy" + i));
+            }
+            for (int i = 0; i < 4; i++) {
+                machine.put("b" + i, "x".repeat(2_000));
+                machine.endBatch();
+            }
+            assertThat(machine.contents()).hasSize(5);
+
+            Thread.currentThread().interrupt();
+            Throwable thrown = catchThrowable(() -> {
+                for (int i = 0; i < 4; i++) {
+                    machine.put("c", "x".repeat(200_000));
+                    machine.endBatch();
+                }
+            });
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(thrown).isInstanceOf(CancellationException.class);
+        }
+    }
+
+    @Test
     void clusterKeepsCommittingWhenTheLeadersDiskAllowsFlushesButNoCompaction() throws Exception {
         Files.createDirectory(dir.resolve("small"));
         assumeTrue(canMount(), "A small disk needs a mount namespace, which requires root and unshare.");
