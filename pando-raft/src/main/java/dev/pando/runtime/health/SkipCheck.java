@@ -99,13 +99,16 @@ public final class SkipCheck {
             waitStartNanos = now;
         }
         retriedNanos = now;
+        // Without a catalog, a rejection ends the sender's session, which leaves its other commands in doubt.
+        boolean mayWait = now - waitStartNanos < maxWaitNanos
+                || node.configuration().machines().isEmpty();
         Refusal result = null;
         for (FollowerStatus follower : node.core().followers()) {
             if (!node.isResponsive(follower.member())) {
                 continue;
             }
             EntryFate fate = health.awaitFate(follower.member(), machine, target, waitStartNanos);
-            if (fate == EntryFate.NOT_REACHED && now - waitStartNanos < maxWaitNanos) {
+            if (fate == EntryFate.NOT_REACHED && mayWait) {
                 result = UNDECIDED;
             } else if (fate != EntryFate.NOT_APPLIED) {
                 return rejection(remedy, "member " + follower.member().brief() + " " + describe(fate, target));

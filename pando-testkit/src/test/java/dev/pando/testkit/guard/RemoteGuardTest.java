@@ -21,9 +21,9 @@ final class RemoteGuardTest {
     void costOfAFollowersCommandsMatchesTheTable() {
         GuardTest.assertCosts(Route.FOLLOWER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
-                        1    3000.0    3000.0   13439.0    9096.0    1638.7   22215.0    7118.0   20682.0
-                       16     375.0     375.0    2460.2     881.0     949.5    2952.0    1064.5    4644.2
-                      256      33.4      33.4    1035.5     109.2     884.8     289.8      91.6    2774.2
+                        1    3000.0    3000.0   13422.6    9098.0    1638.9   22217.0    7118.0   21102.7
+                       16     375.0     375.0    2460.2     881.0     949.5    2952.0    1064.5    4707.7
+                      256      33.4      33.4    1035.5     109.2     884.8     289.8      91.6    2778.0
                 """);
     }
 
