@@ -19,7 +19,7 @@ final class MachineMutants {
             Mutant.of(
                     "s19-read-before-apply",
                     "A read is served once its index is committed, even if it is not applied locally.",
-                    RAFT.edit("runtime/statemachine/MachineReader", "waiters.await(index,", "waiters.await(0,")),
+                    RAFT.edit("runtime/statemachine/MachineReader", "(index, task, this", "(0, task, this")),
             Mutant.of(
                     "s19-read-does-not-ask-the-leader",
                     "A linearizable read is served from local state.",
