@@ -74,7 +74,7 @@ public interface Disk {
     File create(Path path) throws IOException;
 
     /**
-     * Creates a hard link. One of the two paths belongs to a state machine, which uses the file system directly.
+     * Creates a hard link. One of the two paths may belong to a state machine, which uses the file system directly.
      *
      * @return false (the default) if no link can be made, so that the caller must copy the file
      */

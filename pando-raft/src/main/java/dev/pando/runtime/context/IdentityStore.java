@@ -100,14 +100,24 @@ public final class IdentityStore {
 
     /**
      * Records a divergence, so that a restart does not end the halt. Runs {@code then} on the node's loop once the
-     * record is durable. If the disk is full, it runs {@code then} anyway, and retries every second.
+     * record is durable. If the disk cannot even take a marker, it logs an error, runs {@code then} anyway, and retries.
      */
     public void snapshotIsWrong(int machine, long index, Runnable then) {
         long highest = Math.max(index, wrongSnapshots().getOrDefault(machine, 0L));
         save(identity.withWrongSnapshot(machine, highest), then, full -> {
-            loops.node.schedule(1_000_000_000L, () -> snapshotIsWrong(machine, index, () -> {}));
+            log.log(
+                    Level.ERROR,
+                    null,
+                    "The disk is too full to record a divergence in {}. Free some space before you restart this"
+                            + " member, or replace it: a restart would end the halt.",
+                    directory.path());
+            saveLater();
             then.run();
         });
+    }
+
+    private void saveLater() {
+        loops.node.schedule(1_000_000_000L, () -> save(identity, () -> {}, full -> saveLater()));
     }
 
     /** Records that the log has a durable entry, provided that the member belongs to the configuration. */

@@ -41,7 +41,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,7 +149,8 @@ public final class DataDirectory implements AutoCloseable {
     public static Optional<Identity> identityIn(Disk disk, Path directory) throws StorageException {
         Path path = directory.resolve(IDENTITY);
         try {
-            return Optional.of(IdentityFile.decode(ChecksummedText.read(disk, path), path));
+            Identity saved = IdentityFile.decode(ChecksummedText.read(disk, path), path);
+            return Optional.of(DivergenceMarkers.addTo(saved, disk.list(directory)));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (StorageException e) {
@@ -210,7 +210,7 @@ public final class DataDirectory implements AutoCloseable {
             Identity identity = null;
             if (names.contains(IDENTITY)) {
                 byte[] text = ChecksummedText.read(disk, directory.resolve(IDENTITY));
-                identity = IdentityFile.decode(text, directory.resolve(IDENTITY));
+                identity = DivergenceMarkers.addTo(IdentityFile.decode(text, directory.resolve(IDENTITY)), names);
                 DirectoryContents.checkKindOfLog(directory, IdentityFile.hasCustomLog(text), custom != null);
             } else if (custom != null) {
                 custom.checkEmpty();
@@ -307,7 +307,7 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Durably and atomically saves an identity: after a crash, either the old or the new one is present.
      *
-     * <p>The exception is a {@linkplain Identity#isOver terminal} identity or a new divergence on a full disk. It
+     * <p>The exception is a {@linkplain Identity#isOver terminal} identity on a full disk. It
      * overwrites the old one in place, and a crash during that write can leave neither.
      *
      * @throws IllegalArgumentException if the identity belongs to another member
@@ -328,31 +328,26 @@ public final class DataDirectory implements AutoCloseable {
             }
             disk.rename(unfinished, directory.resolve(IDENTITY));
             disk.syncDirectory(directory);
+            DivergenceMarkers.clear(disk, directory);
         } catch (DiskFullException e) {
-            saveInPlace(newIdentity, e);
+            saveOnFullDisk(newIdentity, e);
         } catch (IOException e) {
             throw unusable(directory, e);
         }
         identity = newIdentity;
     }
 
-    /**
-     * Overwrites the identity in place. A full disk must not let a member forget a terminal state or a divergence, and a
-     * half-written identity also prevents a start.
-     */
-    private void saveInPlace(Identity newIdentity, DiskFullException full) throws IOException {
-        if (identity == null || !IdentityFile.mayOverwrite(identity, newIdentity)) {
-            throw new StorageFullException(directory, 1, full);
-        }
-        // Without the permission to rejoin, because the file cannot grow.
-        Identity shortest = newIdentity.mayRejoin() ? newIdentity.asRemoved(false) : newIdentity;
-        byte[] text = IdentityFile.encode(shortest, custom != null);
-        try (Disk.File file = disk.open(directory.resolve(IDENTITY))) {
-            file.write(ByteBuffer.wrap(text), 0);
-            file.truncate(text.length);
-            file.sync();
+    private void saveOnFullDisk(Identity newIdentity, DiskFullException full) throws IOException {
+        try {
+            if (identity == null) {
+                throw full;
+            }
+            boolean isSaved = FullDiskIdentity.save(disk, directory, identity, newIdentity, custom != null);
+            if (!isSaved) {
+                throw full;
+            }
         } catch (DiskFullException e) {
-            throw new StorageFullException(directory, text.length, e);
+            throw new StorageFullException(directory, 1, e);
         } catch (IOException e) {
             throw unusable(directory, e);
         }
@@ -489,9 +484,9 @@ public final class DataDirectory implements AutoCloseable {
         try {
             copy = unusedPathForCopy(suffix);
             // The identity comes last, so that no member starts in an unfinished copy.
-            List<String> names = Stream.of(GROUPS, CustomLogOpener.FOLDER, IDENTITY)
-                    .filter(disk.list(directory)::contains)
-                    .toList();
+            List<String> names = new ArrayList<>(DivergenceMarkers.names(disk, directory));
+            names.addAll(List.of(GROUPS, CustomLogOpener.FOLDER, IDENTITY));
+            names.retainAll(disk.list(directory));
             new FolderCopy(disk, copiesUnfinished).copy(directory, names, copy);
             return copy;
         } catch (StorageException e) {

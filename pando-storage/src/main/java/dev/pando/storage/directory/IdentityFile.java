@@ -4,7 +4,6 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.CorruptLogException;
-import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.ancestry.Ancestry;
@@ -49,14 +48,6 @@ final class IdentityFile {
     /** Returns whether an identity file, intact or not, is that of a member with a custom log store. */
     static boolean hasCustomLog(byte[] bytes) {
         return new String(bytes, StandardCharsets.UTF_8).startsWith(TITLE + CUSTOM_LOG_FORMAT + "\n");
-    }
-
-    /** Returns whether a change is too important to wait for disk space, and needs no further block. */
-    static boolean mayOverwrite(Identity saved, Identity next) {
-        boolean hasDiverged = !saved.wrongSnapshots()
-                .entrySet()
-                .containsAll(next.wrongSnapshots().entrySet());
-        return next.isOver() || (hasDiverged && encode(next, true).length <= Disk.BLOCK_BYTES);
     }
 
     static byte[] encode(Identity identity) {

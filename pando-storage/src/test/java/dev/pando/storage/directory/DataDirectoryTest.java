@@ -13,6 +13,7 @@ import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.testing.LogStoreContract;
+import dev.pando.storage.files.ChecksummedText;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -290,12 +291,21 @@ class DataDirectoryTest {
         Identity diverged = established.withWrongSnapshot(7, 100);
         try (DataDirectory directory = open()) {
             directory.save(established);
-            disk.setCapacity(disk.used() + 32); // the rest of the file's block
+            disk.setCapacity(disk.used());
             directory.save(diverged);
         }
         disk.crash(1);
         try (DataDirectory directory = open()) {
             assertThat(directory.identity()).contains(diverged);
+            assertThat(ChecksummedText.read(disk, directory.path().resolve("identity")))
+                    .isEqualTo(IdentityFile.encode(established));
+
+            disk.setCapacity(Long.MAX_VALUE);
+            assertThat(DataDirectory.identityIn(disk, directory.copyAside(".copy")))
+                    .contains(diverged);
+
+            directory.save(established); // as a recovery does
+            assertThat(DataDirectory.identityIn(disk, directory.path())).contains(established);
         }
     }
 

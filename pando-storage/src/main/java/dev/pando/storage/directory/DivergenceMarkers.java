@@ -1,0 +1,75 @@
+package dev.pando.storage.directory;
+
+import dev.pando.storage.Disk;
+import dev.pando.storage.DiskFullException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Records divergences while the disk has no space for a new identity file. A marker's name holds the whole record, so
+ * it needs no data block, and a crash cannot tear it. The caller must hold the directory's lock to change markers.
+ */
+final class DivergenceMarkers {
+    /** The member, the state machine and the index. */
+    private static final Pattern NAME = Pattern.compile("diverged\\.([^.]+)\\.([0-9a-f]{8})\\.([0-9a-f]{16})");
+
+    private DivergenceMarkers() {}
+
+    static List<String> names(Disk disk, Path directory) throws IOException {
+        return disk.list(directory).stream().filter(NAME.asMatchPredicate()).toList();
+    }
+
+    /** Returns an identity with the divergences that its member's markers record. */
+    static Identity addTo(Identity identity, List<String> names) {
+        Map<Integer, Long> wrong = new TreeMap<>(identity.wrongSnapshots());
+        for (String name : names) {
+            Matcher marker = NAME.matcher(name);
+            if (marker.matches() && marker.group(1).equals(identity.member().toString())) {
+                int machine = Integer.parseUnsignedInt(marker.group(2), 16);
+                wrong.merge(machine, Long.parseUnsignedLong(marker.group(3), 16), Math::max);
+            }
+        }
+        return identity.withWrongSnapshots(wrong);
+    }
+
+    /** Durably marks the divergences that the saved identity lacks, and returns that identity with them. */
+    static Identity write(Disk disk, Path directory, Identity saved, Identity next) throws IOException {
+        Identity marked = saved;
+        for (Map.Entry<Integer, Long> wrong : next.wrongSnapshots().entrySet()) {
+            if (wrong.getValue() > saved.wrongSnapshots().getOrDefault(wrong.getKey(), -1L)) {
+                String name = "diverged.%s.%08x.%016x".formatted(next.member(), wrong.getKey(), wrong.getValue());
+                create(disk, directory.resolve(name));
+                disk.syncDirectory(directory);
+                marked = marked.withWrongSnapshot(wrong.getKey(), wrong.getValue());
+            }
+        }
+        return marked;
+    }
+
+    private static void create(Disk disk, Path marker) throws IOException {
+        if (disk.exists(marker)) {
+            return;
+        }
+        try (Disk.File file = disk.create(marker)) {
+            file.sync();
+        } catch (DiskFullException e) { // a hard link needs no inode either
+            boolean isLinked = disk.link(marker.resolveSibling(DirectoryContents.IDENTITY), marker);
+            if (!isLinked) {
+                throw e;
+            }
+        }
+    }
+
+    /** Deletes the markers, once a new identity file is durable. */
+    static void clear(Disk disk, Path directory) throws IOException {
+        for (String name : names(disk, directory)) {
+            disk.delete(directory.resolve(name));
+            disk.syncDirectory(directory);
+        }
+    }
+}
