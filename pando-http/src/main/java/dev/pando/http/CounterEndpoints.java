@@ -26,8 +26,8 @@ final class CounterEndpoints {
                 RequestFields.post("/counters/{name}/compare-and-set", this::compareAndSet, "expected", "value"));
     }
 
-    private CompletableFuture<ObjectNode> read(String name, ReplicatedCounter counter, Consistency consistency) {
-        return service.within(counter.getAsync(consistency)).thenApply(value -> json(name, value));
+    private CompletableFuture<ObjectNode> read(Exchange exchange, String name, ReplicatedCounter counter, Consistency consistency) {
+        return service.read(exchange, counter.getAsync(consistency)).thenApply(value -> json(name, value));
     }
 
     private void add(Exchange exchange, RequestFields fields) {

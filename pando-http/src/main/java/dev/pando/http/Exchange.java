@@ -50,6 +50,7 @@ final class Exchange {
     private final LongSupplier nanoTime;
     private final String parameter;
     private final Fields query;
+    private final DisconnectProbe probe;
 
     /**
      * @param executor the server's executor, which runs continuations of futures
@@ -73,6 +74,12 @@ final class Exchange {
         this.nanoTime = nanoTime;
         this.parameter = parameter;
         this.query = query;
+        this.probe = new DisconnectProbe(request);
+    }
+
+    /** See {@link DisconnectProbe#isDisconnected}. */
+    boolean isDisconnected() {
+        return probe.isDisconnected();
     }
 
     Request request() {
@@ -303,6 +310,7 @@ final class Exchange {
     }
 
     private void send(int status, String contentType, byte[] body) {
+        probe.stop(response);
         response.setStatus(status);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, contentType);
         response.getHeaders().put(HttpHeader.CONTENT_LENGTH, body.length);
@@ -315,6 +323,7 @@ final class Exchange {
 
     /** Responds without a body. */
     void respond(int status) {
+        probe.stop(response);
         response.setStatus(status);
         callback.succeeded();
     }
@@ -330,6 +339,7 @@ final class Exchange {
     }
 
     void fail(Throwable failure) {
+        probe.stop(response);
         if (response.isCommitted() || failure instanceof IOException) {
             callback.failed(failure); // the client is gone, or the response has already started
             return;
@@ -357,6 +367,7 @@ final class Exchange {
 
     /** Creates a streaming response that sends whatever the source produces. */
     StreamingResponse stream(Format format, StreamingResponse.Source source, MemberStreams followers) {
+        probe.stop(response);
         response.setStatus(200);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, format.contentType());
         return new StreamingResponse(this, response, callback, format, source, followers);

@@ -59,7 +59,7 @@ final class LockEndpoints {
 
     private CompletableFuture<List<LockStatus>> page(
             Exchange exchange, String prefix, @Nullable String after, int limit) {
-        return service.within(locks().listAsync(prefix, after, limit, KeyRequests.consistency(exchange)));
+        return service.read(exchange, locks().listAsync(prefix, after, limit, KeyRequests.consistency(exchange)));
     }
 
     private void list(Exchange exchange) {

@@ -67,7 +67,7 @@ final class MapEndpoints {
         ReplicatedMap map = map();
         if (exchange.wantsEvents()) {
             // A read first, so that a watch of a map that cannot be read fails instead of staying silent.
-            exchange.then(service.within(map.sizeAsync(Consistency.LOCAL)), size -> watchPrefix(exchange));
+            exchange.then(service.read(exchange, map.sizeAsync(Consistency.LOCAL)), size -> watchPrefix(exchange));
             return;
         }
         if (exchange.query("prefix").isPresent()) {
@@ -76,7 +76,7 @@ final class MapEndpoints {
         }
         String name = served().name();
         exchange.then(
-                service.within(map.sizeAsync(Consistency.LINEARIZABLE)),
+                service.read(exchange, map.sizeAsync(Consistency.LINEARIZABLE)),
                 size -> exchange.respond(Json.object().put("name", name).put("size", size)));
     }
 
@@ -105,10 +105,10 @@ final class MapEndpoints {
         String key = exchange.parameter();
         if (exchange.wantsEvents()) {
             // A linearizable read first, so that the watch starts no earlier than the last acknowledged write.
-            exchange.then(service.within(map.getAsync(key, Consistency.LINEARIZABLE)), now -> watchKey(exchange, key));
+            exchange.then(service.read(exchange, map.getAsync(key, Consistency.LINEARIZABLE)), now -> watchKey(exchange, key));
             return;
         }
-        KeyRequests.get(exchange, consistency -> service.within(map.getAsync(key, consistency)));
+        KeyRequests.get(exchange, consistency -> service.read(exchange, map.getAsync(key, consistency)));
     }
 
     /** Responds with a page of keys. The map limits the page's size in bytes. */
@@ -118,7 +118,7 @@ final class MapEndpoints {
                         exchange.pageLimit(),
                         exchange.query("after").orElse(""),
                         KeyRequests.consistency(exchange));
-        exchange.then(service.within(listed), page -> {
+        exchange.then(service.read(exchange, listed), page -> {
             ObjectNode json = Json.object();
             ArrayNode entries = json.putArray("entries");
             page.entries().forEach((key, value) -> entries.add(MapChanges.json(key, Optional.of(value))));

@@ -23,7 +23,7 @@ final class NamedRecipes<T> {
     /** Reads a recipe's state as JSON. */
     @FunctionalInterface
     interface Reader<T> {
-        CompletableFuture<ObjectNode> read(String name, T recipe, Consistency consistency);
+        CompletableFuture<ObjectNode> read(Exchange exchange, String name, T recipe, Consistency consistency);
     }
 
     /** @throws IllegalArgumentException if a name is not registered */
@@ -64,7 +64,7 @@ final class NamedRecipes<T> {
 
     void get(Exchange exchange, Reader<T> reader) {
         exchange.then(
-                reader.read(exchange.parameter(), of(exchange), KeyRequests.consistency(exchange)), exchange::respond);
+                reader.read(exchange, exchange.parameter(), of(exchange), KeyRequests.consistency(exchange)), exchange::respond);
     }
 
     /** Responds with all recipes. One that is halted, pending or retired is reported apart, and does not hide the others. */
@@ -72,7 +72,7 @@ final class NamedRecipes<T> {
         Consistency consistency = KeyRequests.consistency(exchange);
         List<CompletableFuture<ObjectNode>> reads = new ArrayList<>();
         handles.forEach((name, handle) ->
-                reads.add(reader.read(name, handle, consistency).exceptionally(failure -> unavailable(name, failure))));
+                reads.add(reader.read(exchange, name, handle, consistency).exceptionally(failure -> unavailable(name, failure))));
         exchange.then(CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new)), done -> {
             ObjectNode json = Json.object();
             ArrayNode available = json.putArray(noun + "s");

@@ -39,8 +39,8 @@ final class QueueEndpoints {
                 RequestFields.post(QUEUE + "/discard", onDeadLetter(ReplicatedQueue::discardAsync), "id"));
     }
 
-    private CompletableFuture<ObjectNode> status(String name, ReplicatedQueue queue, Consistency consistency) {
-        return service.within(queue.statusAsync(consistency))
+    private CompletableFuture<ObjectNode> status(Exchange exchange, String name, ReplicatedQueue queue, Consistency consistency) {
+        return service.read(exchange, queue.statusAsync(consistency))
                 .thenApply(status -> Json.object().put("name", name).setAll(Json.known(status)));
     }
 
@@ -110,8 +110,8 @@ final class QueueEndpoints {
         Pages.respond(
                 exchange,
                 "items",
-                service.within(queue.deadLettersAsync(after, exchange.pageLimit())),
-                last -> service.within(queue.deadLettersAsync(last.id(), 1)),
+                service.read(exchange, queue.deadLettersAsync(after, exchange.pageLimit())),
+                last -> service.read(exchange, queue.deadLettersAsync(last.id(), 1)),
                 QueueEndpoints::json);
     }
 

@@ -19,7 +19,7 @@ final class QuotaEndpoints {
     }
 
     void get(Exchange exchange) {
-        respond(exchange, service.within(quota.get().usageAsync(KeyRequests.consistency(exchange))));
+        respond(exchange, service.read(exchange, quota.get().usageAsync(KeyRequests.consistency(exchange))));
     }
 
     void set(Exchange exchange) {

@@ -42,7 +42,7 @@ final class Router extends Handler.Abstract.NonBlocking {
         ClientEndPoint client = ClientEndPoint.of(request);
         connections.requestReceived(client);
         Request.addCompletionListener(request, failure -> connections.responseSent(client));
-        Exchange plain = exchange(request, response, callback, "", new Fields());
+        Exchange exchange = exchange(request, response, callback, "", new Fields());
         try {
             guard.checkOrigin(request);
             String path = Objects.requireNonNullElse(request.getHttpURI().getPath(), "/");
@@ -55,15 +55,15 @@ final class Router extends Handler.Abstract.NonBlocking {
                 authorize(request, response, route.path());
             }
             guard.checkContentType(request, route);
-            Exchange exchange = exchange(request, response, callback, route);
+            exchange = exchange(request, response, callback, route);
             if (!exchange.isRead()) {
                 checkWrite(exchange, route);
             }
             route.endpoint().handle(exchange);
         } catch (ProblemException e) {
-            reject(plain, e);
+            reject(exchange, e);
         } catch (RuntimeException e) {
-            plain.reject(e);
+            exchange.reject(e);
         }
         return true;
     }

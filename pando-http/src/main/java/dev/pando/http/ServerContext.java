@@ -37,6 +37,11 @@ record ServerContext(
         return limits.within(future);
     }
 
+    /** See {@link RequestTimeouts#read}. */
+    <T> CompletableFuture<T> read(Exchange exchange, CompletableFuture<T> future) {
+        return limits.read(exchange, future);
+    }
+
     /** Returns the timeout for calls to the member. */
     long timeoutMs() {
         return limits.timeoutMs();

@@ -1,6 +1,9 @@
 package dev.pando.http;
 
+import dev.pando.Consistency;
+import dev.pando.PandoClient;
 import dev.pando.recipes.MapUpdate;
+import dev.pando.recipes.MapValue;
 import dev.pando.recipes.MapWrite;
 import dev.pando.recipes.ReplicatedMap;
 import java.util.List;
@@ -35,9 +38,12 @@ final class ShardEndpoints {
         withShard(
                 exchange,
                 shard -> KeyRequests.get(
-                        exchange,
-                        consistency -> shard.call(client ->
-                                ReplicatedMap.of(client, served().map()).getAsync(exchange.parameter(), consistency))));
+                        exchange, consistency -> shard.call(client -> read(exchange, client, consistency))));
+    }
+
+    private CompletableFuture<Optional<MapValue>> read(Exchange exchange, PandoClient client, Consistency consistency) {
+        ReplicatedMap map = ReplicatedMap.of(client, served().map());
+        return resources.limits().read(exchange, map.getAsync(exchange.parameter(), consistency));
     }
 
     private void put(Exchange exchange) {

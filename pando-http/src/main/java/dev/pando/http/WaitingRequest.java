@@ -1,27 +1,20 @@
 package dev.pando.http;
 
-import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
-import org.eclipse.jetty.util.BufferUtil;
 
 /**
  * A request that waits for a lock or an item, without a thread. It counts as a stream, so waiters cannot crowd out the
  * requests that renew and release.
  *
- * <p>Jetty does not read from a connection while its request is being handled, and so does not notice a disconnect. This
- * class reads instead: once a second, and before it passes on what the wait obtained.
+ * <p>It checks for a disconnect once a second, and before it passes on what the wait obtained.
  */
 final class WaitingRequest<T> implements LongRequest {
-    private static final int PROBE_BYTES = 256;
-
     private final Exchange exchange;
 
-    /** Completed under this object's lock, because Jetty resumes reading after the response. */
     private final CompletableFuture<Optional<T>> result = new CompletableFuture<>();
 
     private WaitingRequest(Exchange exchange) {
@@ -80,22 +73,8 @@ final class WaitingRequest<T> implements LongRequest {
     }
 
     private synchronized void endIfDisconnected() {
-        if (!result.isDone() && !isConnected()) {
+        if (!result.isDone() && exchange.isDisconnected()) {
             fail(new ProblemException(Problem.NOT_DONE, "The client closed its connection, which ended the wait."));
-        }
-    }
-
-    private boolean isConnected() {
-        EndPoint client = request().getConnectionMetaData().getConnection().getEndPoint();
-        try {
-            int bytes = client.fill(BufferUtil.allocate(PROBE_BYTES));
-            if (bytes > 0) {
-                exchange.header(
-                        "Connection", "close"); // a pipelined request was consumed, so the client must resend it
-            }
-            return bytes >= 0;
-        } catch (IOException e) {
-            return false;
         }
     }
 
