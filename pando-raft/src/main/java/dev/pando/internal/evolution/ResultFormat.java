@@ -42,11 +42,15 @@ public record ResultFormat(long id, Kind kind, boolean isClosed) {
         }
     }
 
-    private record JsonSource(Class<?> type, Kind kind, boolean hasDefaultMapper) {}
+    private record JsonSource(Class<?> type, Kind kind, boolean hasDefaultMapper, int settings) {}
 
-    /** Records what one of Pando's JSON codecs encodes. */
-    public static void registerJson(Codec<?> codec, Class<?> type, Kind kind, boolean hasDefaultMapper) {
-        JSON_CODECS.put(codec, new JsonSource(type, kind, hasDefaultMapper));
+    /**
+     * Records what one of Pando's JSON codecs encodes.
+     *
+     * @param settings describes the generic type, and the mapper unless it is the default, alike in every process
+     */
+    public static void registerJson(Codec<?> codec, Class<?> type, Kind kind, boolean hasDefaultMapper, String settings) {
+        JSON_CODECS.put(codec, new JsonSource(type, kind, hasDefaultMapper, settings.hashCode()));
     }
 
     /** Records that a codec passes its calls on to a registered one. */
@@ -64,6 +68,7 @@ public record ResultFormat(long id, Kind kind, boolean isClosed) {
         if (json != null) {
             TypeFingerprint result = TypeFingerprint.of(json.type());
             long id = Checksums.extend(result.value(), json.hasDefaultMapper() ? 0 : json.kind().code);
+            id = Checksums.extend(id, json.settings());
             return new ResultFormat(id + type.version(), json.kind(), json.hasDefaultMapper() && result.isClosed());
         }
         if (overridesChecksum(codec)) {

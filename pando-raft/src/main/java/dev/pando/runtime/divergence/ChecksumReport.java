@@ -18,16 +18,22 @@ import java.util.regex.Pattern;
  * frame type, this also works between new members whose protocol level is capped.
  *
  * @param format the id of the sender's result format
- * @param lastFields the JSON fields of the last checkpoint's result; may be empty
+ * @param fields the JSON fields of some checkpoints' results, by index
  */
-record ChecksumReport(long format, List<Checkpoint> checkpoints, Map<Long, Long> lastFields) {
+record ChecksumReport(long format, CodeId code, List<Checkpoint> checkpoints, Map<Long, Map<Long, Long>> fields) {
     /** The name, the format, and the number of checkpoints if they have details. */
     private static final Pattern WITH_SUFFIX = Pattern.compile("(?s)(.*)\\x00([0-9a-f]{16})([0-9a-f]{2})");
 
     /** A checkpoint with details, which are its JSON digests and rejections, takes four rows of the packet. */
     private static final int ROWS = 4;
 
-    private static final int MAX_WITH_DETAILS = (Packet.Checksums.MAX_CHECKPOINTS - JsonStructure.MAX_FIELDS) / ROWS;
+    /** The index of the row that holds the {@link CodeId}. No command has it. */
+    private static final long CODE_ROW = 0;
+
+    /** The rows for the code, and for the fields of the samples and the last result. */
+    private static final int MAX_FURTHER_ROWS = 1 + (FieldSamples.SENT + 1) * JsonStructure.MAX_FIELDS;
+
+    private static final int MAX_WITH_DETAILS = (Packet.Checksums.MAX_CHECKPOINTS - MAX_FURTHER_ROWS) / ROWS;
 
     /** The report must have a checkpoint. */
     Packet.Checksums toPacket(String machine, long instance, boolean isFromStart) {
@@ -35,7 +41,8 @@ record ChecksumReport(long format, List<Checkpoint> checkpoints, Map<Long, Long>
         Checkpoint last = sent.get(sent.size() - 1);
         boolean hasDetails = last.sum().hasJson() || (format != 0 && last.rejections() != 0);
         if (hasDetails && sent.size() > MAX_WITH_DETAILS) { // the sums on both sides of the gap still cover it
-            sent.subList(1, 1 + sent.size() - MAX_WITH_DETAILS).clear();
+            int excess = sent.size() - MAX_WITH_DETAILS + FieldSamples.SENT;
+            sent.subList(1, 1 + excess).removeIf(each -> !fields.containsKey(each.index()));
         }
         List<Packet.Checkpoint> rows = new ArrayList<>();
         for (Checkpoint each : sent) {
@@ -49,7 +56,11 @@ record ChecksumReport(long format, List<Checkpoint> checkpoints, Map<Long, Long>
                 rows.add(new Packet.Checkpoint(each.index(), 0, each.rejections()));
             }
         }
-        lastFields.forEach((path, value) -> rows.add(new Packet.Checkpoint(last.index(), path, value)));
+        fields.forEach((index, values) ->
+                values.forEach((path, value) -> rows.add(new Packet.Checkpoint(index, path, value))));
+        if (!code.equals(CodeId.UNKNOWN)) {
+            rows.add(new Packet.Checkpoint(CODE_ROW, code.build(), code.settings()));
+        }
         String name = machine;
         if (hasDetails || format != 0) {
             byte count = (byte) (hasDetails ? sent.size() : 0);
@@ -80,7 +91,7 @@ record ChecksumReport(long format, List<Checkpoint> checkpoints, Map<Long, Long>
         List<Checkpoint> checkpoints = rows.stream()
                 .map(row -> new Checkpoint(row.index(), new Digest(row.result(), 0, 0), new Digest(row.sum(), 0, 0), 0))
                 .toList();
-        return new ChecksumReport(format, checkpoints, Map.of());
+        return new ChecksumReport(format, CodeId.UNKNOWN, checkpoints, Map.of());
     }
 
     private static ChecksumReport withDetails(long format, List<Packet.Checkpoint> rows, int count) {
@@ -96,8 +107,15 @@ record ChecksumReport(long format, List<Checkpoint> checkpoints, Map<Long, Long>
                     new Digest(checksum.sum(), shape.sum(), outline.sum()),
                     rejections.sum()));
         }
-        Map<Long, Long> fields = new TreeMap<>();
-        rows.subList(ROWS * count, rows.size()).forEach(row -> fields.put(row.result(), row.sum()));
-        return new ChecksumReport(format, checkpoints, fields);
+        CodeId code = CodeId.UNKNOWN;
+        Map<Long, Map<Long, Long>> fields = new TreeMap<>();
+        for (Packet.Checkpoint row : rows.subList(ROWS * count, rows.size())) {
+            if (row.index() == CODE_ROW) {
+                code = new CodeId(row.result(), row.sum());
+            } else {
+                fields.computeIfAbsent(row.index(), index -> new TreeMap<>()).put(row.result(), row.sum());
+            }
+        }
+        return new ChecksumReport(format, code, checkpoints, fields);
     }
 }

@@ -307,8 +307,8 @@ public final class DivergenceDetector {
             node.log()
                     .warn(
                             "Member {} encodes results of state machine {} differently, so they are compared only in part."
-                                    + " That is expected during an upgrade. If both members run the same release, their"
-                                    + " states may have diverged.",
+                                    + " That is expected during an upgrade, and ends when both run the same build with"
+                                    + " the same settings. If they already do, their states may have diverged.",
                             member.brief(),
                             machine.own().machine());
         }

@@ -5,7 +5,9 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +28,13 @@ final class PeerComparison {
 
     private long receivedIndex;
     private long peerFormat;
+    private CodeId peerCode = CodeId.UNKNOWN;
 
-    /** The JSON fields of the peer's result at {@link #receivedIndex}, until it has been compared. */
-    private Map<Long, Long> lastFields = Map.of();
+    /** The JSON fields of some pending results, by index. */
+    private final NavigableMap<Long, Map<Long, Long>> pendingFields = new TreeMap<>();
+
+    /** Whether the instances have had an equal result that {@linkplain Evidence#showsEncoding shows its encoding}. */
+    private boolean hadEqualResult;
 
     private boolean hasOtherEncoding;
 
@@ -57,6 +63,9 @@ final class PeerComparison {
     /** The latest differences in single results. */
     private final Set<Long> resultDifferences = new LinkedHashSet<>();
 
+    /** The latest differences in shared fields, which are equal for peers that agree but have other encodings. */
+    private final Set<Long> fieldDifferences = new LinkedHashSet<>();
+
     /** Whether both members' sums of rejections were known at {@link #comparedIndex}. */
     private boolean areRejectionsKnown;
 
@@ -82,10 +91,14 @@ final class PeerComparison {
 
     void receive(ChecksumReport report) {
         peerFormat = report.format();
+        peerCode = report.code();
+        pendingFields.putAll(report.fields());
+        while (pendingFields.size() > 2 * FieldSamples.KEPT) { // a member that lags reaches the oldest ones first
+            pendingFields.pollLastEntry();
+        }
         for (Checkpoint checkpoint : report.checkpoints()) {
             if (checkpoint.index() > receivedIndex) { // the peer repeats itself after it has reconnected
                 receivedIndex = checkpoint.index();
-                lastFields = report.lastFields();
                 pending.add(checkpoint);
             }
         }
@@ -105,15 +118,14 @@ final class PeerComparison {
             first = first == null ? found : first;
         }
         pending.subList(0, count).clear();
-        if (pending.isEmpty()) {
-            lastFields = Map.of();
-        }
+        pendingFields.headMap(own.lastIndex(), true).clear();
         return first;
     }
 
     private @Nullable Mismatch compare(ResultChecksums own, Checkpoint ours, Checkpoint theirs) {
         long index = ours.index();
-        Evidence evidence = new Evidence(own.format(), peerFormat, theirs.sum().hasJson());
+        boolean isSameCode = own.codeId().isSameAs(peerCode, hadEqualResult);
+        Evidence evidence = new Evidence(own.format(), peerFormat, theirs.sum().hasJson(), isSameCode);
         Mismatch inGap = null;
         if (comparedIndex == 0) {
             firstIndex = index;
@@ -167,16 +179,18 @@ final class PeerComparison {
         long index = ours.index();
         long difference = theirs.result().checksum() - ours.result().checksum();
         if (difference == 0) {
+            hadEqualResult |= !hasOtherEncoding && evidence.showsEncoding(ours.result());
             return null;
         }
         agreedFromIndex = index + 1;
-        boolean isLastOnBoth = index == own.lastIndex() && index == receivedIndex;
         boolean isProven = ours.isRejection()
                 || theirs.isRejection()
-                || evidence.provesDivergence(ours.result(), theirs.result())
-                || (isLastOnBoth && Evidence.contradict(own.lastFields(), lastFields));
-        if (!isProven) {
-            hasOtherEncoding = true;
+                || evidence.provesDivergence(ours.result(), theirs.result());
+        hasOtherEncoding |= !isProven;
+        long inFields = Evidence.contradiction(own.fieldsAt(index), pendingFields.getOrDefault(index, Map.of()));
+        if (inFields != 0) {
+            remember(fieldDifferences, ResultChecksums.withIndex(index, inFields));
+        } else if (!isProven) {
             return null;
         }
         remember(resultDifferences, difference);
@@ -224,14 +238,15 @@ final class PeerComparison {
      * totals cannot match, because with random results each member would soon be outvoted on one.
      *
      * <p>With another encoding, a total also depends on which checkpoints the peer happened to send. The rejections
-     * do not.
+     * and the shared fields do not.
      */
     boolean sidesWith(PeerComparison other) {
         if (firstMismatch == null || other.firstMismatch == null) {
             return false;
         }
-        if ((hasOtherEncoding || other.hasOtherEncoding)
-                && !Collections.disjoint(rejectionDifferences, other.rejectionDifferences)) {
+        boolean shareADetail = !Collections.disjoint(rejectionDifferences, other.rejectionDifferences)
+                || !Collections.disjoint(fieldDifferences, other.fieldDifferences);
+        if ((hasOtherEncoding || other.hasOtherEncoding) && shareADetail) {
             return true;
         }
         boolean haveSameOrigin =

@@ -1,10 +1,13 @@
 package dev.pando.runtime.divergence;
 
+import dev.pando.MachineType;
 import dev.pando.internal.evolution.JsonStructure;
+import dev.pando.internal.evolution.MachineCode;
 import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.internal.format.Checksums;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +50,8 @@ public final class ResultChecksums {
 
     private final String machine;
     private final ResultFormat format;
+    private final @Nullable MachineCode code;
+    private final FieldSamples samples = new FieldSamples();
     private final CheckpointRing[] levels = new CheckpointRing[LEVELS];
 
     private @Nullable Checkpoint first;
@@ -63,7 +68,21 @@ public final class ResultChecksums {
 
     private boolean isWrong;
 
-    public ResultChecksums(String machine, ResultFormat format) {
+    /** @param instance the state machine, as its factory has returned it */
+    public static ResultChecksums of(MachineType<?, ?> type, Object instance) {
+        ResultFormat format = ResultFormat.of(type);
+        MachineCode code = format.isClosed() ? null : new MachineCode(instance, type.results());
+        return new ResultChecksums(type.name(), format, code);
+    }
+
+    /** Returns empty checksums for the same instance. */
+    public ResultChecksums restarted() {
+        return new ResultChecksums(machine, format, code);
+    }
+
+    /** @param code null if only the format identifies the encoding */
+    ResultChecksums(String machine, ResultFormat format, @Nullable MachineCode code) {
+        this.code = code;
         this.format = format;
         this.machine = machine;
         for (int level = 0; level < LEVELS; level++) {
@@ -72,13 +91,16 @@ public final class ResultChecksums {
     }
 
     /** Adds the next command's result. Unless that is JSON, this allocates nothing once the rings have grown. */
-    public void add(long index, long checksum, byte[] encoded) {
+    public void add(long index, long timeMs, long checksum, byte[] encoded) {
         JsonStructure json = JsonStructure.of(encoded, format);
         if (json == null) {
             add(index, checksum);
         } else {
             add(index, checksum, json.shape(), json.outline());
             lastJson = encoded.length <= MAX_KEPT_BYTES ? encoded : null;
+            if (samples.isDue(index, timeMs)) {
+                samples.add(Objects.requireNonNull(find(index)), timeMs, JsonStructure.fieldsOf(encoded, format));
+            }
         }
     }
 
@@ -124,19 +146,32 @@ public final class ResultChecksums {
         return format;
     }
 
-    /** Returns the JSON fields of the last command's result; empty if they are unknown. */
-    Map<Long, Long> lastFields() {
-        return lastJson == null ? Map.of() : JsonStructure.fieldsOf(lastJson, format);
+    /** Only JSON results need the code's id, so other applications never pay for reading the class path. */
+    CodeId codeId() {
+        return code == null || outlineSum == 0 ? CodeId.UNKNOWN : new CodeId(code.build(), code.settings());
+    }
+
+    /** Returns the JSON fields of a command's result; empty if they are unknown. */
+    Map<Long, Long> fieldsAt(long index) {
+        FieldSamples.Sample sample = samples.find(index);
+        if (sample != null) {
+            return sample.fields();
+        }
+        return index != lastIndex || lastJson == null ? Map.of() : JsonStructure.fieldsOf(lastJson, format);
     }
 
     /** Returns what to send to a member that has been sent the checkpoints up to an index. */
     ChecksumReport reportAfter(long index) {
-        return new ChecksumReport(format.id(), after(index), lastFields());
+        Map<Long, Map<Long, Long>> fields = new TreeMap<>();
+        samples.after(index).forEach(sample -> fields.put(sample.checkpoint.index(), sample.fields()));
+        fields.put(lastIndex, fieldsAt(lastIndex));
+        return new ChecksumReport(format.id(), codeId(), after(index), fields);
     }
 
     /** Forgets the recent commands other than those that members at the same index send. The windows cover them. */
     void trim() {
         levels[0].keepNewest(SENT_COMMANDS);
+        samples.keepNewest(1);
     }
 
     /** Keeps fewer recent commands, to save memory. A mismatch is then more often reported as a range of indexes. */
@@ -170,7 +205,8 @@ public final class ResultChecksums {
         for (int level = 0; level < LEVELS && found == null; level++) {
             found = levels[level].find(index);
         }
-        return found;
+        FieldSamples.Sample sample = samples.find(index);
+        return sample == null ? found : sample.checkpoint;
     }
 
     /** Returns the checkpoints to send to a member that has been sent those up to an index, in index order. */
@@ -182,6 +218,7 @@ public final class ResultChecksums {
         for (int level = 0; level < LEVELS; level++) {
             levels[level].copyNewest(index, level == 0 ? SENT_COMMANDS : SENT_WINDOWS, selected);
         }
+        samples.after(index).forEach(sample -> selected.put(sample.checkpoint.index(), sample.checkpoint));
         return List.copyOf(selected.values());
     }
 }

@@ -19,7 +19,6 @@ import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.evolution.CatalogHistory;
-import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.divergence.ResultChecksums;
 import dev.pando.storage.snapshot.LocalFiles;
@@ -81,7 +80,7 @@ final class HostedMachine<C, R> {
         this.machine = machine;
         this.record = InstanceRecord.of(machine);
         this.needsReset = record.isUsed();
-        this.checksums = new ResultChecksums(type.name(), ResultFormat.of(type));
+        this.checksums = ResultChecksums.of(type, machine);
     }
 
     /** @param context null unless the state machine is registered with a directory */
@@ -296,7 +295,7 @@ final class HostedMachine<C, R> {
             if (outcome.value() == null) {
                 checksums.add(index, ResultChecksums.REJECTED);
             } else {
-                checksums.add(index, codec.resultChecksum(content), content);
+                checksums.add(index, context.timeMs(), codec.resultChecksum(content), content);
             }
             return outcome.encodeWith(content);
         } catch (Throwable thrown) {
@@ -311,7 +310,7 @@ final class HostedMachine<C, R> {
     }
 
     void restartChecksums() {
-        checksums = new ResultChecksums(type.name(), checksums.format());
+        checksums = checksums.restarted();
     }
 
     /** Applies a timer entry. Any exception comes from the state machine. */

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two instances are compared correctly wherever they start and however far one lags. */
 final class PeerComparisonTest {
-    private final ResultChecksums own = new ResultChecksums("m", ResultFormat.STABLE);
-    private final ResultChecksums peer = new ResultChecksums("m", ResultFormat.STABLE);
+    private final ResultChecksums own = new ResultChecksums("m", ResultFormat.STABLE, null);
+    private final ResultChecksums peer = new ResultChecksums("m", ResultFormat.STABLE, null);
     private final PeerComparison comparison = new PeerComparison(1);
     private final List<Mismatch> found = new ArrayList<>();
     private long sentIndex;
@@ -32,7 +32,7 @@ final class PeerComparisonTest {
         List<Checkpoint> checkpoints = peer.after(sentIndex);
         assertThat(checkpoints).hasSizeLessThanOrEqualTo(Packet.Checksums.MAX_CHECKPOINTS);
         sentIndex = peer.lastIndex();
-        comparison.receive(new ChecksumReport(0, checkpoints, Map.of()));
+        comparison.receive(new ChecksumReport(0, CodeId.UNKNOWN, checkpoints, Map.of()));
         Mismatch mismatch = comparison.compare(own);
         if (mismatch != null) {
             found.add(mismatch);
@@ -97,7 +97,7 @@ final class PeerComparisonTest {
     }
 
     private PeerComparison compareWithOwn(long from, long to, long wrongIndex) {
-        ResultChecksums other = new ResultChecksums("m", ResultFormat.STABLE);
+        ResultChecksums other = new ResultChecksums("m", ResultFormat.STABLE, null);
         apply(other, from, to, wrongIndex);
         PeerComparison result = new PeerComparison(1);
         result.receive(other.reportAfter(0));

@@ -9,8 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ResultChecksumsTest {
-    private final ResultChecksums trimmed = new ResultChecksums("m", ResultFormat.STABLE);
-    private final ResultChecksums whole = new ResultChecksums("m", ResultFormat.STABLE);
+    private final ResultChecksums trimmed = new ResultChecksums("m", ResultFormat.STABLE, null);
+    private final ResultChecksums whole = new ResultChecksums("m", ResultFormat.STABLE, null);
 
     private void add(int count) {
         for (int i = 0; i < count; i++) {

@@ -48,13 +48,13 @@ final class ResultEncodingsTest {
     /** Returns an instance with a result at index 100, which is a checkpoint only if it is the last index. */
     private static ResultChecksums instance(Codec<?> codec, int version, String result, int lastIndex) {
         MachineType<?, ?> type = new MachineType<>("m", Codec.longs(), codec).withVersion(version);
-        ResultChecksums checksums = new ResultChecksums("m", ResultFormat.of(type));
+        ResultChecksums checksums = new ResultChecksums("m", ResultFormat.of(type), null);
         byte[] encoded = result.replace('\'', '"').getBytes(UTF_8);
         for (int index = 1; index <= lastIndex; index++) {
             if (index != 100 || result.equals(REJECTED)) {
                 checksums.add(index, ResultChecksums.REJECTED);
             } else {
-                checksums.add(index, codec.resultChecksum(encoded), encoded);
+                checksums.add(index, 0, codec.resultChecksum(encoded), encoded);
             }
         }
         return checksums;
