@@ -37,13 +37,11 @@ public interface FileStateMachine<C, R> extends StateMachine<C, R> {
 
     /**
      * Returns whether the store holds data that came neither from commands nor from a checkpoint. Pando calls this
-     * method once after the factory has run on an empty directory, and rejects the instance if the result is true,
-     * because other members would lack that data. Data that the factory creates alike on every member, such as a
-     * schema, does not count.
+     * method once after the factory has run on an empty directory. If the result is true, other members may lack
+     * that data, so all members continue from one member's checkpoint. Data that the factory creates alike on every
+     * member, such as a schema, does not count.
      *
-     * @return empty (the default) if unknown. If the factory has then written files, a new cluster's first member
-     *     passes them on in a checkpoint, and any other member logs a warning when it begins to use its own. A
-     *     follower halts the state machine if the size of its files is far from that of the leader's
+     * @return empty (the default) if unknown. Pando then assumes that any file that the factory has written holds data
      * @since 0.4
      */
     default Optional<Boolean> hasInitialState() {

@@ -2,6 +2,7 @@ package dev.pando;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What the factory of {@link RaftOptions#machineInDirectory} needs to open a state machine.
@@ -36,4 +37,17 @@ public interface MachineContext {
      * @since 0.4
      */
     default void closeIfFactoryFails(AutoCloseable resource) {}
+
+    /**
+     * Returns the files that were added, changed or deleted since Pando restored the checkpoint, relative to {@link
+     * #directory}. A store calls this method before it opens its files, and throws if the factory has changed them,
+     * because other members lack that change.
+     *
+     * @return empty unless the factory is running, and has received a checkpoint
+     * @throws java.io.UncheckedIOException if the directory cannot be read
+     * @since 0.4
+     */
+    default Optional<Set<Path>> changesToCheckpoint() {
+        return Optional.empty();
+    }
 }

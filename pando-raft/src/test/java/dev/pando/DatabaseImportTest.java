@@ -78,7 +78,7 @@ final class DatabaseImportTest {
     }
 
     @Test
-    void storeThatReportsInitialStateIsRejected() {
+    void initialStateIsRejectedAtALevelWithoutCheckpoints() {
         RaftOptions filling = SumFile.options(dir, context -> new SumFile(context) {
             @Override
             public Optional<Boolean> hasInitialState() {
@@ -86,7 +86,7 @@ final class DatabaseImportTest {
             }
         });
 
-        assertThatThrownBy(() -> filling.start(LISTEN).close())
+        assertThatThrownBy(() -> filling.maxProtocolLevel(2).start(LISTEN).close())
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining("importDatabases");
     }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,32 @@ final class FleetImportTest {
                                 host.member(name).orElseThrow().machine(TYPE).read(0L))
                         .containsOnly(1_001L);
             }
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void newGroupStartsFromTheFilesOfOneFactory() throws IOException {
+        AtomicLong imported = new AtomicLong();
+        RaftOptions importing = Raft.options().machineInDirectory(TYPE, context -> {
+            SumFile store = new SumFile(context);
+            if (store.load() == 0) {
+                store.store(imported.addAndGet(1_000));
+            }
+            return store;
+        });
+        try (LoopbackHosts hosts = new LoopbackHosts(dir)) {
+            List<Host> all = Stream.generate(() -> hosts.add("127.0.0.1:0", name -> importing))
+                    .limit(3)
+                    .toList();
+            PandoClient client = hosts.connect(all);
+
+            client.groups().create("sum", 3);
+
+            long sum = client.group("sum").machine(TYPE).submit(1L);
+            assertThat(all)
+                    .map(host -> host.member("sum").orElseThrow().machine(TYPE).read(0L))
+                    .containsOnly(sum);
         }
     }
 }

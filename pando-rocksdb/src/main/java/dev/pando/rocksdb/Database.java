@@ -62,6 +62,7 @@ final class Database {
                 .distinct()
                 .toList();
         try {
+            ExistingFiles.checkUnchanged(context);
             Set<String> files = ExistingFiles.list(directory);
             ExistingFiles.checkBeforeOpen(directory, files);
             verifier = new CheckpointVerifier(directory, files);

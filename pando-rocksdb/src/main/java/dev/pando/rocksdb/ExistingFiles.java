@@ -2,6 +2,7 @@ package dev.pando.rocksdb;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.pando.MachineContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -31,6 +32,21 @@ final class ExistingFiles {
         } catch (NoSuchFileException e) {
             return Set.of();
         }
+    }
+
+    /** Rejects a checkpoint whose database files the factory has changed. It may keep other files beside them. */
+    static void checkUnchanged(MachineContext context) {
+        for (Path file : context.changesToCheckpoint().orElse(Set.of())) {
+            if (file.toString().matches("CURRENT|MANIFEST-\\d+|\\d+\\.(sst|blob|log)")) {
+                throw changedByFactory("the file " + file);
+            }
+        }
+    }
+
+    static IllegalStateException changedByFactory(String what) {
+        return new IllegalStateException("The factory has changed " + what + " of a restored checkpoint, so this member"
+                + " would differ from the others. Let the factory write only to an empty directory, or use"
+                + " RaftOptions.importDatabases().");
     }
 
     static void checkBeforeOpen(Path directory, Set<String> files) throws IOException {

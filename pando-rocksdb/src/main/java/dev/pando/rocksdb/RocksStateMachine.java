@@ -38,6 +38,7 @@ import org.rocksdb.Options;
 public abstract class RocksStateMachine<C, R, Q, A>
         implements FileStateMachine<C, R>, ConcurrentQueryable<Q, A>, AutoCloseable {
     private final QueryType<Q, A> queryType;
+    private final MachineContext machineContext;
     private final Database database;
 
     /** The writes of completed commands that the database does not have yet. */
@@ -66,6 +67,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
             MachineContext context, QueryType<Q, A> queryType, BiConsumer<String, Options> tuning, String... families) {
         Objects.requireNonNull(context, "The context is null. Register the state machine with machineInDirectory().");
         this.queryType = Objects.requireNonNull(queryType, "queryType");
+        this.machineContext = context;
         this.database = new Database(context, List.of(families), Objects.requireNonNull(tuning, "tuning"));
         context.closeIfFactoryFails(database::close);
     }
@@ -81,7 +83,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
         Transaction transaction = beginCommand();
         try {
             R result = apply(context, command, transaction.batch());
-            transaction.commit();
+            commit(transaction);
             return result;
         } finally {
             transaction.finish();
@@ -121,7 +123,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
         try {
             transaction.clearPermanently(); // Pando discards an instance whose restore fails
             restore(in, transaction.batch());
-            transaction.commit();
+            commit(transaction);
         } finally {
             transaction.finish();
         }
@@ -146,11 +148,20 @@ public abstract class RocksStateMachine<C, R, Q, A>
         return new Transaction(database, buffered, /* isCommand= */ true);
     }
 
+    /** Commits a transaction, and fails if a factory has used it to write to a checkpoint. */
+    private void commit(Transaction transaction) {
+        transaction.commit();
+        boolean hasWrites = !buffered.isEmpty() || database.versionNumber() > 0;
+        if (hasWrites && machineContext.changesToCheckpoint().isPresent()) {
+            throw ExistingFiles.changedByFactory("the keys");
+        }
+    }
+
     private void update(Consumer<RocksBatch> change) {
         Transaction transaction = beginCommand();
         try {
             change.accept(transaction.batch());
-            transaction.commit();
+            commit(transaction);
         } finally {
             transaction.finish();
         }

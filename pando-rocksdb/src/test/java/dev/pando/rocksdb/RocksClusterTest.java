@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /** Import and repair, with real members. */
 @Tag("slow")
@@ -59,11 +61,15 @@ final class RocksClusterTest {
     }
 
     private RaftOptions options(String name) {
+        return options(name, Keys::new);
+    }
+
+    private RaftOptions options(String name, Function<MachineContext, Keys> factory) {
         return Raft.options()
                 .dataDir(dir.resolve(name))
                 .segmentBytes(256 << 10)
                 .electionTimeout(RealClock.ELECTION_TIMEOUT)
-                .machineInDirectory(TYPE, Keys::new);
+                .machineInDirectory(TYPE, factory);
     }
 
     private Member startFromImport() throws Exception {
@@ -157,6 +163,65 @@ final class RocksClusterTest {
                 data.seek(offset);
                 data.write(old ^ 1);
             }
+        }
+    }
+
+    private static Keys alwaysImporting(MachineContext context) {
+        try (RocksDB database = RocksDB.open(context.directory().toString())) {
+            database.put(key(7), key(7));
+        } catch (RocksDBException e) {
+            throw new IllegalStateException(e);
+        }
+        return new Keys(context);
+    }
+
+    private static Keys importing(MachineContext context) {
+        return Files.exists(context.directory().resolve("CURRENT")) ? new Keys(context) : alwaysImporting(context);
+    }
+
+    private static Keys applying(MachineContext context) {
+        Keys keys = new Keys(context);
+        keys.apply(null, 8L);
+        return keys;
+    }
+
+    @Test
+    void factoryMayImportOnEveryMember() {
+        try (Member first = options("first", RocksClusterTest::importing).start(LISTEN);
+                Member second = options("second", RocksClusterTest::importing)
+                        .join(LISTEN, first.self().address())) {
+            second.machine(TYPE).submit(1L);
+
+            assertThat(List.of(count(first), count(second))).containsOnly(2L);
+        }
+    }
+
+    @Test
+    void factoryThatImportsBeneathAppliedCommandsHalts() {
+        try (Member first = options("first").start(LISTEN)) {
+            first.machine(TYPE).submit(1L);
+        }
+
+        assertHaltsUntilCorrected(RocksClusterTest::importing);
+    }
+
+    @Test
+    void factoryThatChangesACheckpointHalts() {
+        try (Member first = options("first").start(LISTEN)) {
+            first.machine(TYPE).submit(1L);
+            first.compactAsync().join();
+        }
+
+        assertHaltsUntilCorrected(RocksClusterTest::alwaysImporting);
+        assertHaltsUntilCorrected(RocksClusterTest::applying);
+    }
+
+    private void assertHaltsUntilCorrected(Function<MachineContext, Keys> factory) {
+        try (Member resumed = options("first", factory).resume(LISTEN)) {
+            assertThatThrownBy(() -> count(resumed)).hasMessageContaining("importDatabases");
+        }
+        try (Member corrected = options("first").resume(LISTEN)) {
+            assertThat(count(corrected)).isOne();
         }
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Function;
 
@@ -57,5 +58,10 @@ final class FactoryCall implements MachineContext {
     @Override
     public void reportCorruption(CorruptStoreException corruption) {
         context.reportCorruption(corruption);
+    }
+
+    @Override
+    public Optional<Set<Path>> changesToCheckpoint() {
+        return context.changesToCheckpoint();
     }
 }

@@ -6,14 +6,13 @@ import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.backup.BackupReader;
 import dev.pando.core.StoredLog;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.Failures;
-import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.argument.PeerList;
+import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.catalog.CommandValidator;
@@ -263,7 +262,7 @@ public final class MemberBootstrap {
             }
             CompletableFuture<Void> ready = bootstrapsWithFiles(identity, store)
                     ? new InitialCheckpoint(node, resources, acceptor, member).bootstrap()
-                    : launch(node, resources, acceptor, identity, intent);
+                    : launch(node, resources, acceptor, member, identity, intent);
             ready.thenRun(
                     () -> FailoverRehearsal.schedule(environment.rehearsalThreads(), loops.reader, closed::isDone));
             return new Started(member, ready, watchdog::checkOnce);
@@ -276,8 +275,7 @@ public final class MemberBootstrap {
     private boolean bootstrapsWithFiles(Identity identity, LogStore store) {
         return identity.state() == Identity.State.FOUNDING
                 && store.lastIndex() == 0
-                && DirectoryFactory.isUsedBy(options)
-                && config.highestLevel() >= FeatureLevel.CHECKPOINTS;
+                && InitialCheckpoint.isPossible(config);
     }
 
     private void checkMachines(LogStore store, Path path, boolean isRestored) {
@@ -347,13 +345,30 @@ public final class MemberBootstrap {
 
     /** Starts the node on its event loop. The returned future completes when the member is ready. */
     private CompletableFuture<Void> launch(
-            RaftNode node, NodeResources resources, ConnectionAcceptor acceptor, Identity identity, Intent intent) {
+            RaftNode node, NodeResources resources, ConnectionAcceptor acceptor, LocalMember member, Identity identity, Intent intent) {
         boolean empty = resources.store().lastIndex() == 0;
         boolean joining = IdentityResolver.isJoining(identity, resources.store());
         boolean isTogether = intent == Intent.START_TOGETHER;
         CompletableFuture<Void> participating = new CompletableFuture<>();
+        boolean keepsFiles = InitialCheckpoint.isPossible(config);
+        boolean isUnfinished = keepsFiles && InitialCheckpoint.mayBeUnfinished(resources.store(), identity.member());
+        Runnable participate = () -> participating.complete(null);
         Runnable begin = () -> {
             if (node.isStopped()) {
+                return;
+            }
+            if (keepsFiles && isTogether) {
+                new InitialCheckpoint(node, resources, acceptor, member)
+                        .bootstrapWith(identity.admission().via(), participate);
+                return;
+            }
+            if (isUnfinished) {
+                new InitialCheckpoint(node, resources, acceptor, member).resume(() -> {
+                    if (joining) {
+                        node.components().lifecycle.join(identity.admission());
+                    }
+                    participate.run();
+                });
                 return;
             }
             acceptor.attach(node);
@@ -387,6 +402,11 @@ public final class MemberBootstrap {
             afterScreening(node, resources.store().recoveredLog(), checked);
         } else {
             node.loop().execute(checked);
+        }
+        if (isUnfinished) {
+            CompletableFuture<?> unused = member.closed()
+                    .whenComplete((done, failure) -> Futures.complete(participating, null, failure));
+            return resumed ? participating : participating.thenCompose(done -> resources.voting());
         }
         return resumed || isTogether ? participating : resources.voting();
     }

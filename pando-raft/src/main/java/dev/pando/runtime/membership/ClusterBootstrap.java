@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bootstraps a cluster at the highest automatic level that this member supports. If its other voters are known in advance, it
@@ -32,6 +35,11 @@ public final class ClusterBootstrap {
 
     private final Map<String, Request> requests = new TreeMap<>();
 
+    /** What this member must complete alone before the others join, if anything. */
+    private @Nullable Supplier<CompletableFuture<Void>> preparation;
+
+    private boolean isPreparing;
+
     private record Request(Packet.Join join, Consumer<Packet> reply) {}
 
     public ClusterBootstrap(NodeContext node, MachineRegistry registry, ConfigChangeQueue changes) {
@@ -46,6 +54,12 @@ public final class ClusterBootstrap {
         bootstrapIfComplete();
     }
 
+    /** Bootstraps alone, at a level that the others support. They join once the task has completed on the node's loop. */
+    public void startAhead(List<String> others, Supplier<CompletableFuture<Void>> task) {
+        preparation = task;
+        start(others);
+    }
+
     /** Returns whether the request comes from an expected voter, and so is handled here. */
     public boolean accept(Packet.Join join, Consumer<Packet> reply) {
         if (!expected.contains(join.server().address())) {
@@ -57,25 +71,51 @@ public final class ClusterBootstrap {
     }
 
     private void bootstrapIfComplete() {
-        if (requests.size() < expected.size()) {
+        if (isPreparing || requests.size() < expected.size()) {
             return;
         }
         List<Request> received = List.copyOf(requests.values());
-        requests.clear();
-        expected = Set.of();
         boolean areAlike = received.stream().map(Request::join).allMatch(this::isLikeThisMember);
         Configuration initial = configurationWith(areAlike ? received : List.of());
+        Supplier<CompletableFuture<Void>> task = preparation;
+        if (task != null) {
+            isPreparing = true;
+            bootstrap(initial, () -> {
+                CompletableFuture<?> unused = task.get().thenRun(() -> joinAll(takeRequests()));
+            });
+            return;
+        }
+        takeRequests();
+        bootstrap(initial, () -> {
+            if (areAlike) {
+                received.forEach(request ->
+                        request.reply.accept(new Packet.Joining(request.join.requestId(), node.cluster(), 1)));
+            } else {
+                joinAll(received);
+            }
+        });
+    }
+
+    private void bootstrap(Configuration initial, Runnable then) {
         node.request(id -> new Event.Found(id, initial), outcome -> {
             if (outcome instanceof Outcome.Refused refused) {
                 node.fail(new IllegalStateException(
                         "The Raft core rejected bootstrapping the cluster: " + refused.detail()));
-            } else if (areAlike) {
-                received.forEach(request ->
-                        request.reply.accept(new Packet.Joining(request.join.requestId(), node.cluster(), 1)));
             } else {
-                received.forEach(request -> changes.join(request.join, request.reply));
+                then.run();
             }
         });
+    }
+
+    private List<Request> takeRequests() {
+        List<Request> received = List.copyOf(requests.values());
+        requests.clear();
+        expected = Set.of();
+        return received;
+    }
+
+    private void joinAll(List<Request> received) {
+        received.forEach(request -> changes.join(request.join, request.reply));
     }
 
     /** Any other member needs the checks of an ordinary join. */
@@ -94,7 +134,8 @@ public final class ClusterBootstrap {
     private Configuration configurationWith(List<Request> others) {
         Configuration members =
                 Configuration.of(new Server(node.self(), node.advertised())).atLevel(levelWith(others));
-        for (Request other : others) {
+        List<Request> voters = preparation == null ? others : List.of();
+        for (Request other : voters) {
             members = members.withLearner(other.join.server())
                     .withPromoted(other.join.server().id());
         }

@@ -75,7 +75,8 @@ public final class StateRepair {
 
     /** Returns whether this member may copy the leader's snapshot. */
     public boolean mayCopy() {
-        return !machines.isSnapshotWrong() || metric(poller.ofLeader(), DISPUTED) == 0;
+        boolean replacesState = machines.isSnapshotWrong() || machines.neededSnapshotIndex() != 0;
+        return !replacesState || metric(poller.ofLeader(), DISPUTED) == 0;
     }
 
     /** Returns whether the sender of a status has diverged since it started, and so is likely to diverge again. */

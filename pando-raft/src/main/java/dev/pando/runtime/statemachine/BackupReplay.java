@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -201,6 +202,9 @@ public final class BackupReplay {
         contexts.forEach((id, context) -> targets.put(id, context.directory()));
         SnapshotCodec.Input in = new SnapshotCodec.Input(archive.extract(targets), index);
         contexts.keySet().stream().filter(archive::hasCheckpointOf).forEach(checkpointed::add);
+        for (int id : checkpointed) {
+            Objects.requireNonNull(contexts.get(id)).recordCheckpoint();
+        }
         state = AppliedState.of(reader.snapshot(), in.sessions());
         catalogs.reset(reader.snapshot().configuration().configuration());
         hasEventSnapshot = !in.hasStateMachines();

@@ -58,6 +58,9 @@ final class HostedMachine<C, R> {
     /** Whether the state may differ from that of a new instance. Only then is it written to snapshots. */
     private boolean hasState;
 
+    /** Read by any thread. */
+    private volatile Origin origin = Origin.UNKNOWN;
+
     /** The number of calls that may have changed the state. */
     private long changes;
 
@@ -78,7 +81,7 @@ final class HostedMachine<C, R> {
         this.type = type;
         this.id = type.id();
         this.machine = machine;
-        this.record = InstanceRecord.of(machine);
+        this.record = InstanceRecord.of(machine, () -> store == null && Stateless.isProven(machine, type.name(), calls));
         this.needsReset = record.isUsed();
         this.checksums = ResultChecksums.of(type, machine);
     }
@@ -93,6 +96,9 @@ final class HostedMachine<C, R> {
                 () -> Failures.callApplication(() -> context == null
                         ? spec.factory().get()
                         : ((DirectoryFactory<C, R>) spec.factory()).function().apply(context)));
+        if (context != null) {
+            context.forgetCheckpoint();
+        }
         Objects.requireNonNull(machine, "The factory of " + spec.type() + " returned null instead of a state machine.");
         HostedMachine<C, R> hosted = new HostedMachine<>(spec.type(), machine, context, calls);
         try {
@@ -359,6 +365,7 @@ final class HostedMachine<C, R> {
         record.markUsed();
         needsReset = false;
         hasState = true;
+        origin = isCheckpoint ? Origin.readFrom(in) : Origin.UNKNOWN;
         if (!isCheckpoint) {
             run(MachineCall.RESTORE, () -> machine.restore(in));
             changes++;
@@ -421,6 +428,14 @@ final class HostedMachine<C, R> {
     /** Makes snapshots include the state that the factory has created. */
     void keepInitialState() {
         hasState = true;
+    }
+
+    Origin origin() {
+        return origin;
+    }
+
+    void setOrigin(Origin initial) {
+        origin = initial;
     }
 
     boolean hasState() {

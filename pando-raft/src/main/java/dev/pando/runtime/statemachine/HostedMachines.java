@@ -320,6 +320,7 @@ final class HostedMachines {
     void configure(long index, Configuration next) {
         configuration = next;
         catalogs.add(index, next);
+        lifecycle.initialFiles().onConfiguration(index, next);
         for (HostedMachine<?, ?> machine : sorted) {
             if (loader.isExcluded(machine.type())) {
                 remove(machine.id());

@@ -2,16 +2,16 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.FileStateMachine;
 import dev.pando.InvalidDataException;
+import dev.pando.core.feature.FeatureLevel;
+import dev.pando.core.membership.Configuration;
 import dev.pando.internal.Failures;
-import dev.pando.runtime.env.MemberLogger;
+import dev.pando.runtime.context.NodeResources;
 import dev.pando.storage.snapshot.LocalFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Handles the data that a factory puts into an empty directory. That data is not in the log, so other members may lack
@@ -21,16 +21,16 @@ final class InitialFiles {
     static final String REMEDY = " To start from an existing database, use RaftOptions.importDatabases()."
             + " If the factory creates the same data on every member, return false from hasInitialState().";
 
-    private final MemberLogger log;
+    private final NodeResources resources;
 
-    /** The instances whose factories have written files, which may hold data or only a schema. */
-    private final List<HostedMachine<?, ?>> unexplained = new ArrayList<>();
+    /** The instances whose files may hold data, and are not part of snapshots yet. */
+    private final List<HostedMachine<?, ?>> pending = new ArrayList<>();
 
-    /** By id, the bytes that a factory has written, if its instance leaves open whether they hold data. */
-    private final Map<Integer, Long> sizes = new ConcurrentHashMap<>();
+    /** The cluster's first configuration, if this member has applied it. */
+    private Configuration first = Configuration.EMPTY;
 
-    InitialFiles(MemberLogger log) {
-        this.log = log;
+    InitialFiles(NodeResources resources) {
+        this.resources = resources;
     }
 
     static Optional<Boolean> hasData(HostedMachine<?, ?> machine) {
@@ -49,11 +49,14 @@ final class InitialFiles {
         }
         try {
             Optional<Boolean> hasData = hasData(machine);
-            if (hasData.orElse(false)) {
+            if (hasData.orElse(false) && resources.config().highestLevel() < FeatureLevel.CHECKPOINTS) {
                 throw rejection(machine);
             }
-            if (hasData.isEmpty()) {
-                measure(machine);
+            if (hasData.isPresent() ? hasData.get() : hasFiles(machine)) {
+                machine.setOrigin(Origin.ofFiles(resources.environment().random()));
+                pending.add(machine);
+            } else {
+                machine.setOrigin(Origin.EMPTY);
             }
         } catch (IOException | RuntimeException | Error e) {
             machine.closeAfter(e);
@@ -66,45 +69,82 @@ final class InitialFiles {
                 + " has put data into its empty directory. Other members and backups would lack that data." + REMEDY);
     }
 
-    private void measure(HostedMachine<?, ?> machine) throws IOException {
-        long bytes = LocalFiles.totalBytes(Objects.requireNonNull(machine.directory()));
-        sizes.put(machine.id(), bytes);
-        if (bytes > 0) {
-            unexplained.add(machine);
+    private static boolean hasFiles(HostedMachine<?, ?> machine) throws IOException {
+        return LocalFiles.totalBytes(Objects.requireNonNull(machine.directory())) > 0;
+    }
+
+    /** Makes this member's files the cluster's start state. Returns whether there are any. */
+    boolean keepAll(HostedMachines machines) {
+        List.copyOf(pending).forEach(machine -> keep(machine, machines));
+        return machines.all().stream().anyMatch(machine -> machine.origin().hasFiles());
+    }
+
+    private void keep(HostedMachine<?, ?> machine, HostedMachines machines) {
+        pending.remove(machine);
+        machine.keepInitialState();
+        machines.used().add(machine.id());
+    }
+
+    void onConfiguration(long index, Configuration configuration) {
+        if (index == 1) {
+            first = configuration;
         }
     }
 
-    /** Called by any thread. */
-    Map<Integer, Long> sizes() {
-        return sizes;
-    }
-
-    /** Makes the files part of the next snapshot. Returns the ids of the state machines that have any. */
-    List<Integer> keep() {
-        List<Integer> ids = unexplained.stream().map(HostedMachine::id).toList();
-        unexplained.forEach(HostedMachine::keepInitialState);
-        unexplained.clear();
-        ids.forEach(sizes::remove);
-        return ids;
-    }
-
-    /** Warns once about each instance that has begun to use its files, instead of receiving a checkpoint. */
-    void warnIfUsed() {
-        for (int i = unexplained.size() - 1; i >= 0; i--) {
-            HostedMachine<?, ?> machine = unexplained.get(i);
-            if (machine.hasState()) {
-                unexplained.remove(i);
-                log.warn(
+    /**
+     * Makes snapshots include the files of the state machines that the cluster now runs. Called after each batch,
+     * before its results are released.
+     *
+     * @return whether there are new such files
+     */
+    boolean afterBatch(HostedMachines machines) {
+        boolean isAnyKept = false;
+        for (int i = pending.size() - 1; i >= 0; i--) {
+            HostedMachine<?, ?> machine = pending.get(i);
+            if (!machine.origin().hasFiles()) {
+                pending.remove(i); // restore() has replaced the state
+            } else if (hasStartedEmpty(machine)) {
+                halt(machine, machines, "has files from its factory, although the cluster has started without any.");
+            } else if (isShareable(machine, machines)) {
+                keep(machine, machines);
+                isAnyKept = true;
+                resources.log().warn(
+                        "State {} starts from files that its factory has written, and that are not in the log.{}",
+                        machine.type(),
+                        REMEDY);
+            } else if (machine.hasState()) {
+                pending.remove(i);
+                resources.log().warn(
                         "The factory of state {} has written files to its empty directory. If they hold data, other"
                                 + " members and backups lack it.{}",
                         machine.type(),
                         REMEDY);
             }
         }
+        return isAnyKept;
+    }
+
+    /** A member that bootstraps with files at this level compacts the first entry before any other receives it. */
+    private boolean hasStartedEmpty(HostedMachine<?, ?> machine) {
+        return first.level() >= FeatureLevel.MACHINE_VERSIONS
+                && first.machines().stream()
+                        .anyMatch(entry -> entry.name().equals(machine.type().name()));
+    }
+
+    /** Returns whether all members can restore a checkpoint of a state machine. */
+    static boolean isShareable(HostedMachine<?, ?> machine, HostedMachines machines) {
+        return machines.configuration().level() >= FeatureLevel.CHECKPOINTS
+                && machines.catalogEntry(machine.id()) != null;
+    }
+
+    static void halt(HostedMachine<?, ?> machine, HostedMachines machines, String problem) {
+        String remedy = " Give all members the factory that the cluster started with, and restart them."
+                + " Replace a member that halts again.";
+        machines.haltWithoutState(machine.id(), problem + remedy + REMEDY, null);
+        machines.drop(machine.id());
     }
 
     void forget(HostedMachine<?, ?> machine) {
-        unexplained.remove(machine);
-        sizes.remove(machine.id());
+        pending.remove(machine);
     }
 }

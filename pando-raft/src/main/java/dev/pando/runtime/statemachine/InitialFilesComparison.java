@@ -1,75 +1,171 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.runtime.context.NodeContext;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 /**
- * Halts a follower's state machine that has started from other {@link InitialFiles} than the leader's. Members compare
- * only sizes, because stores write random ids and timestamps even into an empty database. The public methods run on
- * the node's loop.
+ * Makes all members continue from the same {@link InitialFiles}. Stores write random ids and timestamps even into an
+ * empty database, so members compare each {@link Origin} instead of the files. If both factories have written files,
+ * the follower replaces its state with the leader's checkpoint. If only one has, the factories differ, and the follower
+ * halts. Runs on the state machine loop, except where a method says otherwise.
  */
 public final class InitialFilesComparison {
     /** Followed by the id of a state machine. */
-    private static final String PREFIX = "health.initialBytes.";
+    private static final String PREFIX = "health.origin.";
 
     /** Keeps a status within its limit. */
     private static final int MAX_MACHINES = 64;
 
-    /** The difference that two versions of a schema may cause, in addition to a factor of two. */
-    private static final long SCHEMA_BYTES = 1 << 20;
+    /** How long a follower serves its own state while it waits for the leader's checkpoint. */
+    private static final long GRACE_NANOS = 10_000_000_000L;
 
+    private final NodeContext node;
     private final EventLoop loop;
     private final HostedMachines machines;
-    private final Map<Integer, Long> sizes;
-    private final BooleanSupplier isReplaying;
+    private final StateMachineRunner runner;
+    private final LongConsumer copier;
     private final Runnable publishHalts;
 
+    /** The instances that the leader's checkpoint will replace. */
+    private final List<HostedMachine<?, ?>> outdated = new ArrayList<>();
+
+    /** The index that the leader's checkpoint must cover; 0 if none is needed. Read by any thread. */
+    private volatile long neededIndex;
+
+    /** Whether this member has files that its snapshot lacks. */
+    private boolean isCheckpointDue;
+
+    /** @param copier copies the leader's snapshot if it covers an index. Called on the node's loop */
     InitialFilesComparison(
-            EventLoop loop, HostedMachines machines, BooleanSupplier isReplaying, Runnable publishHalts) {
+            NodeContext node,
+            EventLoop loop,
+            HostedMachines machines,
+            StateMachineRunner runner,
+            LongConsumer copier,
+            Runnable publishHalts) {
+        this.node = node;
         this.loop = loop;
         this.machines = machines;
-        this.sizes = machines.lifecycle().initialFiles().sizes();
-        this.isReplaying = isReplaying;
+        this.runner = runner;
+        this.copier = copier;
         this.publishHalts = publishHalts;
     }
 
-    /** Adds the sizes to the metrics of the leader's status. */
+    /** Adds the origins to the metrics of the leader's status. Called on the node's loop. */
     public void addMetrics(Map<String, Long> metrics) {
-        sizes.entrySet().stream()
+        if (runner.isRestoring()) {
+            return; // an instance may not have read its origin yet
+        }
+        machines.all().stream()
+                .filter(machine -> machine.directory() != null)
                 .limit(MAX_MACHINES)
-                .forEach(size -> metrics.put(PREFIX + size.getKey(), size.getValue()));
+                .forEach(machine -> metrics.put(PREFIX + machine.id(), machine.origin().id()));
     }
 
+    /** Called on the node's loop. */
     public void compareWith(Map<String, Long> leaderMetrics) {
-        if (sizes.isEmpty() || isReplaying.getAsBoolean()) {
+        if (neededIndex != 0 || machines.all().stream().anyMatch(machine -> differs(machine, leaderMetrics))) {
+            loop.execute(() -> compare(leaderMetrics));
+        }
+    }
+
+    /** Returns whether the cluster's protocol level has checkpoints. Called by any thread. */
+    public boolean canShare() {
+        return machines.configuration().level() >= FeatureLevel.CHECKPOINTS;
+    }
+
+    private static Origin leaderOrigin(HostedMachine<?, ?> machine, Map<String, Long> leaderMetrics) {
+        return new Origin(leaderMetrics.getOrDefault(PREFIX + machine.id(), machine.origin().id()));
+    }
+
+    private static boolean differs(HostedMachine<?, ?> machine, Map<String, Long> leaderMetrics) {
+        Origin own = machine.origin();
+        if (own.equals(Origin.UNKNOWN)) {
+            return false;
+        }
+        Origin leaders = leaderOrigin(machine, leaderMetrics);
+        return !own.equals(leaders) && (own.hasFiles() || leaders.hasFiles());
+    }
+
+    private void compare(Map<String, Long> leaderMetrics) {
+        if (!machines.isCaughtUp() || runner.isReplaying()) {
             return; // a joining member may yet receive a checkpoint
         }
-        sizes.forEach((id, ownBytes) -> {
-            long leaderBytes = leaderMetrics.getOrDefault(PREFIX + id, ownBytes);
-            if (differ(ownBytes, leaderBytes)) {
-                loop.execute(() -> halt(id, ownBytes, leaderBytes));
+        List<HostedMachine<?, ?>> differing = machines.all().stream()
+                .filter(machine -> differs(machine, leaderMetrics) && runner.halts().of(machine.id()) == null)
+                .toList();
+        outdated.retainAll(differing);
+        differing.forEach(machine -> resolve(machine, leaderOrigin(machine, leaderMetrics)));
+        if (outdated.isEmpty()) {
+            neededIndex = 0;
+        } else {
+            long minIndex = Math.max(neededIndex, runner.snapshots().coveredIndex() + 1);
+            node.loop().execute(() -> copier.accept(minIndex));
+        }
+    }
+
+    private void resolve(HostedMachine<?, ?> machine, Origin leaders) {
+        if (machine.origin().equals(Origin.EMPTY) || leaders.equals(Origin.EMPTY)) {
+            String where = leaders.hasFiles() ? "there" : "here";
+            String problem = "has started from other files than on the leader. Its factory has filled the empty"
+                    + " directory only " + where + ".";
+            InitialFiles.halt(machine, machines, problem);
+            publishHalts.run();
+        } else if (InitialFiles.isShareable(machine, machines) && !outdated.contains(machine)) {
+            outdated.add(machine);
+            loop.schedule(GRACE_NANOS, () -> node.executeUnlessStopped(() -> endGrace(machine)));
+            neededIndex = runner.appliedIndex();
+            node.log().warn(
+                    "State {} has started from files that a factory wrote, which may differ from the leader's."
+                            + " This member replaces them with the leader's checkpoint.{}",
+                    machine.type(),
+                    InitialFiles.REMEDY);
+        }
+    }
+
+    /** Halts an instance that is still outdated until the checkpoint arrives. Called on the node's loop. */
+    private void endGrace(HostedMachine<?, ?> machine) {
+        boolean isLeader = node.isLeader();
+        loop.execute(() -> {
+            boolean wasOutdated = outdated.remove(machine);
+            if (wasOutdated && !isLeader) {
+                String message = "State machine " + machine.type().name()
+                        + " is halted on this member, because its initial files may differ from the leader's.";
+                runner.diverged(machine.checksums(), message);
             }
         });
     }
 
-    private static boolean differ(long one, long other) {
-        long smaller = Math.min(one, other);
-        long limit = smaller == 0 ? 0 : 2 * smaller + SCHEMA_BYTES;
-        return Math.max(one, other) > limit;
+    /** Called on the node's loop. */
+    long neededSnapshotIndex() {
+        return neededIndex == 0 || node.isLeader() ? 0 : neededIndex;
     }
 
-    private void halt(int id, long ownBytes, long leaderBytes) {
-        if (!sizes.containsKey(id) || machines.state() == null) {
-            return;
+    /** Discards the outdated instances, because a copy of the leader's snapshot has become the current one. */
+    void onCopied() {
+        outdated.retainAll(machines.all());
+        outdated.forEach(machine -> machines.discard(machine.id()));
+        outdated.clear();
+        neededIndex = 0;
+    }
+
+    /** Checks new files. No follower asks an only member for a checkpoint, so it takes one for backups and joiners. */
+    void afterBatch(long index) {
+        isCheckpointDue |= machines.lifecycle().initialFiles().afterBatch(machines);
+        if (isCheckpointDue && machines.configuration().servers().size() == 1) {
+            loop.execute(() -> requestCheckpoint(index));
         }
-        machines.haltWithoutState(
-                id,
-                "has started from other files than on the leader. Its factory wrote " + ownBytes
-                        + " bytes to the empty directory here, and " + leaderBytes
-                        + " bytes there. Give all members the same factory, and restart them." + InitialFiles.REMEDY,
-                null);
-        machines.drop(id);
-        publishHalts.run();
+    }
+
+    private void requestCheckpoint(long index) {
+        if (isCheckpointDue && runner.canSnapshot() && machines.configuration().servers().size() == 1) {
+            isCheckpointDue = false;
+            runner.snapshots().request(index);
+        }
     }
 }

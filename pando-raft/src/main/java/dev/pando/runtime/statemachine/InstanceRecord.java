@@ -5,6 +5,7 @@ import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,11 +44,14 @@ final class InstanceRecord {
 
     private InstanceRecord() {}
 
-    static InstanceRecord of(Object instance) {
+    /** @param isStateless asked if the instance is known. Each use of a stateless instance has a record of its own */
+    static InstanceRecord of(Object instance, BooleanSupplier isStateless) {
         for (Reference<?> key = COLLECTED.poll(); key != null; key = COLLECTED.poll()) {
             RECORDS.remove(key);
         }
-        return RECORDS.computeIfAbsent(new Key(instance), key -> new InstanceRecord());
+        InstanceRecord created = new InstanceRecord();
+        InstanceRecord known = RECORDS.putIfAbsent(new Key(instance), created);
+        return known == null || isStateless.getAsBoolean() ? created : known;
     }
 
     /** Returns false if the instance is in use by another owner, or as another state machine. */

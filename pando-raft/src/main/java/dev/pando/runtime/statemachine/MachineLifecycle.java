@@ -47,7 +47,7 @@ final class MachineLifecycle {
         this.resources = resources;
         this.directories = new MachineDirectories(resources.environment(), resources.dataDirectory());
         this.hasAllSuccessors = hasAllSuccessors;
-        this.initialFiles = new InitialFiles(resources.log());
+        this.initialFiles = new InitialFiles(resources);
     }
 
     /** Called before the first instance is created. Any thread runs the task when a store finds corruption. */
@@ -72,6 +72,7 @@ final class MachineLifecycle {
             return machine;
         }
         checkpoints.restore(id, context.directory(), resources.loops()::checkNotStopped);
+        context.recordCheckpoint();
         try {
             return open(spec, context);
         } catch (RuntimeException e) {

@@ -76,7 +76,7 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
             for (HostedMachine<?, ?> machine : included) {
                 String name = machine.type().name();
                 Optional<StateMachine.View> view = withFiles.contains(machine)
-                        ? Optional.of(out -> {})
+                        ? Optional.of(machine.origin()::writeTo)
                         : machine.call(MachineCall.VIEW, () -> Failures.callApplication(machine.machine()::view));
                 if (view.isPresent()) {
                     views.put(name, view.get());

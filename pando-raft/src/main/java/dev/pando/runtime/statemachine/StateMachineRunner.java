@@ -112,7 +112,7 @@ public final class StateMachineRunner
         this.divergences = new DivergenceHalts(resources, machines, halts, snapshots, this::recover);
         this.skipTargets = new SkipTargets(machines.skips(), halts, snapshots, indexWaiters, this::progress);
         this.storeRepair = new StoreRepair(resources, machines, halts, snapshots, corruption, this::recover);
-        this.initialFiles = new InitialFilesComparison(loop, machines, this::isReplaying, this::recover);
+        this.initialFiles = new InitialFilesComparison(node, loop, machines, this, snapshotCopier, this::recover);
         this.skips = new SkipApplier(resources, machines, halts, snapshots);
         this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots);
         this.dispatcher = new EntryDispatcher(
@@ -166,12 +166,13 @@ public final class StateMachineRunner
     public void copied() {
         loop.execute(() -> {
             snapshots.reset();
+            initialFiles.onCopied();
             recover();
         });
     }
 
     /** Returns whether the state machines are still in the log from before this member's start or admission. */
-    private boolean isReplaying() {
+    boolean isReplaying() {
         return appliedIndex() < replayIndex || !machines.configuration().contains(node.self());
     }
 
@@ -262,7 +263,7 @@ public final class StateMachineRunner
 
     @Override
     public long neededSnapshotIndex() {
-        long index = halts.neededSnapshotIndex();
+        long index = Math.max(halts.neededSnapshotIndex(), initialFiles.neededSnapshotIndex());
         return index == 0 ? 0 : Math.max(index, snapshots.coveredIndex() + 1);
     }
 
@@ -379,9 +380,7 @@ public final class StateMachineRunner
 
     /** Makes snapshots include the files that the factories wrote. Returns whether there are any. Runs on their loop. */
     public boolean keepInitialFiles() {
-        List<Integer> ids = machines.lifecycle().initialFiles().keep();
-        machines.used().addAll(ids);
-        return !ids.isEmpty();
+        return machines.lifecycle().initialFiles().keepAll(machines);
     }
 
     /** Restores the state machines that need it from the current snapshot, and feeds them the log after it. */
@@ -465,7 +464,7 @@ public final class StateMachineRunner
     private void progressed(AppliedState state) {
         machines.endBatch();
         storeRepair.check(state.index());
-        machines.lifecycle().initialFiles().warnIfUsed();
+        initialFiles.afterBatch(state.index());
         machines.all().forEach(HostedMachine::publishUsage);
         indexWaiters.setHighestApplied(state.index()); // before any caller is notified
         isRestoring = !machines.isCaughtUp();

@@ -2,9 +2,14 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.CorruptStoreException;
 import dev.pando.MachineContext;
+import dev.pando.storage.snapshot.LocalFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +21,9 @@ final class StoreContext implements MachineContext {
     private final Path directory;
     private final Optional<String> group;
     private final CompletableFuture<CorruptStoreException> corruption = new CompletableFuture<>();
+
+    /** The restored checkpoint, until the factory returns. */
+    private volatile @Nullable Map<Path, LocalFiles.Stamp> checkpoint;
 
     StoreContext(Path directory, Optional<String> group) {
         this.directory = directory;
@@ -47,6 +55,25 @@ final class StoreContext implements MachineContext {
     @Override
     public void reportCorruption(CorruptStoreException found) {
         corruption.complete(Objects.requireNonNull(found, "corruption"));
+    }
+
+    /** Notes that the directory holds a checkpoint, which the factory has not seen yet. */
+    void recordCheckpoint() throws IOException {
+        checkpoint = LocalFiles.stamps(directory);
+    }
+
+    void forgetCheckpoint() {
+        checkpoint = null;
+    }
+
+    @Override
+    public Optional<Set<Path>> changesToCheckpoint() {
+        Map<Path, LocalFiles.Stamp> restored = checkpoint;
+        try {
+            return restored == null ? Optional.empty() : Optional.of(LocalFiles.changedSince(restored, directory));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Records the corruption behind a failure. Returns the first corruption so far, and without any the failure. */

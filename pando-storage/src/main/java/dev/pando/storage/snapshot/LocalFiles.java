@@ -7,15 +7,26 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 /** Manages the directories of state machines, which are on the real file system whatever the member's disk. Stateless. */
 public final class LocalFiles {
 
     /** The subdirectory of a data directory that holds them. Its content is rebuilt at each start. */
     public static final String FOLDER = "state-machines";
+
+    /** A smaller file could be restored and overwritten within one tick of the file system's clock. */
+    private static final int MAX_CHECKSUMMED_BYTES = 64 << 10;
+
+    /** What changes with a file's content. The version is a small file's checksum, or else its modification time. */
+    public record Stamp(long bytes, long version) {}
 
     private LocalFiles() {}
 
@@ -92,6 +103,48 @@ public final class LocalFiles {
         } catch (NoSuchFileException e) {
             return 0;
         }
+    }
+
+    /** Returns the stamps of the files in a tree, by relative path. */
+    public static Map<Path, Stamp> stamps(Path directory) throws IOException {
+        Map<Path, Stamp> stamps = new TreeMap<>();
+        addStamps(directory, directory, stamps);
+        return stamps;
+    }
+
+    private static void addStamps(Path root, Path path, Map<Path, Stamp> stamps) throws IOException {
+        try {
+            if (Files.isRegularFile(path)) {
+                stamps.put(root.relativize(path), stampOf(path));
+            } else if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+                try (Stream<Path> children = Files.list(path)) {
+                    for (Path child : children.toList()) {
+                        addStamps(root, child, stamps);
+                    }
+                }
+            }
+        } catch (NoSuchFileException e) {
+            // A running store has deleted the file.
+        }
+    }
+
+    private static Stamp stampOf(Path file) throws IOException {
+        long bytes = Files.size(file);
+        if (bytes == 0 || bytes > MAX_CHECKSUMMED_BYTES) { // reading an empty lock file would release its lock
+            return new Stamp(bytes, modifiedNanos(file));
+        }
+        CRC32C checksum = new CRC32C();
+        checksum.update(Files.readAllBytes(file));
+        return new Stamp(bytes, checksum.getValue());
+    }
+
+    /** Returns the relative paths of the files that were added, changed or deleted since {@link #stamps}. */
+    public static Set<Path> changedSince(Map<Path, Stamp> before, Path directory) throws IOException {
+        Map<Path, Stamp> after = stamps(directory);
+        Set<Path> changed = new TreeSet<>(before.keySet());
+        changed.addAll(after.keySet());
+        changed.removeIf(file -> Objects.equals(before.get(file), after.get(file)));
+        return changed;
     }
 
     static long modifiedNanos(Path file) throws IOException {

@@ -124,7 +124,7 @@ final class StoredStateTest {
     void joinerWhoseFactoryAloneWritesFilesHalts() {
         SimulatedMachine joiner = cluster.machine();
         joiner.tune(options -> options.machineInDirectory(TYPE, context -> new Sum(context, false, 1)));
-        cluster.up(joiner, MemberBootstrap.Intent.JOIN, first);
+        joiner.start(MemberBootstrap.Intent.JOIN, List.of(first.address()));
         cluster.runFor(1_000);
 
         assertThat(cluster.failureOf(read(joiner, TYPE))).hasMessageContaining("importDatabases");
@@ -132,8 +132,8 @@ final class StoredStateTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 1, true", "1, 0, true", "8192, 2000000, true", "8192, 8192, false", "8192, 65536, false"})
-    void addedStateMachineHaltsIfNoSchemaExplainsItsFiles(int usualBytes, int thirdBytes, boolean halts) {
+    @CsvSource({"0, 1, true", "1, 0, true", "8192, 2000000, false", "8192, 8192, false", "8192, 65536, false"})
+    void addedStateMachineHaltsIfOnlyOneFactoryWritesFiles(int usualBytes, int thirdBytes, boolean halts) {
         for (SimulatedMachine each : all) {
             int bytes = each == third ? thirdBytes : usualBytes;
             cluster.restart(each, options -> build(false)
@@ -145,5 +145,75 @@ final class StoredStateTest {
         assertThat(all)
                 .extracting(each -> status(each).trouble().contains("importDatabases"))
                 .containsExactly(false, false, halts);
+    }
+
+    /** Returns a store whose factory imports a sum into an empty directory. */
+    private static Sum importing(MachineContext context, long imported) {
+        Sum store = new Sum(context, false, 8_192);
+        if (Files.notExists(context.directory().resolve("sum"))) {
+            store.sum = imported;
+        }
+        return store;
+    }
+
+    private void restartWithImport(SimulatedMachine machine) {
+        restartWithImport(machine, () -> {});
+    }
+
+    private void restartWithImport(SimulatedMachine machine, Runnable afterRestart) {
+        cluster.restart(machine, options -> build(false)
+                .apply(options)
+                .machineInDirectory(LATER, context -> importing(context, 100 + machine.number())));
+        afterRestart.run();
+        cluster.runFor(5_000);
+    }
+
+    @Test
+    void addedStateMachineStartsFromTheLeadersFilesEverywhere() {
+        all.forEach(this::restartWithImport);
+        long imported = 100 + cluster.leader().number();
+
+        assertThat(all).extracting(each -> cluster.await(read(each, LATER))).containsOnly(imported);
+
+        cluster.await(member(third).machine(LATER).submitAsync(10L));
+        all.forEach(this::restartWithImport);
+
+        assertThat(all).extracting(each -> cluster.await(read(each, LATER))).containsOnly(imported + 10);
+        assertThat(all).extracting(each -> status(each).trouble()).containsOnly("");
+    }
+
+    @Test
+    void firstMemberThatCrashesBeforeItsInitialCheckpointTakesItOnResuming() {
+        SimulatedCluster other = new SimulatedCluster(2);
+        SimulatedMachine importer = other.machine();
+        importer.tune(options -> options.machineInDirectory(TYPE, context -> importing(context, 1_000)));
+        importer.start(MemberBootstrap.Intent.START, List.of());
+        importer.stallSnapshotsFor(5_000_000_000L);
+        other.runFor(3_000);
+        assertThat(importer.isReady()).isFalse();
+        importer.crash();
+
+        other.up(importer, MemberBootstrap.Intent.RESUME);
+        SimulatedMachine joiner = other.machine();
+        joiner.tune(build(false));
+        other.up(joiner, MemberBootstrap.Intent.JOIN, importer);
+
+        assertThat(other.await(member(joiner).machine(TYPE).submitAsync(1L))).isEqualTo(1_001);
+        other.deleteFiles();
+    }
+
+    @Test
+    void followerHaltsWhileTheLeadersCheckpointIsOverdue() {
+        restartWithImport(first);
+        restartWithImport(third);
+        restartWithImport(all.get(1), () -> all.forEach(each -> each.stallSnapshotsFor(30_000_000_000L)));
+        cluster.runFor(15_000);
+        SimulatedMachine leader = cluster.leader();
+
+        assertThat(cluster.othersThan(leader)).allMatch(each -> status(each).trouble().contains("initial files"));
+
+        cluster.runFor(40_000);
+
+        assertThat(all).extracting(each -> cluster.await(read(each, LATER))).containsOnly(100L + leader.number());
     }
 }
