@@ -181,9 +181,14 @@ final class ArchitectureTest {
                 .that()
                 .resideInAnyPackage(
                         "dev.pando.internal..", "dev.pando.mux", "dev.pando.runtime..", "dev.pando.client..")
+                .and()
+                .doNotHaveSimpleName("BuildFingerprint") // reads the application's code, not a member's data
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.nio.channels..")
+                .orShould()
+                .dependOnClassesThat()
+                .haveNameMatching("java\\.io\\.(File(Input|Output)Stream|RandomAccessFile)")
                 .orShould()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("java.nio.file.Files")
