@@ -104,7 +104,8 @@ public interface Member extends AutoCloseable {
      * unresponsive member that did apply it rebuilds its state machine without it, and so does any member that joins later.
      *
      * @param index the index of the command, from {@link Status#machines}
-     * @throws IllegalArgumentException if the command at that index has not halted this member; nothing has changed
+     * @throws IllegalArgumentException if the command at that index has not halted this member, or this member may have
+     *     applied it before; nothing has changed
      * @throws OutcomeUnknownException if no response arrives in time, the member is closed, or the thread is
      *     interrupted. The command may have been skipped; retry if the state machine is still halted
      * @throws NotDoneException if a member has applied the command or still may, there is no leader, or the member was closed
@@ -114,6 +115,25 @@ public interface Member extends AutoCloseable {
 
     /** Asynchronous form of {@link #skip}. */
     CompletableFuture<Void> skipAsync(long index);
+
+    /**
+     * Like {@link #skip}, but also if a restarted member cannot tell whether it has applied the command. This may undo a
+     * command whose result a caller has. A command that a responsive member is known to have applied is never skipped.
+     *
+     * @since 0.4
+     */
+    default void forceSkip(long index) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement forceSkip().");
+    }
+
+    /**
+     * Asynchronous form of {@link #forceSkip}.
+     *
+     * @since 0.4
+     */
+    default CompletableFuture<Void> forceSkipAsync(long index) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement forceSkipAsync().");
+    }
 
     /**
      * Retires a state machine permanently, and waits until the change is committed. All members discard its state and

@@ -426,6 +426,25 @@ public interface PandoClient extends AutoCloseable {
     }
 
     /**
+     * Like {@link #skip}, but also if a restarted member cannot tell whether it has applied the command. This may undo a
+     * command whose result a caller has. A command that a responsive member is known to have applied is never skipped.
+     *
+     * @since 0.4
+     */
+    default void forceSkip(long index) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement forceSkip().");
+    }
+
+    /**
+     * Asynchronous form of {@link #forceSkip}.
+     *
+     * @since 0.4
+     */
+    default CompletableFuture<Void> forceSkipAsync(long index) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement forceSkipAsync().");
+    }
+
+    /**
      * Retires a state machine permanently, and waits until the change is committed. All members discard its state and
      * reject its commands and queries, and they no longer have to register it. Its name cannot be used again. Succeeds
      * if the state machine is already retired.

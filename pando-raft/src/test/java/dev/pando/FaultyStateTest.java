@@ -214,7 +214,7 @@ final class FaultyStateTest {
     }
 
     @Test
-    void commandThatAnEarlierProcessAppliedIsSkippedOnlyWithoutItsRecord() throws IOException {
+    void commandThatAnEarlierProcessAppliedIsSkippedOnlyByForceAndWithoutItsRecord() throws IOException {
         RaftOptions tolerant = bare("a").machine(SUM, () -> new Sum(0) {
             @Override
             public Long apply(CommandContext context, Long number) {
@@ -227,15 +227,18 @@ final class FaultyStateTest {
         for (int restarts = 0; restarts < 2; restarts++) {
             try (Member member = fresh("a", 0).resume(ANY)) {
                 long index = haltedIndex(member);
-                assertThatThrownBy(() -> member.skip(index)).hasMessageContaining("has applied it");
+                assertThatThrownBy(() -> member.forceSkip(index)).hasMessageContaining("has applied it");
             }
         }
 
         Path record = dir.resolve("a/groups/0000000000000000/applied");
-        assertThat(record).content().matches("pando-applied 1\ncluster \\w{32}\nmachine -?\\d+ \\d+\ncrc \\w{8}\n");
+        assertThat(record).content().matches("pando-applied 1\ncluster \\w{32}\nmachine -?\\d+ \\d+\nceiling -?\\d+ \\d+\ncrc \\w{8}\n");
         Files.writeString(record, "torn");
-        try (Member member = fresh("a", 0).resume(ANY)) {
-            member.skip(haltedIndex(member));
+        try (Member member = fresh("a", 0).resume(ANY);
+                PandoClient client = PandoClient.connect(member.self().address())) {
+            long index = haltedIndex(member);
+            assertThatThrownBy(() -> client.skip(index)).hasMessageContaining("may have applied");
+            client.forceSkip(index);
         }
     }
 

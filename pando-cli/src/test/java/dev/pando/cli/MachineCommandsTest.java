@@ -142,7 +142,7 @@ final class MachineCommandsTest {
         assertThat(cli.run("skip", "" + index, "--via", via)).as(cli.err()).isZero();
         assertThat(cli.out()).isEqualTo("entry " + index + " is skipped\n");
         assertThat(member.machine(LEDGER).submit("after")).isEqualTo("after");
-        assertThat(cli.in(("skip --json " + index).getBytes(UTF_8)).run("shell", "--via", via))
+        assertThat(cli.in(("skip --force --json " + index).getBytes(UTF_8)).run("shell", "--via", via))
                 .as(cli.err())
                 .isZero();
         assertThat(cli.out()).isEqualTo("{\"skipped\":" + index + "}\n");

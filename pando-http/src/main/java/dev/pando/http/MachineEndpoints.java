@@ -30,8 +30,13 @@ final class MachineEndpoints {
     }
 
     private void skip(Exchange exchange) {
-        CompletableFuture<Void> skipped =
-                exchange.jsonBody("index").thenCompose(body -> endHalt(body.path("index"), member::skipAsync));
+        CompletableFuture<Void> skipped = exchange.jsonBody("index", "force").thenCompose(body -> {
+            JsonNode force = body.path("force");
+            if (!force.isMissingNode() && !force.isBoolean()) {
+                throw ProblemException.invalid("'force' must be true or false.");
+            }
+            return endHalt(body.path("index"), force.booleanValue() ? member::forceSkipAsync : member::skipAsync);
+        });
         exchange.then(skipped, done -> exchange.respond(204));
     }
 

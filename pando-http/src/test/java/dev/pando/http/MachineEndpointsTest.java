@@ -64,6 +64,18 @@ class MachineEndpointsTest {
     }
 
     @Test
+    void skipCanBeForced() {
+        try (Member member = map.register(options).start("127.0.0.1:0");
+                HttpServer server = http.start(member, "127.0.0.1:0")) {
+            Client client = new Client(server);
+            String body = "{\"index\": " + halt(member).index() + ", \"force\": ";
+
+            assertProblem(client.postJson("/skip", body + "1}"), Problem.INVALID_REQUEST, false);
+            assertThat(client.postJson("/skip", body + "true}").status()).isEqualTo(204);
+        }
+    }
+
+    @Test
     void failingDeadlineIsPostponedAndNotSkipped() {
         try (Member member = Raft.options()
                         .ephemeral()

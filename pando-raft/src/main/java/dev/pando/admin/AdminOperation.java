@@ -60,12 +60,12 @@ public record AdminOperation(
                 id -> new Packet.Transfer(id, target, false));
     }
 
-    public static AdminOperation skip(long index) {
+    public static AdminOperation skip(long index, boolean isForced) {
         if (index < 1) {
             throw new IllegalArgumentException("The index to skip must be at least 1, not " + index + ".");
         }
         return new AdminOperation(
-                "Entry " + index + " was not skipped", true, false, false, id -> new Packet.Skip(id, index));
+                "Entry " + index + " was not skipped", true, false, false, id -> isForced ? new Packet.ForceSkip(id, index) : new Packet.Skip(id, index));
     }
 
     public static AdminOperation postponement(long index, Duration delay) {
@@ -94,6 +94,9 @@ public record AdminOperation(
 
     /** Returns the protocol level that a connection needs for a request. */
     public static int levelOf(Packet request) {
+        if (request instanceof Packet.ForceSkip) {
+            return FeatureLevel.FORCED_SKIP;
+        }
         if (request instanceof Packet.PostponeDeadline) {
             return FeatureLevel.DEADLINE_POSTPONEMENT;
         }

@@ -299,12 +299,23 @@ public final class RemoteClient implements PandoClient {
     @Override
     public void skip(long index) {
         guards.machineCalls.check();
-        awaitAdminOperation(AdminOperation.skip(index));
+        awaitAdminOperation(AdminOperation.skip(index, false));
     }
 
     @Override
     public CompletableFuture<Void> skipAsync(long index) {
-        return runAdmin(AdminOperation.skip(index));
+        return runAdmin(AdminOperation.skip(index, false));
+    }
+
+    @Override
+    public void forceSkip(long index) {
+        guards.machineCalls.check();
+        awaitAdminOperation(AdminOperation.skip(index, true));
+    }
+
+    @Override
+    public CompletableFuture<Void> forceSkipAsync(long index) {
+        return runAdmin(AdminOperation.skip(index, true));
     }
 
     @Override

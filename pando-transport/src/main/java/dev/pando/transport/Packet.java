@@ -373,6 +373,9 @@ public sealed interface Packet {
      */
     record Skip(long requestId, long index) implements Packet {}
 
+    /** Like {@link Skip}, but also if a restarted member may have applied the entry. Needs protocol level 4. */
+    record ForceSkip(long requestId, long index) implements Packet {}
+
     /** Like {@link Skip}, but postpones the deadline that has failed at the entry. Needs protocol level 4. */
     record PostponeDeadline(long requestId, long index, long delayMs) implements Packet {}
 

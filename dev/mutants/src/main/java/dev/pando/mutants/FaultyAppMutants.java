@@ -30,7 +30,7 @@ final class FaultyAppMutants {
                     "A skip undoes a command that a responsive follower has applied.",
                     RAFT.edit(
                             "runtime/health/SkipCheck",
-                            "return checkFollowers(remedy, machine, target);",
+                            "return checkFollowers(remedy, machine, target, isForced);",
                             "return null;")),
             mutant(
                     "faulty-new-encoding-halts",

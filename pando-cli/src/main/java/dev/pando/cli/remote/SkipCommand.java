@@ -18,6 +18,12 @@ public final class SkipCommand extends RemoteCommand {
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
+    @Option(
+            names = "--force",
+            description = "Skip even if a restarted member cannot tell whether it has applied the command. This may undo"
+                    + " a command whose result a caller has.")
+    private boolean force;
+
     @Parameters(paramLabel = "INDEX", description = "The command's index, from `pando status`.")
     private long index;
 
@@ -31,7 +37,7 @@ public final class SkipCommand extends RemoteCommand {
             throw usageError("INDEX must be at least 1, not " + index);
         }
         try (PandoClient connected = connect()) {
-            runOnMachine(() -> connected.skip(index));
+            runOnMachine(force ? () -> connected.forceSkip(index) : () -> connected.skip(index));
         }
         environment.println(json ? Json.line(Json.object().put("skipped", index)) : "entry " + index + " is skipped");
     }

@@ -60,6 +60,9 @@ public final class FeatureLevel {
     /** An operator can postpone a deadline that has halted a state machine. */
     public static final int DEADLINE_POSTPONEMENT = 4;
 
+    /** A client can force a skip. Only its connection needs this level. */
+    public static final int FORCED_SKIP = 4;
+
     /** A fleet's metadata group records deletions, recoveries and lost hosts. */
     public static final int FLEET_LEDGER = 4;
 

@@ -132,6 +132,16 @@ abstract class GrouplessClient implements PandoClient {
     }
 
     @Override
+    public final void forceSkip(long index) {
+        throw noGroup();
+    }
+
+    @Override
+    public final CompletableFuture<Void> forceSkipAsync(long index) {
+        return CompletableFuture.failedFuture(noGroup());
+    }
+
+    @Override
     public final void postponeDeadline(long index, Duration delay) {
         throw noGroup();
     }

@@ -3,6 +3,7 @@ package dev.pando.internal.format;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * The payloads of the entries for Pando's built-in state machine. A skip request is the index of the entry to skip. A
@@ -29,6 +30,20 @@ public final class OperatorEntries {
                 .putLong(0)
                 .put(text, 0, length)
                 .array();
+    }
+
+    /** Builds a forced skip request, as a member sends it to the leader: the index, and one more byte. */
+    public static byte[] forcedSkip(long index) {
+        return ByteBuffer.allocate(Long.BYTES + 1).putLong(index).put((byte) 1).array();
+    }
+
+    public static boolean isForcedSkip(byte[] payload) {
+        return payload.length == Long.BYTES + 1 && ByteBuffer.wrap(payload).getLong() != 0;
+    }
+
+    /** Returns the payload to append for a request. A forced skip becomes a plain one, which every version applies. */
+    public static byte[] forLog(byte[] payload) {
+        return isForcedSkip(payload) ? Arrays.copyOf(payload, Long.BYTES) : payload;
     }
 
     /** Returns the index that a payload asks to skip, or 0 if it is not a skip request. */

@@ -19,7 +19,6 @@ import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Packet.Append;
 import dev.pando.transport.Packet.AppendRefused;
 import dev.pando.transport.Packet.Refusal;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
@@ -171,7 +170,10 @@ final class AppendAdmission {
                 ? invalid(SeedWriteGate.HALTED)
                 : validator.checkMachine(append.machine(), append.target(), session.owner());
         for (int i = 0; append.machine() == OperatorEntries.MACHINE && unusable == null && i < fresh.size(); i++) {
-            unusable = validator.skipCheck().check(ByteBuffer.wrap(fresh.get(i)));
+            unusable = validator.skipCheck().check(fresh.get(i));
+        }
+        if (append.machine() == OperatorEntries.MACHINE) {
+            fresh = fresh.stream().map(OperatorEntries::forLog).toList();
         }
         if (unusable != null && unusable.code() != Refusal.Code.INVALID) {
             reject.accept(rejection(append, unusable, next));

@@ -37,6 +37,7 @@ import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
+import dev.pando.storage.snapshot.AppliedFile;
 import dev.pando.transport.Transport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -326,6 +327,11 @@ public final class MemberBootstrap {
                         .limitedTo(config.maxEntryBytes())
                         .run(member, cluster, advertised);
             }
+            Path folder = DataDirectory.groupFolder(path, NodeConfig.GROUP);
+            new AppliedFile(environment.disk(), folder, cluster)
+                    .writeUnused(options.machines().stream()
+                            .map(machine -> machine.type().id())
+                            .toList());
         }
     }
 

@@ -18,12 +18,13 @@ import java.util.function.ToIntFunction;
 
 /**
  * Decides which version of each state machine the cluster can activate: the lowest that its members support. Learners
- * and read replicas count. An unreachable member holds every version back, because it may return with other code. Runs
- * on the node's event loop.
+ * and read replicas count. An unreachable member holds every version back, because it may return with other code. So
+ * does one that fails the {@link ActivationCheck}. Runs on the node's event loop.
  */
 public final class MachineVersions {
     private final NodeContext node;
     private final MemberRegistrations members;
+    private final ActivationCheck check;
     private final ToIntFunction<MemberId> connectionLevels;
 
     /** This member's state machines that declare a version. */
@@ -34,9 +35,11 @@ public final class MachineVersions {
             NodeContext node,
             MachineRegistry registry,
             MemberRegistrations members,
+            ActivationCheck check,
             ToIntFunction<MemberId> connectionLevels) {
         this.node = node;
         this.members = members;
+        this.check = check;
         this.connectionLevels = connectionLevels;
         this.declared =
                 registry.refs().stream().filter(own -> own.version() > 0).toList();
@@ -59,12 +62,13 @@ public final class MachineVersions {
                 common = Math.min(common, confirmedVersion(server.id(), entry.name()));
             }
         }
-        int version = Math.max(entry.version(), common);
+        boolean isDue = common > entry.version() && check.haveAllReplayed(entry.name());
+        int version = isDue ? common : entry.version();
         return new CatalogEntry(entry.name(), entry.kind(), false, version, CommandRandom.seedOf(node.cluster()));
     }
 
     private int confirmedVersion(MemberId member, String name) {
-        return canActivateOn(member) ? members.versionOf(member, name) : 0;
+        return canActivateOn(member) && !check.isHalted(member) ? members.versionOf(member, name) : 0;
     }
 
     private boolean canActivateOn(MemberId member) {
@@ -93,11 +97,18 @@ public final class MachineVersions {
 
     /** Returns whether a declared version is about to be committed, or may have been without this member's knowledge. */
     boolean isActivationImminent() {
-        return declared.stream()
-                .filter(this::isAhead)
-                .anyMatch(own -> !node.hasAppliedOwnTerm()
-                        || node.core().leader() == null
-                        || awaited(own).isEmpty());
+        if (!node.hasAppliedOwnTerm() || node.core().leader() == null) {
+            return declared.stream().anyMatch(this::isAhead);
+        }
+        if (!isAnyDeclaredByAll()) {
+            return false;
+        }
+        return check.continueWait();
+    }
+
+    /** Returns whether an inactive version waits at most for the members' replays. */
+    public boolean isAnyDeclaredByAll() {
+        return declared.stream().anyMatch(own -> isAhead(own) && awaited(own).isEmpty());
     }
 
     private boolean isAhead(Packet.MachineRef own) {

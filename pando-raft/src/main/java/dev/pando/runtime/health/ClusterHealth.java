@@ -177,6 +177,27 @@ public final class ClusterHealth {
         return status != null && HealthReport.isSlow(status);
     }
 
+    /** Returns whether a member has a halted state machine. A follower learns that of the others from its leader. */
+    public boolean isKnownHalted(MemberId member) {
+        if (member.equals(node.self())) {
+            return halt() != null;
+        }
+        Packet.StatusReply status = node.isLeader() ? poller.of(member) : poller.ofLeader();
+        return status != null
+                && status.members().stream()
+                        .anyMatch(each -> each.id().equals(member) && each.state().equals(HALTED));
+    }
+
+    /** Returns whether a member's state machines are known to have reached an index without a halt. */
+    public boolean hasRunTo(MemberId member, long index) {
+        if (member.equals(node.self())) {
+            return progress().index() >= index && halt() == null;
+        }
+        Packet.StatusReply status = poller.of(member);
+        Packet.MachinesStatus reported = status == null ? null : status.machines();
+        return reported != null && reported.haltedIndex() == 0 && reported.appliedIndex() >= index;
+    }
+
     public boolean isKnownUnhealthy(MemberId member) {
         HealthReport report = of(member);
         return report != null && report.problem() != null;

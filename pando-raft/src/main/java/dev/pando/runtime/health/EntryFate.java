@@ -10,11 +10,15 @@ enum EntryFate {
     /** The entry's state machine halted at or before the entry. */
     NOT_APPLIED,
     APPLIED,
+    /** The state machine is halted, but the member cannot rule out that it applied the entry before a restart. */
+    IN_DOUBT,
     /** The member is halted earlier, and its version does not report in which state machine. */
     UNKNOWN;
 
     /** Followed by the id of a halted state machine. */
     private static final String APPLIED_PREFIX = "health.applied.";
+
+    private static final String IN_DOUBT_PREFIX = "health.inDoubt.";
 
     /** Keeps a status within its limit. A state machine that is left out counts as having applied the entry. */
     private static final int MAX_HALTS = 256;
@@ -23,6 +27,9 @@ enum EntryFate {
         progress.appliedByHalted().entrySet().stream()
                 .limit(MAX_HALTS)
                 .forEach(halted -> metrics.put(APPLIED_PREFIX + halted.getKey(), halted.getValue()));
+        progress.inDoubtByHalted().entrySet().stream()
+                .limit(MAX_HALTS)
+                .forEach(halted -> metrics.put(IN_DOUBT_PREFIX + halted.getKey(), halted.getValue()));
     }
 
     static EntryFate of(Packet.StatusReply status, int machine, long index) {
@@ -40,12 +47,20 @@ enum EntryFate {
         if (checkedIndex < index) {
             return NOT_REACHED;
         }
-        if (metrics.keySet().stream().anyMatch(name -> name.startsWith(APPLIED_PREFIX))) {
-            return metrics.getOrDefault(APPLIED_PREFIX + machine, checkedIndex) < index ? NOT_APPLIED : APPLIED;
+        if (isReportedIn(status)) {
+            if (metrics.getOrDefault(APPLIED_PREFIX + machine, checkedIndex) >= index) {
+                return APPLIED;
+            }
+            return metrics.getOrDefault(IN_DOUBT_PREFIX + machine, 0L) < index ? NOT_APPLIED : IN_DOUBT;
         }
         if (haltedIndex == 0 || haltedIndex > index) {
             return APPLIED;
         }
         return haltedIndex == index ? NOT_APPLIED : UNKNOWN;
+    }
+
+    /** Returns whether a halted member's version reports what its state machines have applied. */
+    static boolean isReportedIn(Packet.StatusReply status) {
+        return status.vitals().figures().keySet().stream().anyMatch(name -> name.startsWith(APPLIED_PREFIX));
     }
 }

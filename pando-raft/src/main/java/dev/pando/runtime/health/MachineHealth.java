@@ -13,9 +13,15 @@ public interface MachineHealth {
      * @param haltedIndex the lowest index at which a state machine is halted; 0 if none is
      * @param resumedIndex the applied index when the last halt ended; 0 if none has
      * @param appliedByHalted by id, the index up to which each halted state machine's entries have taken effect
+     * @param inDoubtByHalted by id, the index up to which they may have taken effect before a restart
      */
-    record Progress(long index, long haltedIndex, long resumedIndex, Map<Integer, Long> appliedByHalted) {
-        public static final Progress NONE = new Progress(0, 0, 0, Map.of());
+    record Progress(
+            long index,
+            long haltedIndex,
+            long resumedIndex,
+            Map<Integer, Long> appliedByHalted,
+            Map<Integer, Long> inDoubtByHalted) {
+        public static final Progress NONE = new Progress(0, 0, 0, Map.of(), Map.of());
 
         public boolean isHalted() {
             return haltedIndex != 0;

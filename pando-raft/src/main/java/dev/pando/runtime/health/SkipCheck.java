@@ -6,6 +6,7 @@ import dev.pando.internal.format.Postponement;
 import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
+import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ public final class SkipCheck {
     /** What this member knows of the entry that a skip or postponement refers to. */
     public interface Targets {
         /** Returns why the request cannot be made through this member, or null if it can. */
-        @Nullable String obstacle(Remedy remedy, long index);
+        @Nullable String obstacle(Remedy remedy, long index, boolean isForced);
 
         /** Returns the id of the state machine that the entry has halted; 0 if there is none. */
         int machineHaltedAt(long index);
@@ -57,7 +58,9 @@ public final class SkipCheck {
     }
 
     /** Returns null if an operator entry with this payload may be appended. */
-    public @Nullable Refusal check(ByteBuffer request) {
+    public @Nullable Refusal check(byte[] payload) {
+        boolean isForced = OperatorEntries.isForcedSkip(payload);
+        ByteBuffer request = ByteBuffer.wrap(OperatorEntries.forLog(payload));
         if (term != node.term()) {
             appended();
         }
@@ -84,14 +87,14 @@ public final class SkipCheck {
         if (machine == 0) {
             return rejection(remedy, "the leader " + describe(EntryFate.APPLIED, target));
         }
-        String obstacle = targets.obstacle(remedy, target);
+        String obstacle = targets.obstacle(remedy, target, isForced);
         if (obstacle != null) {
             return rejection(remedy, "the leader reports for entry " + target + " that " + obstacle);
         }
-        return checkFollowers(remedy, machine, target);
+        return checkFollowers(remedy, machine, target, isForced);
     }
 
-    private @Nullable Refusal checkFollowers(Remedy remedy, int machine, long target) {
+    private @Nullable Refusal checkFollowers(Remedy remedy, int machine, long target, boolean isForced) {
         long now = node.loop().nanoTime();
         long maxWaitNanos = WAIT_TIMEOUTS * node.config().electionTimeoutNanos();
         if (!isWaiting || now - retriedNanos > maxWaitNanos) {
@@ -110,7 +113,9 @@ public final class SkipCheck {
             EntryFate fate = health.awaitFate(follower.member(), machine, target, waitStartNanos);
             if (fate == EntryFate.NOT_REACHED && mayWait) {
                 result = UNDECIDED;
-            } else if (fate != EntryFate.NOT_APPLIED) {
+            } else if (fate == EntryFate.IN_DOUBT && !isForced) {
+                return rejection(remedy, "member " + follower.member().brief() + " " + describeDoubt(remedy, target));
+            } else if (fate != EntryFate.NOT_APPLIED && fate != EntryFate.IN_DOUBT) {
                 return rejection(remedy, "member " + follower.member().brief() + " " + describe(fate, target));
             }
         }
@@ -152,5 +157,19 @@ public final class SkipCheck {
 
     public static String rejectionPrefix(Remedy remedy) {
         return "Nothing was " + (remedy == Remedy.SKIP ? "skipped" : "postponed") + ", because ";
+    }
+
+    /** Completes a sentence about a member that cannot prove that it has never applied an entry. */
+    public static String describeDoubt(Remedy remedy, long index) {
+        String doubt = "may have applied entry " + index + " before it restarted, so a caller may have seen its effect."
+                + " Deploy code that applies the entry.";
+        return remedy == Remedy.SKIP
+                ? doubt + " To drop the command anyway, use forceSkip() (pando skip --force)."
+                : doubt;
+    }
+
+    /** Returns whether a halted leader understands a forced skip. An older one needs no force. */
+    public static boolean knowsForce(Packet.StatusReply leader) {
+        return EntryFate.isReportedIn(leader);
     }
 }

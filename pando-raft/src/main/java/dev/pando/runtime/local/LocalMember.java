@@ -162,11 +162,26 @@ public final class LocalMember implements Member {
 
     @Override
     public CompletableFuture<Void> skipAsync(long index) {
-        String obstacle = components.skips.obstacle(Remedy.SKIP, index);
+        return requestSkip(index, false);
+    }
+
+    @Override
+    public void forceSkip(long index) {
+        loops.guard.check();
+        awaitHaltRequest(forceSkipAsync(index));
+    }
+
+    @Override
+    public CompletableFuture<Void> forceSkipAsync(long index) {
+        return requestSkip(index, true);
+    }
+
+    private CompletableFuture<Void> requestSkip(long index, boolean isForced) {
+        String obstacle = components.skips.obstacle(Remedy.SKIP, index, isForced);
         if (obstacle != null) {
             throw new IllegalArgumentException("Cannot skip entry " + index + ": " + obstacle);
         }
-        return runHaltRequest(() -> components.skips.skip(index));
+        return runHaltRequest(() -> components.skips.skip(index, isForced));
     }
 
     private void awaitHaltRequest(CompletableFuture<Void> request) {
@@ -199,7 +214,7 @@ public final class LocalMember implements Member {
     @Override
     public CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay) {
         long delayMs = Postponement.toDelayMs(delay);
-        String obstacle = components.skips.obstacle(Remedy.POSTPONE_DEADLINE, index);
+        String obstacle = components.skips.obstacle(Remedy.POSTPONE_DEADLINE, index, false);
         if (obstacle != null) {
             throw new IllegalArgumentException("Cannot postpone a deadline at entry " + index + ": " + obstacle);
         }

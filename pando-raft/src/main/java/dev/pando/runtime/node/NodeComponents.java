@@ -6,6 +6,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.append.AppendRouter;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.append.MemberSession;
+import dev.pando.runtime.catalog.ActivationCheck;
 import dev.pando.runtime.catalog.CatalogManager;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.catalog.LogUsage;
@@ -99,6 +100,7 @@ public final class NodeComponents {
     final SeedWriteGate seedGate;
     final MemberRegistrations registrations;
     final MachineVersions versions;
+    final ActivationCheck activation;
     final CatalogManager catalog;
     final @Nullable TimerScheduler timers;
     final @Nullable DivergenceDetector divergence;
@@ -140,7 +142,8 @@ public final class NodeComponents {
         usage = new LogUsage(store.snapshots(), this::machines);
         seedGate = new SeedWriteGate(node, resources.identity(), store.recoveredLog());
         registrations = new MemberRegistrations(node, registry);
-        versions = new MachineVersions(node, registry, registrations, this::connectionLevel);
+        activation = new ActivationCheck(node, usage, this::health);
+        versions = new MachineVersions(node, registry, registrations, activation, this::connectionLevel);
         catalog = new CatalogManager(node, registry, registrations, versions, usage, seedGate);
         monitor = new NodeMonitor(node, resources);
         dispatcher = new EntryDispatcher(
@@ -220,7 +223,7 @@ public final class NodeComponents {
         machines = config.options().machines().isEmpty()
                 ? null
                 : new StateMachineRunner(
-                        node, resources, monitor, repairCoordinator, compactor, this::copySnapshot, this::toClient);
+                        node, resources, monitor, repairCoordinator, compactor, requests, this::copySnapshot, this::toClient);
         retention = new LogRetention(node, resources, compactor, repairCoordinator);
         pressure = machines == null ? null : new PressureCompaction(node, resources, compactor, machines);
         compactions = new CompactionRequests(
@@ -345,5 +348,9 @@ public final class NodeComponents {
 
     private void toClient(long session, Packet packet) {
         appends.toClient(session, packet);
+    }
+
+    private ClusterHealth health() {
+        return health;
     }
 }

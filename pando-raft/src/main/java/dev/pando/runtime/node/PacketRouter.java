@@ -122,6 +122,10 @@ final class PacketRouter {
             components.appends.openForMember(connection, sender, open);
         } else if (packet instanceof Packet.Registered registered) {
             components.registrations.update(sender, registered.machines());
+            if (components.machines != null) { // no skip or activation may rest on an earlier process's status
+                components.poller.reconnected(sender);
+            }
+            components.activation.onRegistration();
             components.catalog.tick(); // the member's first command may follow at once
         } else if (packet instanceof Packet.Checksums checksums) {
             if (components.divergence != null) {
@@ -163,6 +167,8 @@ final class PacketRouter {
         } else if (packet instanceof Packet.SnapshotQuery || packet instanceof Packet.SnapshotRead) {
             components.snapshots.serveRepair(connection, caller.process(), packet);
         } else if (packet instanceof Packet.Skip skip) {
+            components.skips.fromClient(skip, response -> node.respond(connection, response));
+        } else if (packet instanceof Packet.ForceSkip skip) {
             components.skips.fromClient(skip, response -> node.respond(connection, response));
         } else if (packet instanceof Packet.PostponeDeadline postponement) {
             components.skips.fromClient(postponement, response -> node.respond(connection, response));

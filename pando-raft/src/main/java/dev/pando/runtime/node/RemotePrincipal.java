@@ -69,6 +69,7 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
                 || packet instanceof Packet.Compact
                 || packet instanceof Packet.Query
                 || packet instanceof Packet.Skip
+                || packet instanceof Packet.ForceSkip
                 || packet instanceof Packet.PostponeDeadline
                 || packet instanceof Packet.Leave;
     }

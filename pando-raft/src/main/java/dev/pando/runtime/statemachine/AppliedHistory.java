@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.RegisteredMachine;
 import dev.pando.internal.LongMap;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeResources;
@@ -13,26 +14,46 @@ import java.util.TreeMap;
 /**
  * The last entry that any instance of each state machine has applied on this member. Other code may fail on that entry
  * after a restart, and a skip must not undo it then. The member saves the indexes when it has replayed its log and when
- * it closes. Runs on the state machine loop.
+ * it closes.
+ *
+ * <p>After a crash, these indexes are too low, so the member may have applied any entry that it finds in its log. Only a
+ * <em>ceiling</em> proves otherwise. The member records one when a state machine halts, and durably removes it before
+ * that state machine applies a later entry. Runs on the state machine loop.
  */
 final class AppliedHistory {
+    private static final long NO_CEILING = Long.MAX_VALUE;
+
     private final NodeResources resources;
     private final LongMap<Position> byId = new LongMap<>();
     private boolean isLoaded;
     private boolean hasReplayed;
+
+    /** The end of the log when the member started. */
+    private final long startIndex;
+
+    /** Whether the file could not be read, and so may hold any ceiling. */
+    private boolean isUnread;
 
     private static final class Position {
         final int machine;
         long index;
         long savedIndex;
 
-        Position(int machine) {
+        /** The highest index that an earlier process may have applied. */
+        long earlierLimit;
+
+        /** The ceiling that the file may hold. */
+        long ceiling = NO_CEILING;
+
+        Position(int machine, long earlierLimit) {
+            this.earlierLimit = earlierLimit;
             this.machine = machine;
         }
     }
 
     AppliedHistory(NodeResources resources) {
         this.resources = resources;
+        this.startIndex = resources.store().lastIndex();
     }
 
     void add(int machine, long index) {
@@ -45,10 +66,61 @@ final class AppliedHistory {
         return positionOf(machine).index;
     }
 
+    /** Returns the highest index that an earlier process may have applied. */
+    long earlierLimitOf(int machine) {
+        load();
+        return positionOf(machine).earlierLimit;
+    }
+
+    /** Records a halted state machine's ceiling, unless it has one. */
+    void halted(int machine) {
+        load();
+        Position position = positionOf(machine);
+        if (position.ceiling == NO_CEILING) {
+            setCeiling(position);
+            tryWrite(true);
+        }
+    }
+
+    private static void setCeiling(Position position) {
+        position.ceiling = Math.max(position.earlierLimit, position.index);
+    }
+
+    /** Removes a ceiling below an index. If that fails, the state machine must not apply the entry. */
+    void beforeApplying(int machine, long index) throws IOException {
+        load();
+        Position position = positionOf(machine);
+        long ceiling = position.ceiling;
+        if (index <= ceiling && !isUnread) {
+            return;
+        }
+        position.ceiling = NO_CEILING;
+        try {
+            write(true);
+        } catch (IOException e) {
+            position.ceiling = ceiling;
+            throw e;
+        }
+        isUnread = false;
+    }
+
+    /** Saves the indexes of a closing member, with ceilings if its log has entries after the applied index. */
+    void close(long appliedIndex) {
+        if (appliedIndex >= resources.store().lastIndex()) {
+            save();
+            return;
+        }
+        load();
+        for (RegisteredMachine<?, ?> machine : resources.config().options().machines()) {
+            setCeiling(positionOf(machine.type().id()));
+        }
+        tryWrite(false);
+    }
+
     private Position positionOf(int machine) {
         Position position = byId.get(machine);
         if (position == null) {
-            position = new Position(machine);
+            position = new Position(machine, startIndex);
             byId.put(machine, position);
         }
         return position;
@@ -63,20 +135,38 @@ final class AppliedHistory {
     }
 
     /** Writes the indexes, unless the file or the snapshot covers them. */
-    void save() {
+    private void save() {
         load();
         long covered = resources.snapshotIndex();
         if (byId.values().stream().allMatch(each -> each.index <= Math.max(covered, each.savedIndex))) {
             return;
         }
-        Map<Integer, Long> indexes = new TreeMap<>();
-        byId.values().forEach(each -> indexes.put(each.machine, each.index));
+        tryWrite(false);
+    }
+
+    private void tryWrite(boolean isDurable) {
         try {
-            file().write(indexes);
-            byId.values().forEach(each -> each.savedIndex = each.index);
+            write(isDurable);
         } catch (IOException e) {
             warn("written", e);
         }
+    }
+
+    private void write(boolean isDurable) throws IOException {
+        Map<Integer, Long> indexes = new TreeMap<>();
+        Map<Integer, Long> ceilings = new TreeMap<>();
+        for (Position position : byId.values()) {
+            indexes.put(position.machine, position.index);
+            if (position.ceiling != NO_CEILING) {
+                ceilings.put(position.machine, position.ceiling);
+            }
+        }
+        AppliedFile file = file();
+        file.write(new AppliedFile.Bounds(indexes, ceilings));
+        if (isDurable) {
+            file.sync();
+        }
+        byId.values().forEach(each -> each.savedIndex = each.index);
     }
 
     private void load() {
@@ -85,17 +175,23 @@ final class AppliedHistory {
         }
         isLoaded = true;
         try {
-            file().read().forEach((machine, index) -> {
+            AppliedFile.Bounds bounds = file().read();
+            bounds.ceilings().forEach((machine, index) -> {
+                positionOf(machine).ceiling = index;
+                positionOf(machine).earlierLimit = index;
+            });
+            bounds.applied().forEach((machine, index) -> {
                 add(machine, index);
                 positionOf(machine).savedIndex = index;
             });
         } catch (IOException e) {
+            isUnread = true;
             warn("read", e);
         }
     }
 
     private void warn(String action, IOException failure) {
-        String message = "The record of applied commands could not be {}, so it cannot prevent a skip of one: {}";
+        String message = "The record of applied commands could not be {}, so a skip may have to be forced: {}";
         resources.log().warn(message, action, failure.toString());
     }
 

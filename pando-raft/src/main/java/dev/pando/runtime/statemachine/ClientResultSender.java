@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends command results to the clients connected to this member as the state machines apply their commands. Consecutive
- * results are batched into one packet, up to a size limit. Runs on the state machine loop.
+ * results are batched into one packet, up to a size limit. A restarted member holds them until it has passed its
+ * {@link RestartBarrier}. Runs on the state machine loop.
  */
 final class ClientResultSender {
     private static final int MAX_PACKET_BYTES = 256 << 10;
@@ -33,7 +35,15 @@ final class ClientResultSender {
     /** The sessions of clients connected to this member, each with its unsent results. */
     private final Map<Long, Batch> watched = new TreeMap<>();
 
+    /** Null once results are final. */
+    private @Nullable RestartBarrier barrier;
+
+    private boolean isBarrierRequested;
+
     private static final class Batch {
+        /** The outcomes that wait for the barrier, by sequence number. */
+        private final Map<Long, byte[]> held = new TreeMap<>();
+
         private List<byte[]> outcomes = new ArrayList<>();
         private long firstSequence;
         private long bytes;
@@ -62,6 +72,47 @@ final class ClientResultSender {
 
     void watch(long session) {
         watched.computeIfAbsent(session, s -> new Batch());
+        requestBarrier();
+    }
+
+    /** Called before the state machines start. */
+    void holdUntil(RestartBarrier restart) {
+        barrier = restart;
+    }
+
+    /** Asks only while a client waits, so that an idle group stays quiescent. */
+    private void requestBarrier() {
+        RestartBarrier current = barrier;
+        if (current != null && !isBarrierRequested && !watched.isEmpty() && !machines.isStopped()) {
+            isBarrierRequested = true;
+            current.request(this::onBarrier);
+        }
+    }
+
+    private void onBarrier(long index) {
+        if (index == 0) {
+            isBarrierRequested = false;
+            requestBarrier();
+        } else {
+            waiters.await(index, this::release, stopped -> {});
+        }
+    }
+
+    /** Leaves the held outcomes to the cache, because a rebuild may change them. */
+    void onRestore() {
+        watched.values().forEach(batch -> batch.held.replaceAll((sequence, outcome) -> UNAVAILABLE));
+    }
+
+    private void release() {
+        barrier = null;
+        watched.forEach((session, batch) -> {
+            batch.held.forEach((sequence, outcome) -> {
+                byte[] cached = machines.results().find(session, sequence);
+                addToBatch(session, batch, sequence, cached == null ? outcome : cached);
+            });
+            batch.held.clear();
+        });
+        flush();
     }
 
     void unwatch(long session) {
@@ -102,6 +153,10 @@ final class ClientResultSender {
 
     private void addToBatch(long session, Batch batch, long sequence, byte[] outcome) {
         byte[] sendable = outcome.length > maxOutcomeBytes ? UNAVAILABLE : outcome;
+        if (barrier != null) {
+            batch.held.putIfAbsent(sequence, sendable);
+            return;
+        }
         if (!batch.isFollowedBy(sequence, sendable.length)) {
             machines.all().forEach(HostedMachine::endBatch); // any failure is handled after this batch of entries
 

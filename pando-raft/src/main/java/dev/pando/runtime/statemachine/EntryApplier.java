@@ -9,6 +9,7 @@ import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.AppliedState;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -155,8 +156,9 @@ final class EntryApplier {
         int id = first.machine();
         machines.used().add(id);
         HostedMachine<?, ?> machine = machines.get(id);
+        removeCeiling(run);
         Halt halt = halts.of(id);
-        long end = halt == null ? run.size() : Math.min(run.size(), halt.stopIndex() - first.index());
+        long end = countBefore(halt, run);
         int count = 0;
         try {
             for (int position = 0; count < end && !machines.isStopped(); count++) {
@@ -181,10 +183,36 @@ final class EntryApplier {
         if (halt == null || machines.isStopped()) {
             return count;
         }
+        if (count < run.size()) {
+            halts.passedOver(id);
+        }
         if (!isReplay) {
             reportHalted(run, count, halt);
         }
         return run.size();
+    }
+
+    private static long countBefore(@Nullable Halt halt, EntryRun run) {
+        return halt == null
+                ? run.size()
+                : Math.min(run.size(), halt.stopIndex() - run.first().index());
+    }
+
+    /** Removes any record that a run was never applied, and halts the run's state machine if that fails. */
+    private void removeCeiling(EntryRun run) {
+        LogEntry first = run.first();
+        int id = first.machine();
+        long count = countBefore(halts.of(id), run);
+        if (count <= 0 || machines.isStopped()) {
+            return;
+        }
+        try {
+            halts.beforeApplying(id, first.index() + count - 1);
+        } catch (IOException e) {
+            String message = "State machine " + machines.nameOf(id) + " is halted on this member, because the record of"
+                    + " applied commands could not be written: " + e + ". Check the disk, and restart the member.";
+            halt(id, first.index(), Halt.Reason.NO_STATE, message, e);
+        }
     }
 
     private <C, R> void applyCommand(

@@ -4,6 +4,7 @@ import dev.pando.core.membership.CatalogEntry;
 import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.metrics.NodeMonitor;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -139,6 +140,32 @@ public final class HaltController {
     /** Notes that an instance of a state machine has applied an entry. */
     void applied(int machine, long index) {
         history.add(machine, index);
+    }
+
+    /** Must succeed before a state machine applies entries up to an index. */
+    void beforeApplying(int machine, long index) throws IOException {
+        history.beforeApplying(machine, index);
+    }
+
+    /** Notes that a halted state machine has not applied an entry. */
+    void passedOver(int machine) {
+        history.halted(machine);
+    }
+
+    /** Returns, by id, the index up to which an earlier process may have applied each halted state machine's entries. */
+    Map<Integer, Long> inDoubtByHalted() {
+        if (halts.isEmpty()) {
+            return Map.of();
+        }
+        Map<Integer, Long> limits = new TreeMap<>();
+        for (Halt halt : halts) {
+            boolean isAtOtherEntry = halt.endsOnRequest() && !halt.isFailureAtEntry(); // a raw entry or a request
+            long limit = history.earlierLimitOf(halt.machine());
+            if (!isAtOtherEntry && limit >= halt.stopIndex()) {
+                limits.put(halt.machine(), limit);
+            }
+        }
+        return limits;
     }
 
     /** Returns, by id, the index up to which each halted state machine's entries have taken effect on this member. */

@@ -9,7 +9,9 @@ import dev.pando.storage.LogStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,9 @@ final class SkipApplier {
     private volatile long durableIndex;
 
     private boolean isWaiting;
+
+    /** The target of each request that this process has applied, by the request's index. They are few. */
+    private final NavigableMap<Long, Long> targets = new TreeMap<>();
 
     SkipApplier(NodeResources resources, HostedMachines machines, HaltController halts, SnapshotScheduler snapshots) {
         this.log = resources.log();
@@ -60,6 +65,8 @@ final class SkipApplier {
         String action = Postponement.decode(request) == null ? "Skipping" : "Postponing the deadline at";
         log.warn(action + " entry {}, as requested by entry {}.", target, requestIndex);
         machines.skips().add(request, timeMs);
+        targets.remove(target); // withdraws an earlier request
+        targets.put(requestIndex, target);
         snapshots.skipped(requestIndex);
         // Checksums that have arrived from other members may include the entry.
         machines.all().stream()
@@ -96,17 +103,37 @@ final class SkipApplier {
                 continue;
             }
             if (index <= snapshots.latestIndex()) {
-                String message = "Entry " + index
-                        + " was to be skipped, or its deadline postponed, but this member has already applied it"
-                        + " and taken a snapshot. It resumes once it has copied the snapshot of a healthy leader. If all"
-                        + " members halt here, none of them skipped it: skip entry " + requestIndex + ".";
-                halts.add(new Halt(id, machines.nameOf(id), requestIndex, Halt.Reason.LATE_SKIP, message, null));
-                machines.withholdWrongResults();
+                haltAsLate(id, index, requestIndex);
             } else {
                 halts.end(later -> later.machine() == id); // the entry may have caused it
                 machines.discard(id);
             }
         }
+    }
+
+    /**
+     * Halts the state machines that were just restored from a snapshot between an entry and the request to skip it. That
+     * snapshot is a copy from a member that applied the entry, and a replay does not apply the request again.
+     */
+    void checkSnapshot() {
+        long covered = snapshots.coveredIndex();
+        targets.tailMap(covered, false).forEach((requestIndex, target) -> {
+            for (int id : machines.replaying()) {
+                if (target <= covered && machines.nextIndexOf(id) == covered + 1) {
+                    haltAsLate(id, target, requestIndex);
+                    machines.drop(id);
+                }
+            }
+        });
+    }
+
+    private void haltAsLate(int id, long index, long requestIndex) {
+        String message = "Entry " + index
+                + " was to be skipped, or its deadline postponed, but this member has already applied it"
+                + " and taken a snapshot. It resumes once it has copied the snapshot of a healthy leader. If all"
+                + " members halt here, none of them skipped it: skip entry " + requestIndex + ".";
+        halts.add(new Halt(id, machines.nameOf(id), requestIndex, Halt.Reason.LATE_SKIP, message, null));
+        machines.withholdWrongResults();
     }
 
     /** Returns the ids of the state machines whose state may include the entry at an index. */

@@ -5,6 +5,8 @@ import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.Failures;
+import dev.pando.internal.call.Futures;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.internal.format.Postponement;
 import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.append.MemberSession;
@@ -48,22 +50,27 @@ public final class SkipHandler {
     }
 
     /** Returns why the request cannot be made through this member, or null if it can. Called by any thread. */
-    public @Nullable String obstacle(Remedy remedy, long index) {
+    public @Nullable String obstacle(Remedy remedy, long index, boolean isForced) {
         return runner == null
                 ? "this member has no state machines."
-                : runner.skipTargets().obstacle(remedy, index);
+                : runner.skipTargets().obstacle(remedy, index, isForced);
     }
 
     /** Handles a client's request, which may be a retry. */
     public void fromClient(Packet.Skip request, Consumer<Packet> reply) {
-        serve(request.requestId(), Remedy.SKIP, request.index(), 0, () -> skip(request.index()), reply);
+        serve(request.requestId(), Remedy.SKIP, request.index(), 0, false, () -> skip(request.index(), false), reply);
+    }
+
+    /** Handles a client's request, which may be a retry. */
+    public void fromClient(Packet.ForceSkip request, Consumer<Packet> reply) {
+        serve(request.requestId(), Remedy.SKIP, request.index(), 0, true, () -> skip(request.index(), true), reply);
     }
 
     /** Handles a client's request, which may be a retry. */
     public void fromClient(Packet.PostponeDeadline request, Consumer<Packet> reply) {
         long index = request.index();
         long delayMs = Math.min(request.delayMs(), Postponement.MAX_DELAY.toMillis());
-        serve(request.requestId(), Remedy.POSTPONE_DEADLINE, index, delayMs, () -> postpone(index, delayMs), reply);
+        serve(request.requestId(), Remedy.POSTPONE_DEADLINE, index, delayMs, false, () -> postpone(index, delayMs), reply);
     }
 
     private void serve(
@@ -71,10 +78,11 @@ public final class SkipHandler {
             Remedy remedy,
             long index,
             long delayMs,
+            boolean isForced,
             Supplier<CompletableFuture<String>> start,
             Consumer<Packet> reply) {
         boolean isBehind = runner != null && runner.appliedIndex() < Math.min(index, node.commitIndex());
-        String obstacle = obstacle(remedy, index);
+        String obstacle = obstacle(remedy, index, isForced);
         if (runner != null && runner.skipTargets().isDone(remedy, index, delayMs)) {
             reply.accept(new Packet.Done(requestId));
         } else if (obstacle != null) {
@@ -100,8 +108,8 @@ public final class SkipHandler {
      * Skips an entry at which this member is halted. The future completes on any of the member's loops. A
      * {@link NotDoneException} has a cause if a retry may succeed.
      */
-    public CompletableFuture<String> skip(long index) {
-        return submit(Remedy.SKIP, index, Codec.longs().encode(index));
+    public CompletableFuture<String> skip(long index, boolean isForced) {
+        return submit(Remedy.SKIP, index, isForced ? OperatorEntries.forcedSkip(index) : Codec.longs().encode(index));
     }
 
     /** Like {@link #skip}, but postpones the deadline that has failed at the entry. */
@@ -117,25 +125,28 @@ public final class SkipHandler {
 
     private CompletableFuture<String> submit(Remedy remedy, long index, byte[] request) {
         String rejected = SkipCheck.rejectionPrefix(remedy);
-        PendingCommand<String> command = target.pending(request);
+        CompletableFuture<String> done = new CompletableFuture<>();
         leaderRequests.handle(new Packet.Status(node.nextRequestId(), false), response -> {
             if (!(response instanceof Packet.StatusReply status)
                     || !status.self().equals(status.leader())) {
-                command.fail(new NotDoneException(
+                done.completeExceptionally(new NotDoneException(
                         rejected + "no leader could be reached. Try again.",
                         new NoLeaderException("The leader did not report its status.")));
             } else if (!isHaltedAt(status, index)) {
-                command.fail(new NotDoneException(rejected + "the leader's state machines are not"
+                done.completeExceptionally(new NotDoneException(rejected + "the leader's state machines are not"
                         + " halted at " + index + ". The failure may be local to this member. Fix the cause and resume"
                         + " the member, or replace it."));
             } else if (remedy == Remedy.POSTPONE_DEADLINE && status.level() < FeatureLevel.DEADLINE_POSTPONEMENT) {
-                command.fail(new NotDoneException(rejected + "that needs protocol level "
+                done.completeExceptionally(new NotDoneException(rejected + "that needs protocol level "
                         + FeatureLevel.DEADLINE_POSTPONEMENT + ". Upgrade all members, or deploy a fix."));
             } else {
+                byte[] payload = SkipCheck.knowsForce(status) ? request : OperatorEntries.forLog(request);
+                PendingCommand<String> command = target.pending(payload);
+                command.whenComplete((result, failure) -> Futures.complete(done, result, failure));
                 session.add(List.of(command));
             }
         });
-        return command;
+        return done;
     }
 
     private static boolean isHaltedAt(Packet.StatusReply status, long index) {

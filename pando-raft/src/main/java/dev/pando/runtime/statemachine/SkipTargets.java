@@ -28,16 +28,16 @@ public final class SkipTargets implements SkipCheck.Targets {
     }
 
     @Override
-    public @Nullable String obstacle(Remedy remedy, long index) {
+    public @Nullable String obstacle(Remedy remedy, long index, boolean isForced) {
         String repeated = whyNotAgain(remedy, index);
         if (repeated != null) {
             return repeated;
         }
         String useless = halts.whyUseless(remedy, index);
-        return useless != null ? useless : whyUnsafe(machineHaltedAt(index), index);
+        return useless != null ? useless : whyUnsafe(remedy, machineHaltedAt(index), index, isForced);
     }
 
-    private @Nullable String whyUnsafe(int machine, long index) {
+    private @Nullable String whyUnsafe(Remedy remedy, int machine, long index, boolean isForced) {
         long covered = snapshots.coveredIndex();
         if (covered > applied.highestApplied()) {
             return null; // the snapshot is about to be restored, and may include the request
@@ -47,6 +47,9 @@ public final class SkipTargets implements SkipCheck.Targets {
         }
         if (index <= progress.get().appliedByHalted().getOrDefault(machine, 0L)) {
             return "this member has applied it, and failed only in a replay. Fix the cause, and restart this member.";
+        }
+        if (!isForced && index <= progress.get().inDoubtByHalted().getOrDefault(machine, 0L)) {
+            return "this member " + SkipCheck.describeDoubt(remedy, index);
         }
         return null;
     }
@@ -71,7 +74,8 @@ public final class SkipTargets implements SkipCheck.Targets {
 
     /** Returns the remedy that a status offers. */
     Remedy remedyFor(Halt halt) {
-        boolean isApplied = halt.isFailureAtEntry() && whyUnsafe(halt.machine(), halt.index()) != null;
+        boolean isApplied =
+                halt.isFailureAtEntry() && whyUnsafe(halt.remedy(), halt.machine(), halt.index(), false) != null;
         return isApplied ? Remedy.RESTART : halt.remedy();
     }
 }

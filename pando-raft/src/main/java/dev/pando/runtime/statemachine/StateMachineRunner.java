@@ -14,6 +14,7 @@ import dev.pando.runtime.append.CommandResultSource;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.catalog.MachineProgress;
 import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.divergence.DivergenceDetector;
@@ -91,6 +92,7 @@ public final class StateMachineRunner
             NodeMonitor monitor,
             CorruptionListener corruption,
             LogCompactor compactor,
+            LeaderRequests leader,
             LongConsumer snapshotCopier,
             BiConsumer<Long, Packet> toClient) {
         this.replayIndex = resources.store().lastIndex();
@@ -105,6 +107,9 @@ public final class StateMachineRunner
         this.resultWaiters = new ResultWaiters(machines, resources.loops().callbacks::executeHere);
         this.clients = new ClientResultSender(
                 machines, indexWaiters, resources.config().maxEntryBytes(), node.loop(), toClient);
+        if (replayIndex > 0) {
+            clients.holdUntil(new RestartBarrier(node, leader, loop));
+        }
         this.stuck = new StuckMonitor(node, resources.loops(), monitor, this, machines);
         this.reader = new MachineReader(resources, machines, halts, indexWaiters);
         this.snapshots = new SnapshotScheduler(
@@ -349,7 +354,7 @@ public final class StateMachineRunner
 
     /** Records which entries the state machines have applied. Called before {@link #closeInstances}. */
     public void saveHistory() {
-        loop.execute(history::save);
+        loop.execute(() -> history.close(appliedIndex()));
     }
 
     /** Closes the state machines after {@link #close}, and then runs a task on their loop. */
@@ -390,6 +395,7 @@ public final class StateMachineRunner
         }
         isRestoring = true;
         reader.onRestore();
+        clients.onRestore();
         closeFeed();
         if (halts.isRecording()) {
             return; // called again when the record is on disk
@@ -410,6 +416,7 @@ public final class StateMachineRunner
             return;
         }
         AppliedState state = Objects.requireNonNull(machines.state());
+        skips.checkSnapshot();
         progressed(state);
         openFeed(machines.nextIndex(state));
     }
@@ -478,7 +485,8 @@ public final class StateMachineRunner
                     state.index(),
                     haltedIndex,
                     hasResumed ? state.index() : progress.resumedIndex(),
-                    halts.appliedByHalted(snapshots.coveredIndex()));
+                    halts.appliedByHalted(snapshots.coveredIndex()),
+                    halts.inDoubtByHalted());
             clients.flush();
             indexWaiters.completeUpTo(state.index());
             resultWaiters.completeUpTo(state.index());

@@ -82,6 +82,7 @@ final class RemotePrincipalTest {
                         "Query",
                         "Leave",
                         "Skip",
+                        "ForceSkip",
                         "PostponeDeadline",
                         "Retire",
                         "ReadIndex",

@@ -8,7 +8,6 @@ import dev.pando.testkit.recovery.Node;
 import dev.pando.testkit.recovery.Site;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.world.SeededRandom;
-import java.util.BitSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +27,6 @@ final class AppProcess {
 
     private final Set<String> withCauseToHalt = new TreeSet<>();
     private final Set<String> created = new TreeSet<>();
-    private final BitSet appliedIds = new BitSet();
     private @Nullable BrokenHook broken;
     private boolean hasFailedToStart;
     private boolean wasCorrupted;
@@ -121,16 +119,12 @@ final class AppProcess {
     }
 
     void applied(Command command, int version) {
-        appliedIds.set(command.id());
+        deployment.skips.applied(node, command.id());
         site.reached.reachedIf(version > 0, Situation.MACHINE_VERSION_ACTIVATED);
         if (version > deployment.versionOf(release)) {
             site.violated(OperatorCheck.NO_CONTRADICTION.violation(
                     node + " applies command " + command.id() + " at version " + version + " with older code"));
         }
-    }
-
-    boolean hasApplied(int id) {
-        return appliedIds.get(id);
     }
 
     void gaveCauseToHalt(String name) {

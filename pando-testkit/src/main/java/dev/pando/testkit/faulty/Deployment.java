@@ -34,7 +34,7 @@ public final class Deployment implements Site.Application {
 
     public Deployment(Site site) {
         this.site = site;
-        this.skips = new SkipChecks(site, this::process);
+        this.skips = new SkipChecks(site);
         this.results = new ResultChecks(site, skips);
         this.divergence = new DivergenceChecks(site);
         SeededRandom random = site.world.newRandom("traits");
@@ -60,6 +60,7 @@ public final class Deployment implements Site.Application {
                 .anyMatch(other -> !resultsOf(process(other).release).equals(resultsOf(process.release)));
         site.reached.reachedIf(areMixed, Situation.RESULT_ENCODINGS_MIXED);
         divergence.starting(node);
+        skips.starting(node);
         RaftOptions options = base;
         for (String name : Ledger.NAMES) {
             options = process.register(name, options);

@@ -5,11 +5,11 @@ import dev.pando.testkit.fault.OperatorCheck;
 import dev.pando.testkit.recovery.Node;
 import dev.pando.testkit.recovery.Site;
 import dev.pando.testkit.situation.Situation;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /** Knows which commands the operator may have skipped, and checks that no responsive member had applied them. */
 final class SkipChecks {
@@ -17,7 +17,9 @@ final class SkipChecks {
     private static final int RESPONSIVE_TIMEOUTS = 2;
 
     private final Site site;
-    private final Function<Node, AppProcess> processes;
+
+    /** The ids of the commands that any process has applied with each host's present data. */
+    private final Map<Node, BitSet> appliedIds = new HashMap<>();
 
     /** The id of each command that has thrown, by index. No other command may be skipped. */
     private final Map<Long, Integer> failedIds = new HashMap<>();
@@ -27,9 +29,22 @@ final class SkipChecks {
 
     private boolean hasAnyRequest;
 
-    SkipChecks(Site site, Function<Node, AppProcess> processes) {
+    SkipChecks(Site site) {
         this.site = site;
-        this.processes = processes;
+    }
+
+    void starting(Node node) {
+        if (node.machine.disk().used() == 0) {
+            appliedIds.remove(node);
+        }
+    }
+
+    void applied(Node node, int id) {
+        appliedOn(node).set(id);
+    }
+
+    private BitSet appliedOn(Node node) {
+        return appliedIds.computeIfAbsent(node, each -> new BitSet());
     }
 
     void failed(long index, int id) {
@@ -42,6 +57,7 @@ final class SkipChecks {
 
     /** Forgets the indexes that a restored cluster uses again. */
     void restored(long lastIndex) {
+        appliedIds.clear();
         failedIds.keySet().removeIf(index -> index > lastIndex);
     }
 
@@ -65,7 +81,7 @@ final class SkipChecks {
         List<Node> witnesses = mayBeSkipped(id)
                 ? List.of()
                 : site.nodes(node ->
-                        isResponsive(node, sinceNanos) && processes.apply(node).hasApplied(id));
+                        isResponsive(node, sinceNanos) && appliedOn(node).get(id));
         site.reached.reachedIf(!witnesses.isEmpty(), Situation.SKIP_OF_APPLIED_COMMAND);
         requests.merge(id, 1, Integer::sum);
         CompletableFuture<?> unused = outcome.whenComplete((done, failure) -> {

@@ -131,6 +131,25 @@ final class MachineVersionsTest {
         assertThat(submit(NEW, "new")).startsWith("v2");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void memberWhoseNewCodeHaltsHoldsTheVersionBackAndCanRollBack(int members) {
+        grow(members, 4, OLD);
+        submit(OLD, "!");
+        all.subList(0, members - 1).forEach(this::upgrade);
+        SimulatedMachine last = all.get(members - 1);
+
+        cluster.restart(last, options -> options.machine(NEW, () -> new JournalMachine(new ArrayList<>())));
+        cluster.runFor(5_000);
+
+        assertThat(all)
+                .extracting(host -> statusOf(host).versions())
+                .containsOnly(new Versions(2, 0, List.of(member(last).self().id())));
+        cluster.restart(last, code(last, OLD));
+        upgrade(last);
+        assertThat(submit(NEW, "new")).startsWith("v2");
+    }
+
     @Test
     void readReplicaHoldsAVersionBackAlsoWhileItIsDown() {
         grow(2, 4, OLD);

@@ -15,6 +15,7 @@ final class MachineFrames {
             new FrameType<>(128, Packet.Registered.class, MachineFrames::write, MachineFrames::registered),
             new FrameType<>(129, Packet.Skip.class, MachineFrames::write, MachineFrames::skip),
             new FrameType<>(132, Packet.PostponeDeadline.class, MachineFrames::write, MachineFrames::postponement),
+            new FrameType<>(133, Packet.ForceSkip.class, MachineFrames::write, MachineFrames::forceSkip),
             new FrameType<>(130, Packet.Retire.class, MachineFrames::write, MachineFrames::retire),
             new FrameType<>(131, Packet.Done.class, MachineFrames::write, MachineFrames::done));
 
@@ -71,6 +72,15 @@ final class MachineFrames {
 
     private static Packet.Skip skip(Input in) throws WireFormatException {
         return new Packet.Skip(in.i64(), in.u63());
+    }
+
+    private static void write(Packet.ForceSkip skip, Output out) throws IOException {
+        out.u64(skip.requestId());
+        out.u64(skip.index());
+    }
+
+    private static Packet.ForceSkip forceSkip(Input in) throws WireFormatException {
+        return new Packet.ForceSkip(in.i64(), in.u63());
     }
 
     private static void write(Packet.PostponeDeadline request, Output out) throws IOException {

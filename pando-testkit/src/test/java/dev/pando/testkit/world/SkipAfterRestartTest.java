@@ -1,0 +1,113 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.read;
+import static dev.pando.testkit.world.JournalMachine.status;
+import static dev.pando.testkit.world.JournalMachine.submit;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.ClientSession;
+import dev.pando.NotDoneException;
+import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Skips of a command that a member may have applied in another process, or received in a snapshot. */
+final class SkipAfterRestartTest extends BuildsScenario {
+
+    private void crashAndRun(SimulatedMachine host, Build build) {
+        host.crash();
+        host.tune(build);
+        cluster.up(host, Intent.RESUME);
+        cluster.runFor(3_000);
+    }
+
+    @Test
+    void commandThatWasAppliedBeforeACrashIsSkippedOnlyByForce() {
+        crashAndRun(third, Build.CORRECTED);
+        assertThat(cluster.await(submit(third, A, "!"))).isEqualTo("1");
+        cluster.runFor(100);
+        crashAndRun(third, Build.USUAL);
+        crashAndRun(third, Build.USUAL);
+        long index = status(first).haltedIndex();
+
+        assertThat(cluster.failureOf(member(first).skipAsync(index)))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("may have applied");
+        cluster.await(member(third).forceSkipAsync(index));
+
+        assertThat(all).extracting(host -> outcome(read(host, A))).containsOnly("0");
+    }
+
+    @Test
+    void haltThatRecursAfterCrashesIsSkipped() {
+        cluster.await(submit(first, A, "1"));
+        long index = poison();
+        all.forEach(host -> crashAndRun(host, Build.USUAL));
+        all.forEach(host -> crashAndRun(host, Build.USUAL));
+
+        cluster.await(member(first).skipAsync(index));
+
+        assertThat(cluster.await(read(third, A))).isEqualTo("1");
+    }
+
+    @Test
+    void recordedHaltProvesNothingAfterAFixHasRun() {
+        long index = poison();
+        crashAndRun(third, Build.CORRECTED);
+        crashAndRun(third, Build.USUAL);
+
+        assertThat(cluster.failureOf(member(first).skipAsync(index))).isInstanceOf(NotDoneException.class);
+    }
+
+    @Test
+    void memberThatRestartsWithAFixBeforeTheSkipCommitsGivesNoResult() {
+        SimulatedMachine replica = join(Build.USUAL, true);
+        ClientSession session = cluster.await(member(first).openClientSession(Duration.ofMinutes(10)));
+        cluster.failureOf(session.machine(A, 1).submitAsync("!"));
+        cluster.runFor(1_000);
+        cluster.failureOf(submit(first, A, "1"));
+        cluster.runFor(1_000);
+        long lastIndex = member(first).status().lastIndex();
+        all.forEach(host -> host.stallLogFor(1_500_000_000L));
+        CompletableFuture<Void> skip = member(first).skipAsync(status(first).haltedIndex());
+        cluster.runUntil(() -> member(first).status().lastIndex() > lastIndex, 1_000, "the request's entry");
+
+        cluster.restart(replica, Build.CORRECTED);
+        assertThat(skip).isNotDone();
+        CompletableFuture<String> retry =
+                member(replica).clientSession(session.id()).machine(A, 1).submitAsync("!");
+
+        cluster.await(skip);
+        assertThat(cluster.failureOf(retry)).hasMessageContaining("skipped by an operator");
+    }
+
+    @Test
+    void divergedMemberIsNotRepairedByACopyWithTheSkippedCommand() {
+        SimulatedMachine replica = join(Build.DIVERGES, true);
+        cluster.restart(replica, options -> Build.DIVERGES.apply(options).compaction(log -> true));
+        crashAndRun(third, Build.CORRECTED);
+        cluster.await(member(third).transferLeadershipAsync(id(third)));
+        cluster.await(submit(first, A, "1"));
+        cluster.runFor(12_000);
+        cluster.await(submit(first, A, "2")); // a second divergence waits 20 s for its repair
+        cluster.runFor(3_000);
+        long index = poison();
+        cluster.await(member(third).compactAsync());
+        cluster.runFor(3_000);
+        assertThat(status(replica).trouble()).contains("repairs itself");
+        third.kill();
+        cluster.cutOff(replica, List.of(first, second));
+        cluster.runFor(5_000);
+        cluster.await(member(first).skipAsync(index));
+        cluster.runFor(15_000); // the repair is due when the request arrives
+        cluster.network().healAll();
+
+        cluster.runUntil(() -> status(replica).haltedIndex() == 0, 30_000, "the repair");
+
+        assertThat(cluster.await(read(replica, A))).isEqualTo("2");
+    }
+}
