@@ -9,11 +9,12 @@ final class NothingIsDurableAfterAFailure extends Invariant {
     @Override
     public void onPersisted(MemberHistory member, Ready.Persist persist) {
         Path failed = member.failed();
-        // Snapshot files are separate, and their failures are handled on another event loop. A segment that is being
-        // preallocated holds no data yet, so its failure only surfaces at the next write.
+        // Snapshots and the record of applied commands are separate files, whose failures another event loop handles.
+        // A segment that is being preallocated holds no data yet, so its failure only surfaces at the next write.
         boolean isOfLog = failed != null
                 && failed.toString().contains("/groups/")
                 && !failed.toString().contains("/snapshots")
+                && !failed.endsWith("applied")
                 && !failed.toString().endsWith(".new");
         check(!isOfLog, "%s reports %s as durable, although I/O on %s has failed", member, persist, failed);
     }
