@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,9 @@ public final class CatalogManager {
     private final LogUsage usage;
     private final SeedWriteGate seedGate;
 
+    /** Spreads a state machine's start state, and returns whether all members have it. */
+    private final IntPredicate startState;
+
     /** The applied index when this leader first considered the level in {@link #derivingTerm}. */
     private long derivingIndex;
 
@@ -40,13 +44,17 @@ public final class CatalogManager {
 
     private String lastWarning = "";
 
+    private boolean isAgreeing;
+
     public CatalogManager(
             NodeContext node,
             MachineRegistry registry,
             MemberRegistrations members,
             MachineVersions versions,
             LogUsage usage,
-            SeedWriteGate seedGate) {
+            SeedWriteGate seedGate,
+            IntPredicate startState) {
+        this.startState = startState;
         this.node = node;
         this.registry = registry;
         this.members = members;
@@ -55,7 +63,13 @@ public final class CatalogManager {
         this.seedGate = seedGate;
     }
 
+    /** Returns false while a state machine waits for the members to agree on its start state. */
+    public boolean isIdle() {
+        return !isAgreeing;
+    }
+
     public void tick() {
+        isAgreeing = false;
         boolean staysRaw = registry.isRaw() && node.configuration().machines().isEmpty();
         if (staysRaw || !node.isLeader() || !hasCatalog() || !node.hasAppliedOwnTerm()) {
             return;
@@ -86,7 +100,12 @@ public final class CatalogManager {
         Set<String> listed = wanted.stream().map(CatalogEntry::name).collect(Collectors.toSet());
         for (CatalogEntry own : registry.asCatalog()) {
             if (!listed.contains(own.name()) && !hasIdOf(own, wanted) && members.doAllHave(own)) {
-                wanted.add(own);
+                boolean isAgreed = startState.test(MachineIds.of(own.name()));
+                if (isAgreed) {
+                    wanted.add(own);
+                } else {
+                    isAgreeing = true;
+                }
             }
         }
         // An empty catalog makes the log raw, which is possible only if nothing in it is for state machines.

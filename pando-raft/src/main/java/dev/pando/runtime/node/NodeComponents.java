@@ -144,7 +144,7 @@ public final class NodeComponents {
         registrations = new MemberRegistrations(node, registry);
         activation = new ActivationCheck(node, usage, this::health);
         versions = new MachineVersions(node, registry, registrations, activation, this::connectionLevel);
-        catalog = new CatalogManager(node, registry, registrations, versions, usage, seedGate);
+        catalog = new CatalogManager(node, registry, registrations, versions, usage, seedGate, this::agreeOnFiles);
         monitor = new NodeMonitor(node, resources);
         dispatcher = new EntryDispatcher(
                 loops.callbacks, store, node.budgets().caches(), loops::readFailed, loops::callbackFailed);
@@ -301,6 +301,10 @@ public final class NodeComponents {
         if (event instanceof Event.SuspectedDown) {
             statusPublisher.leaderSuspected();
         }
+    }
+
+    private boolean agreeOnFiles(int machine) {
+        return machines == null || machines.initialFiles().agreeOn(machine, poller::of);
     }
 
     private void onResponse(MemberId from, Packet packet) {

@@ -47,6 +47,7 @@ final class QuiescingNode implements Replica {
                 && components.requests.isIdle()
                 && components.configChanges.isIdle()
                 && components.level.isIdle()
+                && components.catalog.isIdle()
                 && !(node.isLeader() && components.versions.isAnyDeclaredByAll())
                 && components.lifecycle.isIdle()
                 && components.priorityMonitor.isIdle()

@@ -300,7 +300,7 @@ public final class StatusPublisher {
         if (components.stateRepair != null) {
             components.stateRepair.addMetrics(metrics);
         }
-        if (components.machines != null && node.isLeader()) {
+        if (components.machines != null) {
             components.machines.initialFiles().addMetrics(metrics);
         }
         return metrics;

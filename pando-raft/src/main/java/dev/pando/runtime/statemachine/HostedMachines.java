@@ -318,9 +318,9 @@ final class HostedMachines {
 
     /** Adopts an applied configuration: drops the instances that it excludes, and has those rebuilt that it readmits. */
     void configure(long index, Configuration next) {
+        lifecycle.initialFiles().onConfiguration(index, configuration, next, halts);
         configuration = next;
         catalogs.add(index, next);
-        lifecycle.initialFiles().onConfiguration(index, next);
         for (HostedMachine<?, ?> machine : sorted) {
             if (loader.isExcluded(machine.type())) {
                 remove(machine.id());

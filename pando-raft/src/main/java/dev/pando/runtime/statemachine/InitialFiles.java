@@ -4,6 +4,7 @@ import dev.pando.FileStateMachine;
 import dev.pando.InvalidDataException;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.storage.snapshot.LocalFiles;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the data that a factory puts into an empty directory. That data is not in the log, so other members may lack
@@ -85,9 +87,41 @@ final class InitialFiles {
         machines.used().add(machine.id());
     }
 
-    void onConfiguration(long index, Configuration configuration) {
+    /** Makes snapshots include a leader's files, so that its followers can copy them. */
+    void offer(HostedMachine<?, ?> machine, HostedMachines machines) {
+        if (pending.contains(machine) && machine.origin().hasFiles()) {
+            keep(machine, machines);
+        }
+    }
+
+    static boolean needsAgreement(Configuration configuration, MemberId self) {
+        return configuration.level() >= FeatureLevel.MACHINE_VERSIONS
+                && configuration.servers().stream().anyMatch(server -> !server.id().equals(self));
+    }
+
+    static boolean isBeingAdded(HostedMachine<?, ?> machine, Configuration configuration) {
+        return configuration.level() >= FeatureLevel.MACHINE_VERSIONS
+                && configuration.machine(machine.type().name()).isEmpty();
+    }
+
+    /** Returns whether another member's files may yet replace those of an instance. Called by any thread. */
+    static boolean isUndecided(@Nullable HostedMachine<?, ?> machine, HostedMachines machines) {
+        return machine != null && machine.origin().hasFiles() && isBeingAdded(machine, machines.configuration());
+    }
+
+    /** Halts the instances that have missed the agreement on their files, as on a member that has joined since. */
+    void onConfiguration(long index, Configuration previous, Configuration next, HaltController halts) {
         if (index == 1) {
-            first = configuration;
+            first = next;
+        }
+        for (HostedMachine<?, ?> machine : pending) {
+            boolean isAdded = isBeingAdded(machine, previous) && !isBeingAdded(machine, next);
+            if (isAdded && machine.origin().hasFiles() && needsAgreement(next, resources.identity().member())) {
+                String name = machine.type().name();
+                String message = "State machine " + name + " is halted on this member, because the cluster has"
+                        + " started it from another member's initial files. " + Halt.REPAIR;
+                halts.add(new Halt(machine.id(), name, index, Halt.Reason.DIVERGED, message, null));
+            }
         }
     }
 

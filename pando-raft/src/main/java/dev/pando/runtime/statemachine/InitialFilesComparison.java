@@ -1,18 +1,24 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.core.feature.FeatureLevel;
+import dev.pando.core.membership.MemberId;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.transport.Packet;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes all members continue from the same {@link InitialFiles}. Stores write random ids and timestamps even into an
  * empty database, so members compare each {@link Origin} instead of the files. If both factories have written files,
  * the follower replaces its state with the leader's checkpoint. If only one has, the factories differ, and the follower
- * halts. Runs on the state machine loop, except where a method says otherwise.
+ * halts. From protocol level 4 on, the catalog lists a new state machine only after that, so any member can lead it.
+ * Runs on the state machine loop, except where a method says otherwise.
  */
 public final class InitialFilesComparison {
     /** Followed by the id of a state machine. */
@@ -21,7 +27,7 @@ public final class InitialFilesComparison {
     /** Keeps a status within its limit. */
     private static final int MAX_MACHINES = 64;
 
-    /** How long a follower serves its own state while it waits for the leader's checkpoint. */
+    /** How long a follower serves its own state of a listed state machine while it waits for the leader's checkpoint. */
     private static final long GRACE_NANOS = 10_000_000_000L;
 
     private final NodeContext node;
@@ -56,15 +62,55 @@ public final class InitialFilesComparison {
         this.publishHalts = publishHalts;
     }
 
-    /** Adds the origins to the metrics of the leader's status. Called on the node's loop. */
+    /** Adds the origins to the metrics of this member's status. Called on the node's loop. */
     public void addMetrics(Map<String, Long> metrics) {
         if (runner.isRestoring()) {
             return; // an instance may not have read its origin yet
         }
         machines.all().stream()
-                .filter(machine -> machine.directory() != null)
+                .filter(this::isReported)
+                .sorted(Comparator.comparing(machine -> !isBeingAdded(machine)))
                 .limit(MAX_MACHINES)
                 .forEach(machine -> metrics.put(PREFIX + machine.id(), machine.origin().id()));
+    }
+
+    private boolean isReported(HostedMachine<?, ?> machine) {
+        if (!node.isLeader()) {
+            return isBeingAdded(machine);
+        }
+        boolean isWithheld = InitialFiles.isUndecided(machine, machines) && !runner.hasUsed(machine.id());
+        return machine.directory() != null && !isWithheld;
+    }
+
+    private boolean isBeingAdded(HostedMachine<?, ?> machine) {
+        return InitialFiles.isBeingAdded(machine, machines.configuration());
+    }
+
+    /**
+     * Offers this leader's files of a state machine that all members have registered. Called on the node's loop.
+     *
+     * @return whether all members have the same origin. An origin spreads only in checkpoints, so it is then durable
+     */
+    public boolean agreeOn(int id, Function<MemberId, Packet.@Nullable StatusReply> statuses) {
+        boolean hasDirectory = node.config().options().machines().stream()
+                .anyMatch(spec -> spec.type().id() == id && spec.hasDirectory());
+        if (!hasDirectory || !InitialFiles.needsAgreement(node.configuration(), node.self())) {
+            return true;
+        }
+        HostedMachine<?, ?> machine =
+                machines.all().stream().filter(each -> each.id() == id).findAny().orElse(null);
+        if (machine == null || runner.isRestoring()) {
+            return false;
+        }
+        loop.execute(() -> machines.lifecycle().initialFiles().offer(machine, machines));
+        return node.configuration().servers().stream()
+                .filter(server -> !server.id().equals(node.self()))
+                .allMatch(server -> hasSameOrigin(machine, statuses.apply(server.id())));
+    }
+
+    private static boolean hasSameOrigin(HostedMachine<?, ?> machine, Packet.@Nullable StatusReply follower) {
+        Long origin = follower == null ? null : follower.vitals().figures().get(PREFIX + machine.id());
+        return origin != null && !new Origin(origin).conflictsWith(machine.origin());
     }
 
     /** Called on the node's loop. */
@@ -84,12 +130,7 @@ public final class InitialFilesComparison {
     }
 
     private static boolean differs(HostedMachine<?, ?> machine, Map<String, Long> leaderMetrics) {
-        Origin own = machine.origin();
-        if (own.equals(Origin.UNKNOWN)) {
-            return false;
-        }
-        Origin leaders = leaderOrigin(machine, leaderMetrics);
-        return !own.equals(leaders) && (own.hasFiles() || leaders.hasFiles());
+        return machine.origin().conflictsWith(leaderOrigin(machine, leaderMetrics));
     }
 
     private void compare(Map<String, Long> leaderMetrics) {
@@ -116,9 +157,11 @@ public final class InitialFilesComparison {
                     + " directory only " + where + ".";
             InitialFiles.halt(machine, machines, problem);
             publishHalts.run();
-        } else if (InitialFiles.isShareable(machine, machines) && !outdated.contains(machine)) {
+        } else if ((isBeingAdded(machine) || InitialFiles.isShareable(machine, machines)) && !outdated.contains(machine)) {
             outdated.add(machine);
-            loop.schedule(GRACE_NANOS, () -> node.executeUnlessStopped(() -> endGrace(machine)));
+            if (!isBeingAdded(machine)) {
+                loop.schedule(GRACE_NANOS, () -> node.executeUnlessStopped(() -> endGrace(machine)));
+            }
             neededIndex = runner.appliedIndex();
             node.log().warn(
                     "State {} has started from files that a factory wrote, which may differ from the leader's."
@@ -156,7 +199,11 @@ public final class InitialFilesComparison {
 
     /** Checks new files. No follower asks an only member for a checkpoint, so it takes one for backups and joiners. */
     void afterBatch(long index) {
-        isCheckpointDue |= machines.lifecycle().initialFiles().afterBatch(machines);
+        boolean hasNewFiles = machines.lifecycle().initialFiles().afterBatch(machines);
+        if (hasNewFiles) {
+            isCheckpointDue = true;
+            runner.snapshots().resumeChecks(); // they copy a snapshot if the state machine has halted
+        }
         if (isCheckpointDue && machines.configuration().servers().size() == 1) {
             loop.execute(() -> requestCheckpoint(index));
         }

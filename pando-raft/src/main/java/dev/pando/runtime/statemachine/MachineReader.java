@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * loop, or begin there and continue in {@link ConcurrentReads}.
  */
 public final class MachineReader {
+    /** How often a read checks whether the members have agreed on a state machine's initial files. */
+    private static final long UNDECIDED_RETRY_NANOS = 50_000_000;
+
     private final EventLoop loop;
     private final EventLoop callbackLoop;
     private final CallTracker calls;
@@ -266,6 +269,10 @@ public final class MachineReader {
         }
 
         void begin(long index) {
+            if (!result.isDone() && InitialFiles.isUndecided(machines.get(query.machine()), machines)) {
+                loop.schedule(UNDECIDED_RETRY_NANOS, () -> start(index));
+                return;
+            }
             long waitNanos =
                     query.waitUntilNanos().isPresent() ? query.waitUntilNanos().getAsLong() - nanoTime() : 0;
             run(index, waitNanos <= 0);

@@ -29,6 +29,11 @@ record Origin(long id) {
         out.write(ByteBuffer.allocate(Long.BYTES).putLong(id).array());
     }
 
+    /** Returns whether a follower with this origin may have another state than its leader. */
+    boolean conflictsWith(Origin leaders) {
+        return !equals(UNKNOWN) && !equals(leaders) && (hasFiles() || leaders.hasFiles());
+    }
+
     boolean hasFiles() {
         return id > UNKNOWN.id;
     }

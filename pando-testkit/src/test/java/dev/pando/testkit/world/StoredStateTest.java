@@ -142,9 +142,10 @@ final class StoredStateTest {
             cluster.runFor(5_000);
         }
 
+        List<SimulatedMachine> unlikeLeader = cluster.leader() == third ? cluster.othersThan(third) : List.of(third);
         assertThat(all)
-                .extracting(each -> status(each).trouble().contains("importDatabases"))
-                .containsExactly(false, false, halts);
+                .filteredOn(each -> status(each).trouble().contains("importDatabases"))
+                .containsExactlyElementsOf(halts ? unlikeLeader : List.of());
     }
 
     /** Returns a store whose factory imports a sum into an empty directory. */
@@ -202,18 +203,37 @@ final class StoredStateTest {
         other.deleteFiles();
     }
 
-    @Test
-    void followerHaltsWhileTheLeadersCheckpointIsOverdue() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void resultsAgreeIfTheLeaderCrashesBeforeItsCheckpoint(boolean isRead) {
         restartWithImport(first);
         restartWithImport(third);
-        restartWithImport(all.get(1), () -> all.forEach(each -> each.stallSnapshotsFor(30_000_000_000L)));
-        cluster.runFor(15_000);
+        restartWithImport(all.get(1), () -> all.forEach(each -> each.stallSnapshotsFor(7_000_000_000L)));
         SimulatedMachine leader = cluster.leader();
+        List<CompletableFuture<Long>> results = cluster.othersThan(leader).stream()
+                .map(each -> isRead ? read(each, LATER) : member(each).machine(LATER).submitAsync(0L))
+                .toList();
+        cluster.runFor(500);
 
-        assertThat(cluster.othersThan(leader)).allMatch(each -> status(each).trouble().contains("initial files"));
+        leader.crash();
+        cluster.runFor(2_000);
+        cluster.up(leader, MemberBootstrap.Intent.RESUME);
+        cluster.runFor(20_000);
 
-        cluster.runFor(40_000);
+        long agreed = cluster.await(read(leader, LATER));
+        assertThat(results).extracting(result -> cluster.await(result)).containsOnly(agreed);
+    }
 
-        assertThat(all).extracting(each -> cluster.await(read(each, LATER))).containsOnly(100L + leader.number());
+    @Test
+    void joinerNeverServesItsOwnFilesOfAnAddedStateMachine() {
+        all.forEach(this::restartWithImport);
+        long agreed = cluster.await(member(first).machine(LATER).submitAsync(1L));
+        SimulatedMachine joiner = cluster.machine();
+        joiner.tune(options -> build(false).apply(options).machineInDirectory(LATER, context -> importing(context, 7)));
+        all.forEach(each -> each.stallSnapshotsFor(3_000_000_000L));
+
+        cluster.up(joiner, MemberBootstrap.Intent.JOIN, first);
+
+        assertThat(cluster.await(member(joiner).machine(LATER).submitAsync(0L))).isEqualTo(agreed);
     }
 }
