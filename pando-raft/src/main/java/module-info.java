@@ -12,6 +12,9 @@ module dev.pando {
 
     exports dev.pando;
     exports dev.pando.json;
+    exports dev.pando.access to
+            dev.pando.http,
+            dev.pando.testkit;
     exports dev.pando.backup to
             dev.pando.testkit;
     exports dev.pando.client to

@@ -12,5 +12,6 @@ module dev.pando.transport {
             dev.pando,
             dev.pando.testkit;
     exports dev.pando.transport.tls to
+            dev.pando,
             dev.pando.http;
 }

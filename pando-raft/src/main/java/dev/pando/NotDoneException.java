@@ -7,7 +7,8 @@ package dev.pando;
  * @since 0.1
  */
 public sealed class NotDoneException extends RaftException
-        permits ClusterReplacedException,
+        permits AccessDeniedException,
+                ClusterReplacedException,
                 GroupExistsException,
                 QueryFailedException,
                 StaleRosterException,

@@ -37,6 +37,10 @@ final class OptionValues implements Cloneable {
 
     @Nullable TlsOptions tls;
 
+    @Nullable Path accessFile;
+
+    @Nullable Authorizer authorizer;
+
     @Nullable Supplier<? extends Transport> transport;
 
     int electionTimeoutMs = 1_000;
@@ -111,6 +115,12 @@ final class OptionValues implements Cloneable {
         require(
                 !insecure || tls == null,
                 "insecure() (--insecure) disables TLS and tls() (--tls-cert) enables it. Use only one of them.");
+        require(
+                accessFile == null || authorizer == null,
+                "accessFile() and authorizer() both set the access policy. Use only one of them.");
+        require(
+                !insecure || (accessFile == null && authorizer == null),
+                "With insecure() (--insecure), any caller can claim to be a member, so an access policy would protect nothing. Use TLS instead.");
         if (transport != null) {
             require(tls == null, onlyForTcp("tls"));
             require(!insecure, onlyForTcp("insecure"));

@@ -374,6 +374,30 @@ public final class RaftOptions {
     }
 
     /**
+     * Gives remote callers only the roles that this file grants, on the Raft port and over HTTP. Put the same file on
+     * every server. A change applies within 10 s. An unusable file fails a start, and otherwise leaves the previous
+     * policy in use.
+     *
+     * @throws IllegalArgumentException if {@link #insecure} or an {@link Authorizer} is also set
+     * @since 0.4
+     */
+    public RaftOptions accessFile(Path file) {
+        Objects.requireNonNull(file, "file");
+        return with(b -> b.accessFile = file);
+    }
+
+    /**
+     * Like {@link #accessFile(Path)}, but the application decides.
+     *
+     * @throws IllegalArgumentException if {@link #insecure} or an access file is also set
+     * @since 0.4
+     */
+    public RaftOptions authorizer(Authorizer authorizer) {
+        Objects.requireNonNull(authorizer, "authorizer");
+        return with(b -> b.authorizer = authorizer);
+    }
+
+    /**
      * Replaces TCP with a custom transport, which all members and clients must use. Encryption, authentication and
      * connection limits are then the transport's job. Addresses remain {@code host:port}, but only the transport
      * interprets them: a member does not resolve them or restrict them to loopback. The listen address must name a
@@ -645,6 +669,24 @@ public final class RaftOptions {
     /** Returns the TLS options, or null if TLS is disabled. */
     public @Nullable TlsOptions tls() {
         return current.tls;
+    }
+
+    /**
+     * Returns the access file, or null if none is set.
+     *
+     * @since 0.4
+     */
+    public @Nullable Path accessFile() {
+        return current.accessFile;
+    }
+
+    /**
+     * Returns the authorizer, or null if none is set.
+     *
+     * @since 0.4
+     */
+    public @Nullable Authorizer authorizer() {
+        return current.authorizer;
     }
 
     /** Returns the factory of the custom transport, or null for TCP. */

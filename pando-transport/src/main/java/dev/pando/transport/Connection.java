@@ -1,5 +1,7 @@
 package dev.pando.transport;
 
+import java.util.Optional;
+
 /**
  * A connection that carries packets between two processes. All methods may be called by any thread.
  *
@@ -42,6 +44,16 @@ public interface Connection {
 
     /** Returns the peer's address, for use in messages. */
     String remoteAddress();
+
+    /**
+     * Returns the identity that the peer has proved, or empty if it has proved none. Access control treats such a peer
+     * as {@link Principal#ANONYMOUS}. A connection that wraps another must delegate this method.
+     *
+     * @since 0.4
+     */
+    default Optional<Principal> principal() {
+        return Optional.empty();
+    }
 
     /** Closes the connection after a brief attempt to send the queued packets. Idempotent. */
     void close();

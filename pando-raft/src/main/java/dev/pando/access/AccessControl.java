@@ -1,0 +1,210 @@
+package dev.pando.access;
+
+import dev.pando.AccessRole;
+import dev.pando.Authorizer;
+import dev.pando.transport.Principal;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes and audits the access decisions of one member or host. Its Raft port, its replicas and its HTTP server share
+ * one instance, so that no listener can miss a withdrawal. Thread-safe; only {@link #refresh} reads the disk.
+ */
+public final class AccessControl {
+    /** How often the owner calls {@link #refresh}. A changed file applies within two intervals. */
+    public static final long REFRESH_INTERVAL_MS = 1_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
+
+    private final @Nullable AccessFile file;
+    private final @Nullable Authorizer authorizer;
+    private final AuditLog audit;
+    private final Set<OpenRequests> holders = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final AtomicLong authorizerFailures = new AtomicLong();
+
+    /** A holder of connections, watches, tails or waits, which outlast the decision that admitted them. */
+    @FunctionalInterface
+    public interface OpenRequests {
+        /** Ends those that are no longer allowed. Runs on the thread that calls {@link #refresh}, and must not block. */
+        void recheck();
+    }
+
+    private AccessControl(@Nullable AccessFile file, @Nullable Authorizer authorizer, AuditLog audit) {
+        this.file = file;
+        this.authorizer = authorizer;
+        this.audit = audit;
+    }
+
+    /** Allows everything, and still audits admin requests. */
+    public static AccessControl off(AuditLog audit) {
+        return new AccessControl(null, null, audit);
+    }
+
+    public static AccessControl byAuthorizer(Authorizer authorizer, AuditLog audit) {
+        return new AccessControl(null, authorizer, audit);
+    }
+
+    public static AccessControl byFile(AccessFile file, AuditLog audit) {
+        AccessControl control = new AccessControl(file, null, audit);
+        audit.policyLoaded(file.name(), control.state());
+        return control;
+    }
+
+    public boolean isEnabled() {
+        return file != null || authorizer != null;
+    }
+
+    /** Returns the policy in use, or null without an access file. */
+    public @Nullable Policy policy() {
+        return file == null ? null : file.policy();
+    }
+
+    public AuditLog audit() {
+        return audit;
+    }
+
+    public AccessState state() {
+        if (file == null) {
+            return new AccessState(authorizer == null ? AccessState.Mode.OFF : AccessState.Mode.CUSTOM, "", "");
+        }
+        Policy policy = file.policy();
+        AccessState.Mode mode = policy.isEnforced() ? AccessState.Mode.ENFORCE : AccessState.Mode.AUDIT;
+        return new AccessState(mode, policy.hash(), file.problem());
+    }
+
+    /** Returns whether the deny list names the principal. That list also applies to members, and in {@code mode audit}. */
+    public boolean isWithdrawn(Principal principal) {
+        Policy policy = policy();
+        return policy != null && policy.denies(principal);
+    }
+
+    /** Decides without an audit line, to filter a listing or to recheck an open request. */
+    public boolean allows(Principal principal, Permission needed) {
+        Decision decision = decide(policy(), principal, needed);
+        return decision == Decision.GRANTED || decision == Decision.NOT_ENFORCED;
+    }
+
+    /**
+     * Decides on a request, and audits it.
+     *
+     * @param action the operation and its target, such as a member id. It must contain no key, value or token
+     * @return the message for a caller that is denied; null if the request may proceed
+     */
+    public @Nullable String check(Caller caller, String action, Permission needed) {
+        Policy policy = policy();
+        return switch (decide(policy, caller.principal(), needed)) {
+            case GRANTED -> {
+                auditAllowed(caller, action, needed);
+                yield null;
+            }
+            case NOT_ENFORCED -> {
+                audit.denied(caller, action, needed, false);
+                auditAllowed(caller, action, needed); // the request runs, even if the line above is omitted
+                yield null;
+            }
+            case NOT_GRANTED -> {
+                audit.denied(caller, action, needed, true);
+                yield "Access denied: " + printable(caller.principal().name()) + " lacks the role '" + needed.role()
+                        + "' on " + printable(needed.resource())
+                        + ". An administrator can grant it in the access policy.";
+            }
+            case WITHDRAWN -> rejectWithdrawn(caller, action);
+        };
+    }
+
+    /** Audits a request by a principal on the deny list, and returns the message for that caller. */
+    public String rejectWithdrawn(Caller caller, String action) {
+        audit.rejected(caller, action, "The credential is on the deny list.");
+        return "Access denied: the access policy has withdrawn the credential of "
+                + printable(caller.principal().name()) + ".";
+    }
+
+    /** Audits a request that proceeds, if its role calls for that. {@link #check} includes this step. */
+    public void auditAllowed(Caller caller, String action, Permission needed) {
+        Policy policy = policy();
+        boolean auditsWrites = policy != null && policy.auditsWrites();
+        if (needed.role().includes(auditsWrites ? AccessRole.WRITE : AccessRole.ADMIN)) {
+            audit.allowed(caller, action, needed);
+        }
+    }
+
+    private enum Decision {
+        GRANTED,
+        NOT_GRANTED,
+        NOT_ENFORCED,
+        WITHDRAWN
+    }
+
+    private Decision decide(@Nullable Policy policy, Principal principal, Permission needed) {
+        if (policy != null && policy.denies(principal)) {
+            return Decision.WITHDRAWN;
+        }
+        Authorizer deciding = policy != null ? policy : authorizer;
+        if (deciding == null || principal.isMember() || isGranted(deciding, principal, needed)) {
+            return Decision.GRANTED;
+        }
+        return policy == null || policy.isEnforced() ? Decision.NOT_GRANTED : Decision.NOT_ENFORCED;
+    }
+
+    private boolean isGranted(Authorizer deciding, Principal principal, Permission needed) {
+        try {
+            return deciding.allows(principal, needed.role(), needed.group(), needed.machine());
+        } catch (Throwable e) { // application code may also throw checked exceptions and errors
+            long count = authorizerFailures.incrementAndGet();
+            if (Long.bitCount(count) == 1) { // callers can repeat the failure, so the interval doubles
+                LOG.error("The authorizer failed, so the request is denied. Failures so far: {}.", count, e);
+            }
+            return false;
+        }
+    }
+
+    private static String printable(String name) {
+        return name.substring(0, Math.min(name.length(), 256)).replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
+    }
+
+    /** Registers a holder. An idle replica must not be registered, because a recheck would wake it. */
+    public void register(OpenRequests holder) {
+        holders.add(holder);
+    }
+
+    public void unregister(OpenRequests holder) {
+        holders.remove(holder);
+    }
+
+    /** Reloads the file, and rechecks open requests if rights may have changed. Must not run on an event loop. */
+    public synchronized void refresh() {
+        audit.summarize();
+        if (file == null) {
+            recheckOpenRequests(); // an authorizer can change its decisions at any time
+            return;
+        }
+        boolean hasChanged = file.reload();
+        if (!hasChanged) {
+            return;
+        }
+        audit.policyLoaded(file.name(), state());
+        if (file.problem().isEmpty()) {
+            recheckOpenRequests();
+        } else {
+            LOG.error(
+                    "{} The previous policy stays in use, but this server cannot restart until the file is corrected.",
+                    file.problem());
+        }
+    }
+
+    private void recheckOpenRequests() {
+        for (OpenRequests holder : List.copyOf(holders)) {
+            try {
+                holder.recheck();
+            } catch (RuntimeException e) {
+                LOG.error("Open requests could not be checked against the access policy.", e);
+            }
+        }
+    }
+}

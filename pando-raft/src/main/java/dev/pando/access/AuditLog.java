@@ -1,0 +1,117 @@
+package dev.pando.access;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes one JSON line for each admin request, denial and policy change of a server. Thread-safe. */
+public final class AuditLog {
+    public static final String LOGGER = "dev.pando.audit";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
+    private static final long SUMMARY_INTERVAL_MS = 60_000;
+
+    private final InstantSource clock;
+    private final Output output;
+    private final DenialBudget budget = new DenialBudget();
+    private long denialCount;
+    private long omittedCount;
+    private long lastSummaryMs;
+
+    /** Receives the lines. */
+    @FunctionalInterface
+    public interface Output {
+        void write(String line);
+    }
+
+    /** Creates a log that writes to the logger {@value #LOGGER}. */
+    public AuditLog() {
+        this(InstantSource.system(), LOG::info);
+    }
+
+    public AuditLog(InstantSource clock, Output output) {
+        this.clock = clock;
+        this.output = output;
+    }
+
+    void allowed(Caller caller, String action, Permission needed) {
+        write(request(caller, action, needed), "allowed");
+    }
+
+    void denied(Caller caller, String action, Permission needed, boolean isEnforced) {
+        String request = needed.role() + " " + AuditLine.escape(needed.resource()) + " " + AuditLine.escape(action);
+        boolean isRecorded = countDenial(caller, request);
+        if (isRecorded) {
+            write(request(caller, action, needed), isEnforced ? "denied" : "would-deny");
+        }
+    }
+
+    /** Records that a credential was invalid or withdrawn. Neither text may contain the credential. */
+    public void rejected(Caller caller, String action, String reason) {
+        boolean isRecorded = countDenial(caller, AuditLine.escape(reason));
+        if (isRecorded) {
+            write(request(caller, action).with("reason", reason), "denied");
+        }
+    }
+
+    synchronized void policyLoaded(String file, AccessState state) {
+        budget.reset(clock.millis()); // the operator now wants to see what the new policy denies
+        AuditLine line = line().with("action", "load policy")
+                .with("resource", file)
+                .with("hash", state.hash())
+                .with("mode", state.mode().toString());
+        if (state.problem().isEmpty()) {
+            write(line, "applied");
+        } else {
+            write(line.with("reason", state.problem()), "rejected");
+        }
+    }
+
+    /** Records how many denials were omitted, at most once a minute. */
+    synchronized void summarize() {
+        long nowMs = clock.millis();
+        if (omittedCount == 0 || Math.abs(nowMs - lastSummaryMs) < SUMMARY_INTERVAL_MS) {
+            return;
+        }
+        write(line().with("action", "summarize denials").with("count", omittedCount), "omitted");
+        omittedCount = 0;
+        lastSummaryMs = nowMs;
+    }
+
+    /** Returns the number of denials since the start, including omitted ones and those of {@code mode audit}. */
+    public synchronized long denialCount() {
+        return denialCount;
+    }
+
+    private synchronized boolean countDenial(Caller caller, String request) {
+        denialCount++;
+        boolean isRecorded = budget.spend(caller.principal().name(), request, clock.millis());
+        if (!isRecorded) {
+            omittedCount++;
+            summarize();
+        }
+        return isRecorded;
+    }
+
+    private AuditLine request(Caller caller, String action, Permission needed) {
+        return request(caller, action)
+                .with("resource", needed.resource())
+                .with("role", needed.role().toString());
+    }
+
+    private AuditLine request(Caller caller, String action) {
+        return line().with("principal", caller.principal().name())
+                .with("serial", caller.principal().serial())
+                .with("address", caller.address())
+                .with("action", action);
+    }
+
+    private AuditLine line() {
+        return new AuditLine().with("time", Instant.ofEpochMilli(clock.millis()).toString());
+    }
+
+    private void write(AuditLine line, String outcome) {
+        output.write(line.with("outcome", outcome).toString());
+    }
+}

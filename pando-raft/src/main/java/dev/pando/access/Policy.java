@@ -1,0 +1,147 @@
+package dev.pando.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pando.AccessRole;
+import dev.pando.Authorizer;
+import dev.pando.transport.Principal;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The content of an access file. Immutable apart from a cache, and thread-safe. */
+public final class Policy implements Authorizer {
+    static final String SERIAL_PREFIX = "serial:";
+
+    private static final int HASH_DIGITS = 12;
+    private static final int MAX_CACHED_DECISIONS = 8_192;
+    private static final int MAX_CACHED_NAME_LENGTH = 100;
+
+    private final List<Grant> grants;
+    private final Map<String, List<Grant>> grantsByPrincipal;
+    private final Map<String, String> tokenNamesByDigest;
+    private final Set<String> denied;
+    private final boolean isEnforced;
+    private final boolean auditsWrites;
+    private final String hash;
+
+    /** Makes the cost of a request independent of the number of grants that its caller has. */
+    private final Map<Question, Boolean> decisions = new ConcurrentHashMap<>();
+
+    private record Question(String principal, Permission needed) {}
+
+    /** @param denied principals' names, and serial numbers after {@link #SERIAL_PREFIX} */
+    Policy(
+            List<Grant> grants,
+            Map<String, String> tokenNamesByDigest,
+            Set<String> denied,
+            boolean isEnforced,
+            boolean auditsWrites) {
+        this.grants = List.copyOf(grants);
+        this.grantsByPrincipal = grants.stream().collect(Collectors.groupingBy(Grant::principal));
+        this.tokenNamesByDigest = Map.copyOf(tokenNamesByDigest);
+        this.denied = Set.copyOf(denied);
+        this.isEnforced = isEnforced;
+        this.auditsWrites = auditsWrites;
+        this.hash = computeHash();
+    }
+
+    private String computeHash() {
+        Set<String> statements = new TreeSet<>();
+        for (Grant grant : grants) {
+            statements.add(String.join(
+                    "\t",
+                    "grant",
+                    grant.principal(),
+                    grant.role().toString(),
+                    grant.groupPattern(),
+                    grant.machinePattern()));
+        }
+        tokenNamesByDigest.forEach((digest, name) -> statements.add("token\t" + name + "\t" + digest));
+        denied.forEach(name -> statements.add("deny\t" + name));
+        statements.add("enforce\t" + isEnforced);
+        statements.add("audit\t" + auditsWrites);
+        return sha256(String.join("\n", statements)).substring(0, HASH_DIGITS);
+    }
+
+    /** Returns the SHA-256 digest of a text, in lower-case hexadecimal. */
+    public static String sha256(String text) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
+            return HexFormat.of().formatHex(digest);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is unavailable, although every Java runtime must provide it.", e);
+        }
+    }
+
+    /** Returns whether a grant covers the request. The deny list, the member mark and the mode are not considered. */
+    @Override
+    public boolean allows(Principal principal, AccessRole role, String group, String machine) {
+        Permission needed = new Permission(role, group, machine);
+        Question question = new Question(principal.name(), needed);
+        Boolean cached = decisions.get(question);
+        if (cached != null) {
+            return cached;
+        }
+        boolean isGranted = grantsOf(principal).stream().anyMatch(grant -> grant.covers(needed));
+        if (decisions.size() >= MAX_CACHED_DECISIONS) {
+            decisions.clear();
+        }
+        if (machine.length() <= MAX_CACHED_NAME_LENGTH) {
+            decisions.put(question, isGranted);
+        }
+        return isGranted;
+    }
+
+    /** Returns all grants, in the order of the file. */
+    public List<Grant> grants() {
+        return grants;
+    }
+
+    public List<Grant> grantsOf(Principal principal) {
+        return grantsByPrincipal.getOrDefault(principal.name(), List.of());
+    }
+
+    /** Returns whether the deny list has the principal's name or serial number. */
+    public boolean denies(Principal principal) {
+        return !denied.isEmpty()
+                && (denied.contains(principal.name()) || denied.contains(SERIAL_PREFIX + principal.serial()));
+    }
+
+    /** Returns the principal names of the tokens. */
+    public Set<String> tokenNames() {
+        return new TreeSet<>(tokenNamesByDigest.values());
+    }
+
+    public boolean hasTokens() {
+        return !tokenNamesByDigest.isEmpty();
+    }
+
+    /** Returns the holder of a token, or null if the policy does not list the token. */
+    public @Nullable Principal holderOf(String token) {
+        // The time of this lookup depends only on the digest, which tells a caller nothing about a valid token.
+        String name = tokenNamesByDigest.get(sha256(token));
+        return name == null ? null : Principal.of(name);
+    }
+
+    /** Returns false in {@code mode audit}, in which a missing grant is only logged. */
+    public boolean isEnforced() {
+        return isEnforced;
+    }
+
+    public boolean auditsWrites() {
+        return auditsWrites;
+    }
+
+    /** Identifies the statements. Their order, comments, spacing and the file's encoding do not affect it. */
+    public String hash() {
+        return hash;
+    }
+}

@@ -1,0 +1,205 @@
+package dev.pando.access;
+
+import dev.pando.AccessRole;
+import dev.pando.Authorizer;
+import dev.pando.transport.Principal;
+import dev.pando.transport.tls.TextFiles;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses an access file. A message names the line but does not quote it, because a token pasted by mistake would then
+ * reach logs and the status.
+ */
+public final class PolicyParser {
+    public static final int MAX_BYTES = 4 << 20;
+
+    private static final int MAX_LINE_LENGTH = 4_096;
+    private static final String CERT_PREFIX = "cert:";
+    private static final String TOKEN_PREFIX = "token:";
+    private static final String SPIFFE_PREFIX = "spiffe://";
+    private static final Pattern TOKEN_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
+    private static final Pattern DIGEST = Pattern.compile("sha256:([0-9a-f]{64})");
+    private static final Pattern SERIAL = Pattern.compile("serial[:=](?:serial=)?(?:0x)?(-?[0-9a-f][0-9a-f:]{0,127})");
+    private static final Pattern GROUP_PATTERN = Pattern.compile("[A-Za-z0-9*][A-Za-z0-9._*-]*");
+    private static final Set<String> EMPTY_TOKEN_DIGESTS = Set.of(Policy.sha256(""), Policy.sha256("\n"));
+
+    private final List<Grant> grants = new ArrayList<>();
+    private final Map<String, String> tokenNamesByDigest = new HashMap<>();
+    private final Set<String> denied = new HashSet<>();
+    private @Nullable String mode;
+    private boolean auditsWrites;
+    private boolean hasStatement;
+
+    private PolicyParser() {}
+
+    /** @param source the file's name, for messages */
+    public static Policy parse(String source, byte[] content) throws PolicyException {
+        if (content.length > MAX_BYTES) {
+            throw new PolicyException("The access file " + source + " is larger than the limit of 4 MiB.");
+        }
+        PolicyParser parser = new PolicyParser();
+        Iterator<String> lines = TextFiles.decode(content).lines().iterator();
+        for (int number = 1; lines.hasNext(); number++) {
+            try {
+                parser.parseLine(number, lines.next());
+            } catch (IllegalArgumentException e) {
+                throw new PolicyException(
+                        "The access file " + source + " has a mistake in line " + number + ". " + e.getMessage());
+            }
+        }
+        if (!parser.hasStatement) { // a failed copy leaves an empty file
+            throw new PolicyException(
+                    "The access file " + source + " has no statements. To deny every client, write 'mode enforce'.");
+        }
+        boolean isEnforced = !"audit".equals(parser.mode);
+        return new Policy(parser.grants, parser.tokenNamesByDigest, parser.denied, isEnforced, parser.auditsWrites);
+    }
+
+    private void parseLine(int number, String line) {
+        require(line.length() <= MAX_LINE_LENGTH, "A line may have at most 4,096 characters.");
+        List<String> words = PolicyWords.split(line);
+        if (words.isEmpty()) {
+            return;
+        }
+        hasStatement = true;
+        switch (lowerCase(words.get(0))) {
+            case "grant" -> parseGrant(number, words);
+            case "token" -> parseToken(words);
+            case "deny" -> parseDeny(words);
+            case "mode" -> parseMode(words);
+            case "audit" -> parseAudit(words);
+            default ->
+                throw new IllegalArgumentException(
+                        "A line must start with grant, token, deny, mode or audit, or with # for a comment.");
+        }
+    }
+
+    private void parseGrant(int number, List<String> words) {
+        require(
+                words.size() == 4,
+                "Write 'grant PRINCIPAL ROLE GROUP/MACHINE', with one of each. Put double quotes around a name that contains spaces.");
+        String principal = principalName(words.get(1));
+        AccessRole role = role(words.get(2));
+        String[] patterns = words.get(3).split("/", 2);
+        String machinePattern = patterns.length == 2 ? patterns[1] : Authorizer.ALL;
+        require(
+                GROUP_PATTERN.matcher(patterns[0]).matches(),
+                "A group pattern consists of letters, digits, dots, hyphens, underscores and *. Write * for all groups.");
+        require(!machinePattern.isEmpty(), "Write a state machine's name, or *, after the slash.");
+        grants.add(new Grant(number, principal, role, patterns[0], machinePattern));
+    }
+
+    /** A name may have several tokens, so that its holder can change from one to the next. */
+    private void parseToken(List<String> words) {
+        String usage =
+                "Write 'token NAME sha256:DIGEST', with the 64 hexadecimal digits of the token's SHA-256 digest. `pando access token` prints such a line.";
+        require(words.size() == 3, usage);
+        String name = tokenPrincipal(words.get(1));
+        Matcher matcher = DIGEST.matcher(lowerCase(words.get(2)));
+        require(matcher.matches(), usage);
+        String digest = matcher.group(1);
+        require(!EMPTY_TOKEN_DIGESTS.contains(digest), "This is the digest of an empty token. Generate it again.");
+        String earlier = tokenNamesByDigest.put(digest, name);
+        require(
+                earlier == null || earlier.equals(name),
+                "An earlier line gives the same token another name. Generate one token for each name.");
+    }
+
+    private void parseDeny(List<String> words) {
+        require(
+                words.size() == 2,
+                "Write 'deny PRINCIPAL' or 'deny serial:HEX'. A deny line withdraws the whole credential, so it takes no role or group.");
+        String word = lowerCase(words.get(1));
+        if (!word.startsWith("serial")) {
+            denied.add(principalName(words.get(1)));
+            return;
+        }
+        Matcher matcher = SERIAL.matcher(word);
+        require(
+                matcher.matches(),
+                "A serial number is hexadecimal, as `openssl x509 -noout -serial -in FILE` prints it.");
+        BigInteger serial = new BigInteger(matcher.group(1).replace(":", ""), 16);
+        denied.add(Policy.SERIAL_PREFIX + serial.toString(16));
+    }
+
+    private void parseMode(List<String> words) {
+        String named = words.size() == 2 ? lowerCase(words.get(1)) : "";
+        require(named.equals("audit") || named.equals("enforce"), "Write 'mode enforce' or 'mode audit'.");
+        require(mode == null || mode.equals(named), "An earlier line sets the other mode. Remove one of the two.");
+        mode = named;
+    }
+
+    private void parseAudit(List<String> words) {
+        require(
+                words.size() == 2 && words.get(1).equalsIgnoreCase("writes"),
+                "Write 'audit writes' to log every write, or 'mode audit' to log missing grants without enforcing them.");
+        auditsWrites = true;
+    }
+
+    /**
+     * Returns the {@link Principal#name} that a word means.
+     *
+     * @throws IllegalArgumentException if the word names no principal
+     */
+    public static String principalName(String word) {
+        String lowerCase = lowerCase(word);
+        if (lowerCase.equals(Principal.ANONYMOUS.name())) {
+            return lowerCase;
+        }
+        if (lowerCase.startsWith(TOKEN_PREFIX)) {
+            return tokenPrincipal(word.substring(TOKEN_PREFIX.length()));
+        }
+        boolean isCertificate = lowerCase.startsWith(CERT_PREFIX);
+        String name = isCertificate ? word.substring(CERT_PREFIX.length()) : word;
+        boolean isWildcardHost = name.startsWith("*.") && name.lastIndexOf('*') == 0;
+        require(isWildcardHost || !name.contains("*"), "A principal cannot be a pattern. Write one line for each.");
+        if (name.startsWith(SPIFFE_PREFIX)) {
+            return name;
+        }
+        require(
+                isCertificate && !name.isEmpty(),
+                "A principal is cert:COMMON-NAME, token:NAME, a SPIFFE id or anonymous.");
+        require(!name.startsWith("CN="), "Write the common name without 'CN='.");
+        require(!name.matches("['\u2018\u201c].*"), "Only straight double quotes can enclose a name.");
+        return CERT_PREFIX + name;
+    }
+
+    private static String tokenPrincipal(String name) {
+        require(
+                TOKEN_NAME.matcher(name).matches(),
+                "A token's name has 1 to 64 letters, digits, dots, hyphens, underscores and @ signs.");
+        return TOKEN_PREFIX + name;
+    }
+
+    /** @throws IllegalArgumentException if the word names no role */
+    public static AccessRole role(String word) {
+        for (AccessRole role : AccessRole.values()) {
+            if (role.name().equalsIgnoreCase(word)) {
+                return role;
+            }
+        }
+        throw new IllegalArgumentException(
+                "The role must be one of monitor, read, write and admin. Each includes those before it.");
+    }
+
+    private static String lowerCase(String word) {
+        return word.toLowerCase(Locale.ROOT);
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
+        }
+    }
+}
