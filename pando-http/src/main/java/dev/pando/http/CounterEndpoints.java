@@ -26,7 +26,8 @@ final class CounterEndpoints {
                 RequestFields.post("/counters/{name}/compare-and-set", this::compareAndSet, "expected", "value"));
     }
 
-    private CompletableFuture<ObjectNode> read(Exchange exchange, String name, ReplicatedCounter counter, Consistency consistency) {
+    private CompletableFuture<ObjectNode> read(
+            Exchange exchange, String name, ReplicatedCounter counter, Consistency consistency) {
         return service.read(exchange, counter.getAsync(consistency)).thenApply(value -> json(name, value));
     }
 

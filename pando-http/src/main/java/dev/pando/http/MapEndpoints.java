@@ -105,7 +105,9 @@ final class MapEndpoints {
         String key = exchange.parameter();
         if (exchange.wantsEvents()) {
             // A linearizable read first, so that the watch starts no earlier than the last acknowledged write.
-            exchange.then(service.read(exchange, map.getAsync(key, Consistency.LINEARIZABLE)), now -> watchKey(exchange, key));
+            exchange.then(
+                    service.read(exchange, map.getAsync(key, Consistency.LINEARIZABLE)),
+                    now -> watchKey(exchange, key));
             return;
         }
         KeyRequests.get(exchange, consistency -> service.read(exchange, map.getAsync(key, consistency)));

@@ -64,15 +64,16 @@ final class NamedRecipes<T> {
 
     void get(Exchange exchange, Reader<T> reader) {
         exchange.then(
-                reader.read(exchange, exchange.parameter(), of(exchange), KeyRequests.consistency(exchange)), exchange::respond);
+                reader.read(exchange, exchange.parameter(), of(exchange), KeyRequests.consistency(exchange)),
+                exchange::respond);
     }
 
     /** Responds with all recipes. One that is halted, pending or retired is reported apart, and does not hide the others. */
     void list(Exchange exchange, Reader<T> reader) {
         Consistency consistency = KeyRequests.consistency(exchange);
         List<CompletableFuture<ObjectNode>> reads = new ArrayList<>();
-        handles.forEach((name, handle) ->
-                reads.add(reader.read(exchange, name, handle, consistency).exceptionally(failure -> unavailable(name, failure))));
+        handles.forEach((name, handle) -> reads.add(
+                reader.read(exchange, name, handle, consistency).exceptionally(failure -> unavailable(name, failure))));
         exchange.then(CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new)), done -> {
             ObjectNode json = Json.object();
             ArrayNode available = json.putArray(noun + "s");

@@ -39,7 +39,8 @@ final class QueueEndpoints {
                 RequestFields.post(QUEUE + "/discard", onDeadLetter(ReplicatedQueue::discardAsync), "id"));
     }
 
-    private CompletableFuture<ObjectNode> status(Exchange exchange, String name, ReplicatedQueue queue, Consistency consistency) {
+    private CompletableFuture<ObjectNode> status(
+            Exchange exchange, String name, ReplicatedQueue queue, Consistency consistency) {
         return service.read(exchange, queue.statusAsync(consistency))
                 .thenApply(status -> Json.object().put("name", name).setAll(Json.known(status)));
     }

@@ -32,7 +32,8 @@ class AbandonedReadTest {
         HttpOptions http = HttpServer.options().map(map).timeout(Duration.ofMinutes(5));
         try (Member member = withBlockingQueries(type).start("127.0.0.1:0");
                 HttpServer server = http.start(member, "127.0.0.1:0")) {
-            try (Socket socket = new Socket("127.0.0.1", URI.create("http://" + server.address()).getPort())) {
+            try (Socket socket = new Socket(
+                    "127.0.0.1", URI.create("http://" + server.address()).getPort())) {
                 socket.getOutputStream().write("GET /map/k HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
                 assertThat(started.await(15, SECONDS)).as("started").isTrue();
             }

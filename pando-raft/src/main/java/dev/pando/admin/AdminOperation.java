@@ -65,7 +65,11 @@ public record AdminOperation(
             throw new IllegalArgumentException("The index to skip must be at least 1, not " + index + ".");
         }
         return new AdminOperation(
-                "Entry " + index + " was not skipped", true, false, false, id -> isForced ? new Packet.ForceSkip(id, index) : new Packet.Skip(id, index));
+                "Entry " + index + " was not skipped",
+                true,
+                false,
+                false,
+                id -> isForced ? new Packet.ForceSkip(id, index) : new Packet.Skip(id, index));
     }
 
     public static AdminOperation postponement(long index, Duration delay) {

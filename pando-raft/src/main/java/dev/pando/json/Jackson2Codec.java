@@ -37,7 +37,9 @@ final class Jackson2Codec<T> implements Codec<T> {
         SerializationConfig config = mapper.getSerializationConfig();
         Object naming = config.getPropertyNamingStrategy();
         List<Object> settings = List.of(
-                Stream.of(SerializationFeature.values()).filter(config::isEnabled).toList(),
+                Stream.of(SerializationFeature.values())
+                        .filter(config::isEnabled)
+                        .toList(),
                 Stream.of(MapperFeature.values()).filter(config::isEnabled).toList(),
                 String.valueOf(config.getDefaultPropertyInclusion()),
                 naming == null ? "" : naming.getClass().getName(),

@@ -44,7 +44,9 @@ public final class Jackson3Codec<T> implements Codec<T> {
         SerializationConfig config = mapper.serializationConfig();
         Object naming = config.getPropertyNamingStrategy();
         List<Object> settings = List.of(
-                Stream.of(SerializationFeature.values()).filter(config::isEnabled).toList(),
+                Stream.of(SerializationFeature.values())
+                        .filter(config::isEnabled)
+                        .toList(),
                 Stream.of(MapperFeature.values()).filter(config::isEnabled).toList(),
                 String.valueOf(config.getDefaultPropertyInclusion()),
                 naming == null ? "" : naming.getClass().getName(),

@@ -20,8 +20,9 @@ public final class SkipCommand extends RemoteCommand {
 
     @Option(
             names = "--force",
-            description = "Skip even if a restarted member cannot tell whether it has applied the command. This may undo"
-                    + " a command whose result a caller has.")
+            description =
+                    "Skip even if a restarted member cannot tell whether it has applied the command. This may undo"
+                            + " a command whose result a caller has.")
     private boolean force;
 
     @Parameters(paramLabel = "INDEX", description = "The command's index, from `pando status`.")

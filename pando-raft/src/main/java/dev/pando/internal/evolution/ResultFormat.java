@@ -49,7 +49,8 @@ public record ResultFormat(long id, Kind kind, boolean isClosed) {
      *
      * @param settings describes the generic type, and the mapper unless it is the default, alike in every process
      */
-    public static void registerJson(Codec<?> codec, Class<?> type, Kind kind, boolean hasDefaultMapper, String settings) {
+    public static void registerJson(
+            Codec<?> codec, Class<?> type, Kind kind, boolean hasDefaultMapper, String settings) {
         JSON_CODECS.put(codec, new JsonSource(type, kind, hasDefaultMapper, settings.hashCode()));
     }
 

@@ -61,9 +61,11 @@ final class InitialCheckpoint {
             }
             node.components().bootstrap.start(List.of());
         }));
-        return resources.voting().thenCompose(done -> isNeeded
-                ? takeCheckpoint().thenRun(() -> node.executeUnlessStopped(() -> acceptor.attach(node)))
-                : resources.voting());
+        return resources
+                .voting()
+                .thenCompose(done -> isNeeded
+                        ? takeCheckpoint().thenRun(() -> node.executeUnlessStopped(() -> acceptor.attach(node)))
+                        : resources.voting());
     }
 
     /** Starts the node of a group's first replica, and runs a task once the others can join. Called on its loop. */
@@ -105,13 +107,14 @@ final class InitialCheckpoint {
     /** The result completes on the node's loop, and only on success. */
     private CompletableFuture<Void> takeCheckpointOrStop() {
         CompletableFuture<Void> taken = new CompletableFuture<>();
-        CompletableFuture<?> unused = takeCheckpoint().whenComplete((done, failure) -> node.executeUnlessStopped(() -> {
-            if (failure == null) {
-                taken.complete(null);
-            } else {
-                node.fail(failure);
-            }
-        }));
+        CompletableFuture<?> unused = takeCheckpoint()
+                .whenComplete((done, failure) -> node.executeUnlessStopped(() -> {
+                    if (failure == null) {
+                        taken.complete(null);
+                    } else {
+                        node.fail(failure);
+                    }
+                }));
         return taken;
     }
 

@@ -351,7 +351,12 @@ public final class MemberBootstrap {
 
     /** Starts the node on its event loop. The returned future completes when the member is ready. */
     private CompletableFuture<Void> launch(
-            RaftNode node, NodeResources resources, ConnectionAcceptor acceptor, LocalMember member, Identity identity, Intent intent) {
+            RaftNode node,
+            NodeResources resources,
+            ConnectionAcceptor acceptor,
+            LocalMember member,
+            Identity identity,
+            Intent intent) {
         boolean empty = resources.store().lastIndex() == 0;
         boolean joining = IdentityResolver.isJoining(identity, resources.store());
         boolean isTogether = intent == Intent.START_TOGETHER;
@@ -410,8 +415,8 @@ public final class MemberBootstrap {
             node.loop().execute(checked);
         }
         if (isUnfinished) {
-            CompletableFuture<?> unused = member.closed()
-                    .whenComplete((done, failure) -> Futures.complete(participating, null, failure));
+            CompletableFuture<?> unused =
+                    member.closed().whenComplete((done, failure) -> Futures.complete(participating, null, failure));
             return resumed ? participating : participating.thenCompose(done -> resources.voting());
         }
         return resumed || isTogether ? participating : resources.voting();

@@ -183,9 +183,8 @@ final class PeerComparison {
             return null;
         }
         agreedFromIndex = index + 1;
-        boolean isProven = ours.isRejection()
-                || theirs.isRejection()
-                || evidence.provesDivergence(ours.result(), theirs.result());
+        boolean isProven =
+                ours.isRejection() || theirs.isRejection() || evidence.provesDivergence(ours.result(), theirs.result());
         hasOtherEncoding |= !isProven;
         long inFields = Evidence.contradiction(own.fieldsAt(index), pendingFields.getOrDefault(index, Map.of()));
         if (inFields != 0) {

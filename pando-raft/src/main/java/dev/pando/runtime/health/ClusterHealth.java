@@ -185,7 +185,8 @@ public final class ClusterHealth {
         Packet.StatusReply status = node.isLeader() ? poller.of(member) : poller.ofLeader();
         return status != null
                 && status.members().stream()
-                        .anyMatch(each -> each.id().equals(member) && each.state().equals(HALTED));
+                        .anyMatch(
+                                each -> each.id().equals(member) && each.state().equals(HALTED));
     }
 
     /** Returns whether a member's state machines are known to have reached an index without a halt. */

@@ -223,7 +223,14 @@ public final class NodeComponents {
         machines = config.options().machines().isEmpty()
                 ? null
                 : new StateMachineRunner(
-                        node, resources, monitor, repairCoordinator, compactor, requests, this::copySnapshot, this::toClient);
+                        node,
+                        resources,
+                        monitor,
+                        repairCoordinator,
+                        compactor,
+                        requests,
+                        this::copySnapshot,
+                        this::toClient);
         retention = new LogRetention(node, resources, compactor, repairCoordinator);
         pressure = machines == null ? null : new PressureCompaction(node, resources, compactor, machines);
         compactions = new CompactionRequests(

@@ -81,7 +81,8 @@ final class HostedMachine<C, R> {
         this.type = type;
         this.id = type.id();
         this.machine = machine;
-        this.record = InstanceRecord.of(machine, () -> store == null && Stateless.isProven(machine, type.name(), calls));
+        this.record =
+                InstanceRecord.of(machine, () -> store == null && Stateless.isProven(machine, type.name(), calls));
         this.needsReset = record.isUsed();
         this.checksums = ResultChecksums.of(type, machine);
     }

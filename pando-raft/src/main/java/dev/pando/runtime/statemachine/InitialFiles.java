@@ -96,7 +96,8 @@ final class InitialFiles {
 
     static boolean needsAgreement(Configuration configuration, MemberId self) {
         return configuration.level() >= FeatureLevel.MACHINE_VERSIONS
-                && configuration.servers().stream().anyMatch(server -> !server.id().equals(self));
+                && configuration.servers().stream()
+                        .anyMatch(server -> !server.id().equals(self));
     }
 
     static boolean isBeingAdded(HostedMachine<?, ?> machine, Configuration configuration) {
@@ -116,7 +117,9 @@ final class InitialFiles {
         }
         for (HostedMachine<?, ?> machine : pending) {
             boolean isAdded = isBeingAdded(machine, previous) && !isBeingAdded(machine, next);
-            if (isAdded && machine.origin().hasFiles() && needsAgreement(next, resources.identity().member())) {
+            if (isAdded
+                    && machine.origin().hasFiles()
+                    && needsAgreement(next, resources.identity().member())) {
                 String name = machine.type().name();
                 String message = "State machine " + name + " is halted on this member, because the cluster has"
                         + " started it from another member's initial files. " + Halt.REPAIR;
@@ -142,17 +145,21 @@ final class InitialFiles {
             } else if (isShareable(machine, machines)) {
                 keep(machine, machines);
                 isAnyKept = true;
-                resources.log().warn(
-                        "State {} starts from files that its factory has written, and that are not in the log.{}",
-                        machine.type(),
-                        REMEDY);
+                resources
+                        .log()
+                        .warn(
+                                "State {} starts from files that its factory has written, and that are not in the log.{}",
+                                machine.type(),
+                                REMEDY);
             } else if (machine.hasState()) {
                 pending.remove(i);
-                resources.log().warn(
-                        "The factory of state {} has written files to its empty directory. If they hold data, other"
-                                + " members and backups lack it.{}",
-                        machine.type(),
-                        REMEDY);
+                resources
+                        .log()
+                        .warn(
+                                "The factory of state {} has written files to its empty directory. If they hold data, other"
+                                        + " members and backups lack it.{}",
+                                machine.type(),
+                                REMEDY);
             }
         }
         return isAnyKept;

@@ -71,7 +71,8 @@ public final class InitialFilesComparison {
                 .filter(this::isReported)
                 .sorted(Comparator.comparing(machine -> !isBeingAdded(machine)))
                 .limit(MAX_MACHINES)
-                .forEach(machine -> metrics.put(PREFIX + machine.id(), machine.origin().id()));
+                .forEach(machine ->
+                        metrics.put(PREFIX + machine.id(), machine.origin().id()));
     }
 
     private boolean isReported(HostedMachine<?, ?> machine) {
@@ -97,8 +98,10 @@ public final class InitialFilesComparison {
         if (!hasDirectory || !InitialFiles.needsAgreement(node.configuration(), node.self())) {
             return true;
         }
-        HostedMachine<?, ?> machine =
-                machines.all().stream().filter(each -> each.id() == id).findAny().orElse(null);
+        HostedMachine<?, ?> machine = machines.all().stream()
+                .filter(each -> each.id() == id)
+                .findAny()
+                .orElse(null);
         if (machine == null || runner.isRestoring()) {
             return false;
         }
@@ -126,7 +129,8 @@ public final class InitialFilesComparison {
     }
 
     private static Origin leaderOrigin(HostedMachine<?, ?> machine, Map<String, Long> leaderMetrics) {
-        return new Origin(leaderMetrics.getOrDefault(PREFIX + machine.id(), machine.origin().id()));
+        return new Origin(leaderMetrics.getOrDefault(
+                PREFIX + machine.id(), machine.origin().id()));
     }
 
     private static boolean differs(HostedMachine<?, ?> machine, Map<String, Long> leaderMetrics) {
@@ -138,7 +142,8 @@ public final class InitialFilesComparison {
             return; // a joining member may yet receive a checkpoint
         }
         List<HostedMachine<?, ?>> differing = machines.all().stream()
-                .filter(machine -> differs(machine, leaderMetrics) && runner.halts().of(machine.id()) == null)
+                .filter(machine ->
+                        differs(machine, leaderMetrics) && runner.halts().of(machine.id()) == null)
                 .toList();
         outdated.retainAll(differing);
         differing.forEach(machine -> resolve(machine, leaderOrigin(machine, leaderMetrics)));
@@ -157,17 +162,19 @@ public final class InitialFilesComparison {
                     + " directory only " + where + ".";
             InitialFiles.halt(machine, machines, problem);
             publishHalts.run();
-        } else if ((isBeingAdded(machine) || InitialFiles.isShareable(machine, machines)) && !outdated.contains(machine)) {
+        } else if ((isBeingAdded(machine) || InitialFiles.isShareable(machine, machines))
+                && !outdated.contains(machine)) {
             outdated.add(machine);
             if (!isBeingAdded(machine)) {
                 loop.schedule(GRACE_NANOS, () -> node.executeUnlessStopped(() -> endGrace(machine)));
             }
             neededIndex = runner.appliedIndex();
-            node.log().warn(
-                    "State {} has started from files that a factory wrote, which may differ from the leader's."
-                            + " This member replaces them with the leader's checkpoint.{}",
-                    machine.type(),
-                    InitialFiles.REMEDY);
+            node.log()
+                    .warn(
+                            "State {} has started from files that a factory wrote, which may differ from the leader's."
+                                    + " This member replaces them with the leader's checkpoint.{}",
+                            machine.type(),
+                            InitialFiles.REMEDY);
         }
     }
 
@@ -210,7 +217,9 @@ public final class InitialFilesComparison {
     }
 
     private void requestCheckpoint(long index) {
-        if (isCheckpointDue && runner.canSnapshot() && machines.configuration().servers().size() == 1) {
+        if (isCheckpointDue
+                && runner.canSnapshot()
+                && machines.configuration().servers().size() == 1) {
             isCheckpointDue = false;
             runner.snapshots().request(index);
         }

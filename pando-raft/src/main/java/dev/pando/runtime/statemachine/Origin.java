@@ -22,7 +22,9 @@ record Origin(long id) {
 
     static Origin readFrom(InputStream in) throws IOException {
         byte[] bytes = in.readNBytes(Long.BYTES);
-        return bytes.length < Long.BYTES ? UNKNOWN : new Origin(ByteBuffer.wrap(bytes).getLong());
+        return bytes.length < Long.BYTES
+                ? UNKNOWN
+                : new Origin(ByteBuffer.wrap(bytes).getLong());
     }
 
     void writeTo(OutputStream out) throws IOException {

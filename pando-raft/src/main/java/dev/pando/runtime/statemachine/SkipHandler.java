@@ -70,7 +70,14 @@ public final class SkipHandler {
     public void fromClient(Packet.PostponeDeadline request, Consumer<Packet> reply) {
         long index = request.index();
         long delayMs = Math.min(request.delayMs(), Postponement.MAX_DELAY.toMillis());
-        serve(request.requestId(), Remedy.POSTPONE_DEADLINE, index, delayMs, false, () -> postpone(index, delayMs), reply);
+        serve(
+                request.requestId(),
+                Remedy.POSTPONE_DEADLINE,
+                index,
+                delayMs,
+                false,
+                () -> postpone(index, delayMs),
+                reply);
     }
 
     private void serve(
@@ -109,7 +116,10 @@ public final class SkipHandler {
      * {@link NotDoneException} has a cause if a retry may succeed.
      */
     public CompletableFuture<String> skip(long index, boolean isForced) {
-        return submit(Remedy.SKIP, index, isForced ? OperatorEntries.forcedSkip(index) : Codec.longs().encode(index));
+        return submit(
+                Remedy.SKIP,
+                index,
+                isForced ? OperatorEntries.forcedSkip(index) : Codec.longs().encode(index));
     }
 
     /** Like {@link #skip}, but postpones the deadline that has failed at the entry. */

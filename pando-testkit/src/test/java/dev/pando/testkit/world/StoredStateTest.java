@@ -211,7 +211,8 @@ final class StoredStateTest {
         restartWithImport(all.get(1), () -> all.forEach(each -> each.stallSnapshotsFor(7_000_000_000L)));
         SimulatedMachine leader = cluster.leader();
         List<CompletableFuture<Long>> results = cluster.othersThan(leader).stream()
-                .map(each -> isRead ? read(each, LATER) : member(each).machine(LATER).submitAsync(0L))
+                .map(each ->
+                        isRead ? read(each, LATER) : member(each).machine(LATER).submitAsync(0L))
                 .toList();
         cluster.runFor(500);
 
