@@ -3,6 +3,7 @@ package dev.pando.cli.options;
 import dev.pando.RaftOptions;
 import dev.pando.transport.Address;
 import dev.pando.transport.TlsOptions;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,6 +25,13 @@ public final class NetworkOptions {
     private TlsFileOptions tls = new TlsFileOptions();
 
     @Option(
+            names = "--access-file",
+            paramLabel = "FILE",
+            description = "Give clients only the roles that this file grants. A change to the file applies within 10 s."
+                    + " No variable sets this option. Default: every client has all rights.")
+    private @Nullable Path accessFile;
+
+    @Option(
             names = "--max-connections",
             paramLabel = "N",
             description = "Refuse clients beyond N, or earlier if open files run short. Default: 16384.")
@@ -43,7 +51,12 @@ public final class NetworkOptions {
     /** @throws IllegalArgumentException if a value is out of range, or a TLS file is unusable */
     RaftOptions withAccess(RaftOptions given, Placement placement) {
         RaftOptions limited = maxConnections == null ? given : given.maxConnections(maxConnections);
-        RaftOptions options = insecure ? limited.insecure() : limited;
+        if (insecure && accessFile != null) {
+            throw new IllegalArgumentException("--access-file cannot be combined with --insecure, because any caller"
+                    + " could then act as a member; use TLS, for example with --tls-dir");
+        }
+        RaftOptions guarded = accessFile == null ? limited : limited.accessFile(accessFile);
+        RaftOptions options = insecure ? guarded.insecure() : guarded;
         TlsOptions files = tls(placement);
         return files == null ? options : options.tls(files);
     }

@@ -34,6 +34,12 @@ public final class SettingKeys {
     static final String CONFIG = "config";
     static final String VARIABLE_PREFIX = "PANDO_";
 
+    /**
+     * The one key that has no variable. A release without access control rejects the flag and the key, but would ignore
+     * a variable, and so start open after a rollback.
+     */
+    public static final String ACCESS_FILE = "access-file";
+
     /** Member options that act once, discard data, or change the output that scripts read. */
     private static final Set<String> FLAG_ONLY =
             Set.of("restore", "advance-index", "accept-mixed-log", "json", "help", CONFIG);

@@ -189,6 +189,9 @@ public final class Settings {
                 return null;
             }
             String key = keys.keyOf(command, argument);
+            if (SettingKeys.ACCESS_FILE.equals(key)) {
+                rejectAccessVariable();
+            }
             if (key == null || hasFlag(key)) {
                 return null;
             }
@@ -202,6 +205,18 @@ public final class Settings {
             }
             supplied.put(key, setting);
             return escaped(setting.valueFor(argument));
+        }
+
+        /** A warning would not be enough, because the server would run without the intended policy. */
+        private void rejectAccessVariable() {
+            Setting variable = variables().get(SettingKeys.ACCESS_FILE);
+            if (variable != null) {
+                throw new ParameterException(
+                        command.commandLine(),
+                        TerminalText.escape(variable.origin())
+                                + " is not supported, because an earlier release would ignore it and allow everything."
+                                + " Unset it, and give --access-file, or access-file in the --config file");
+            }
         }
 
         private @Nullable Setting find(String key, Map<String, Setting> fromFile) {

@@ -57,6 +57,9 @@ public record ErrorReport(ExitCode exitCode, String message) {
         if (error instanceof OutcomeUnknownException || error instanceof MachineHaltedException) {
             return ExitCode.UNKNOWN;
         }
+        if (error instanceof dev.pando.AccessDeniedException) {
+            return ExitCode.ACCESS_DENIED;
+        }
         if (error instanceof NoLeaderException) {
             return ExitCode.UNREACHABLE;
         }

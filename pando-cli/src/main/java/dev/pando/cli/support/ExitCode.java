@@ -17,6 +17,7 @@ public enum ExitCode {
     CONFLICT(9, "the version, value or token does not match, or the lock is taken; nothing was changed"),
     QUOTA_EXCEEDED(10, "the map, lock table or queue has reached its quota; nothing was changed"),
     LOCK_LOST(11, "the lock or the leadership was lost; a command that ran under it was ended"),
+    ACCESS_DENIED(12, "the access policy denies the request; standard error names the missing role"),
     COMMAND_NOT_EXECUTABLE(126, "the command given to lock or elect is not executable"),
     COMMAND_NOT_FOUND(127, "the command given to lock or elect was not found");
 
