@@ -6,8 +6,10 @@ import dev.pando.internal.command.CommandOutcome;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Principal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -102,6 +104,11 @@ final class LevelOneConnection implements Connection {
     @Override
     public String remoteAddress() {
         return connection.remoteAddress();
+    }
+
+    @Override
+    public Optional<Principal> principal() {
+        return connection.principal();
     }
 
     @Override

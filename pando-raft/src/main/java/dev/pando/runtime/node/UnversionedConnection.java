@@ -2,7 +2,9 @@ package dev.pando.runtime.node;
 
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Principal;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Wraps an inbound connection at protocol level 2 or 3, and leaves out the parts of a state machine's status that need
@@ -58,6 +60,11 @@ record UnversionedConnection(Connection connection) implements Connection {
     @Override
     public String remoteAddress() {
         return connection.remoteAddress();
+    }
+
+    @Override
+    public Optional<Principal> principal() {
+        return connection.principal();
     }
 
     @Override

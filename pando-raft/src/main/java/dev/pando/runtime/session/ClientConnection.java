@@ -2,11 +2,13 @@ package dev.pando.runtime.session;
 
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Principal;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -134,6 +136,11 @@ public final class ClientConnection implements Connection {
     @Override
     public String remoteAddress() {
         return connection.remoteAddress();
+    }
+
+    @Override
+    public Optional<Principal> principal() {
+        return connection.principal();
     }
 
     @Override

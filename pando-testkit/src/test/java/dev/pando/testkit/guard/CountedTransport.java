@@ -4,10 +4,12 @@ import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Principal;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import dev.pando.transport.codec.FrameCodec;
 import java.io.IOException;
+import java.util.Optional;
 
 /** A transport in memory, whose packets are counted as they are sent. */
 final class CountedTransport implements Transport {
@@ -102,6 +104,11 @@ final class CountedTransport implements Transport {
         @Override
         public String remoteAddress() {
             return connection.remoteAddress();
+        }
+
+        @Override
+        public Optional<Principal> principal() {
+            return connection.principal();
         }
 
         @Override

@@ -4,6 +4,7 @@ import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Principal;
 import dev.pando.transport.Verdict;
 import dev.pando.transport.codec.FrameCodec;
 import dev.pando.transport.codec.FrameInput;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +68,9 @@ final class TcpConnection implements Connection {
     /** The accepting side's election timeout, or 0 if it states none. Set before the connection opens. */
     private volatile int electionTimeoutMs;
 
+    /** Set by the TLS handshake, before the connection opens. */
+    private volatile Optional<Principal> principal = Optional.empty();
+
     TcpConnection(TransportContext context, String remoteAddress) {
         this.context = context;
         this.remoteAddress = remoteAddress;
@@ -92,6 +97,10 @@ final class TcpConnection implements Connection {
     /** Sets or removes an action that the thread runs which ends the connection. The action must not block. */
     void onEnd(@Nullable Runnable action) {
         onEnd = action;
+    }
+
+    void onAuthenticated(Principal peer) {
+        principal = Optional.of(peer);
     }
 
     void onWelcome(Verdict.Welcome welcome) {
@@ -363,6 +372,11 @@ final class TcpConnection implements Connection {
     @Override
     public String remoteAddress() {
         return remoteAddress;
+    }
+
+    @Override
+    public Optional<Principal> principal() {
+        return principal;
     }
 
     @Override

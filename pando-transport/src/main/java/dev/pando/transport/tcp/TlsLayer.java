@@ -74,6 +74,7 @@ final class TlsLayer {
 
     private void register(TcpConnection connection, Credentials used, SSLEngine engine) throws IOException {
         TlsPeer peer = TlsPeer.of(engine);
+        connection.onAuthenticated(used.roles().principalOf(peer.certificate()));
         // Register first: either this thread sees new files, or their loader sees this peer.
         peers.put(connection, peer);
         Credentials now = files.current();

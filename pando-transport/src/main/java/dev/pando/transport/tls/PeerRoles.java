@@ -1,5 +1,6 @@
 package dev.pando.transport.tls;
 
+import dev.pando.transport.Principal;
 import dev.pando.transport.TlsOptions;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -47,6 +48,16 @@ public final class PeerRoles {
         return usesSpiffe()
                 ? SpiffeIds.matches(options.spiffeMembers(), certificate)
                 : PeerNames.of(certificate).isMember(options.memberMark());
+    }
+
+    /**
+     * Returns the identity that a trusted certificate proves: its SPIFFE id, else {@code cert:} and its common name. With
+     * no common name or several, the name is only {@code cert:}, to which an access file cannot grant a role.
+     */
+    public Principal principalOf(X509Certificate certificate) {
+        String spiffeId = SpiffeIds.of(certificate);
+        String name = spiffeId != null ? spiffeId : "cert:" + CommonNames.of(certificate.getSubjectX500Principal());
+        return new Principal(name, certificate.getSerialNumber().toString(16), isMember(certificate));
     }
 
     /** Returns whether the certificate's holder may connect at all, as a client or a member. */
