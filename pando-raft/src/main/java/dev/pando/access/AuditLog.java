@@ -35,6 +35,11 @@ public final class AuditLog {
         this.output = output;
     }
 
+    /** Returns a log without output or system clock, for a simulated server. */
+    public static AuditLog discarding() {
+        return new AuditLog(InstantSource.fixed(Instant.EPOCH), line -> {});
+    }
+
     void allowed(Caller caller, String action, Permission needed) {
         write(request(caller, action, needed), "allowed");
     }

@@ -202,7 +202,13 @@ public sealed interface Packet {
             /** The change was based on a configuration that is no longer current. */
             STALE,
             /** A state machine has halted on the member; it may still run on another. */
-            HALTED
+            HALTED,
+            /**
+             * The caller lacks a role. Retrying does not help. Below protocol level 4, it is sent as {@link #INVALID}.
+             *
+             * @since 0.4
+             */
+            DENIED
         }
     }
 

@@ -63,6 +63,9 @@ public final class FeatureLevel {
     /** A client can force a skip. Only its connection needs this level. */
     public static final int FORCED_SKIP = 4;
 
+    /** A denial has its own rejection code. Only the client's connection needs this level. */
+    public static final int ACCESS_DENIALS = 4;
+
     /** A fleet's metadata group records deletions, recoveries and lost hosts. */
     public static final int FLEET_LEDGER = 4;
 

@@ -4,6 +4,7 @@ import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
+import dev.pando.access.AccessControl;
 import dev.pando.backup.BackupReader;
 import dev.pando.core.StoredLog;
 import dev.pando.core.membership.ClusterId;
@@ -20,6 +21,7 @@ import dev.pando.runtime.catalog.StartupCheck;
 import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.env.AccessLifecycle;
 import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
@@ -144,6 +146,7 @@ public final class MemberBootstrap {
      */
     public CompletableFuture<Discovered> discover(String listen, boolean restores, @Nullable Path otherData) {
         return releasingOnFailure(() -> {
+            AccessLifecycle.checkFile(options);
             CompletableFuture<Discovered> decision = new CompletableFuture<>();
             EventLoop loop = environment.loop(LoopKind.DISK, "pando-discovery", decision::completeExceptionally);
             cleanup.push(loop::close);
@@ -202,6 +205,7 @@ public final class MemberBootstrap {
     private Started start(
             Intent intent, String listen, List<String> via, BackupReader.@Nullable Source backup, long advanceBy)
             throws IOException {
+        AccessControl access = environment.access(options);
         long incarnation = environment.random();
         ConnectionAcceptor acceptor = new ConnectionAcceptor(incarnation, config.highestLevel());
         Transport.Listening listening = bind(listen, acceptor);
@@ -210,6 +214,9 @@ public final class MemberBootstrap {
         Path path = dataDir(listening::port);
         MemberLoops loops = new MemberLoops(environment, "pando-" + listening.port(), options);
         cleanup.push(loops::close);
+        if (access.isEnabled() && environment.groupName() == null) {
+            AccessLifecycle.refreshOn(loops.newAccessLoop(environment, "pando-" + listening.port()), access);
+        }
         try {
             if (backup != null) {
                 restoreInto(path, advertised, backup, advanceBy, loops);
@@ -244,6 +251,7 @@ public final class MemberBootstrap {
                     environment.diskBudget(path, loops.node),
                     identityStore,
                     log,
+                    access,
                     incarnation,
                     via,
                     new CompletableFuture<>());

@@ -1,5 +1,6 @@
 package dev.pando.runtime.context;
 
+import dev.pando.access.AccessControl;
 import dev.pando.core.membership.Descent;
 import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.env.Environment;
@@ -30,6 +31,7 @@ public record NodeResources(
         DiskBudget diskBudget,
         IdentityStore identity,
         MemberLogger log,
+        AccessControl access,
         long incarnation,
         List<String> hints,
         CompletableFuture<Void> voting) {

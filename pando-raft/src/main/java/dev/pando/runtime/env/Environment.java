@@ -1,5 +1,7 @@
 package dev.pando.runtime.env;
 
+import dev.pando.RaftOptions;
+import dev.pando.access.AccessControl;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.ProtocolLevel;
@@ -55,6 +57,11 @@ public interface Environment extends AutoCloseable {
     /** Returns the id for a cluster that this member starts. */
     default ClusterId newCluster() {
         return cluster().equals(ClusterId.UNKNOWN) ? new ClusterId(random(), random()) : cluster();
+    }
+
+    /** Returns the access control for a member or host that is starting. A host's replicas share the host's. */
+    default AccessControl access(RaftOptions options) {
+        return AccessLifecycle.open(options, this);
     }
 
     Disk disk();

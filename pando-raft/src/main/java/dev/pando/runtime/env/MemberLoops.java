@@ -58,6 +58,7 @@ public final class MemberLoops {
     private final boolean withMachines;
     private final Supplier<EventLoop> queryLoopFactory;
     private final List<EventLoop> queries = new CopyOnWriteArrayList<>();
+    private volatile @Nullable EventLoop access;
     private volatile @Nullable Owner owner;
 
     /** Why the member stopped; null while it runs. */
@@ -144,6 +145,13 @@ public final class MemberLoops {
         } else {
             node.execute(task);
         }
+    }
+
+    /** Creates the loop that refreshes the access control of a member with a port of its own. */
+    public EventLoop newAccessLoop(Environment environment, String name) {
+        EventLoop loop = environment.loop(LoopKind.NOTIFIER, name + "-access", this::failMember);
+        access = loop;
+        return loop;
     }
 
     /** Creates a loop for concurrent reads. */
@@ -255,5 +263,9 @@ public final class MemberLoops {
         queries.forEach(EventLoop::close);
         callbacks.close();
         notifier.close();
+        EventLoop refresher = access;
+        if (refresher != null) {
+            refresher.close();
+        }
     }
 }

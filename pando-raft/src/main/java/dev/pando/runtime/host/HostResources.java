@@ -4,6 +4,7 @@ import dev.pando.HostOptions;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
+import dev.pando.access.AccessControl;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.Interrupts;
@@ -11,6 +12,7 @@ import dev.pando.internal.loop.EventLoop;
 import dev.pando.mux.Multiplexer;
 import dev.pando.runtime.bootstrap.ListenAddresses;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.env.AccessLifecycle;
 import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.HostBudgets;
@@ -34,6 +36,7 @@ final class HostResources {
     final RaftOptions options;
     final HostOptions hostOptions;
     final HostLogger log;
+    final AccessControl access;
     final MemoryBudgets memory;
     final HostBudgets budgets;
     final DiskBudget diskBudget;
@@ -82,6 +85,12 @@ final class HostResources {
             cleanup.push(log::summarize);
             cleanup.push(summaries::close);
             log.scheduleSummaries(summaries);
+            access = environment.access(options);
+            if (access.isEnabled()) {
+                EventLoop refresher = loop(LoopKind.NOTIFIER, "pando-host-access");
+                cleanup.push(refresher::close);
+                AccessLifecycle.refreshOn(refresher, access);
+            }
             String bind = toBind(listen);
             directory = openDirectory(dataDir(listen));
             cleanup.push(this::closeDirectory);

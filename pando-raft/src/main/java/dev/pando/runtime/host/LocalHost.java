@@ -11,6 +11,8 @@ import dev.pando.Member;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
+import dev.pando.access.AccessControl;
+import dev.pando.access.AccessControlled;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
@@ -35,7 +37,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The in-process {@link Host}. It adds blocking calls, and completes futures on the delivery pool. Thread-safe. */
-public final class LocalHost implements Host {
+public final class LocalHost implements Host, AccessControlled {
     /** How long {@link #close} waits, beyond {@link #CLOSE_ELECTION_TIMEOUTS}. The disk may be stalled. */
     private static final long CLOSE_TIMEOUT_MS = 120_000;
 
@@ -97,6 +99,11 @@ public final class LocalHost implements Host {
             }
         }
         return guard;
+    }
+
+    @Override
+    public AccessControl accessControl() {
+        return runtime.resources.access;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.pando.runtime.host;
 
+import dev.pando.RaftOptions;
+import dev.pando.access.AccessControl;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.Failures;
@@ -91,6 +93,11 @@ final class ReplicaEnvironment implements Environment {
     /** Completes when the member no longer waits for {@link #screen}. */
     CompletableFuture<?> screened() {
         return screened;
+    }
+
+    @Override
+    public AccessControl access(RaftOptions options) {
+        return host.access;
     }
 
     @Override

@@ -19,6 +19,9 @@ import dev.pando.StoreMetrics;
 import dev.pando.Sync;
 import dev.pando.Term;
 import dev.pando.Usage;
+import dev.pando.access.AccessControl;
+import dev.pando.access.AccessControlled;
+import dev.pando.access.Permission;
 import dev.pando.admin.AdminOperation;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
@@ -53,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * {@link LocalLog}, {@link LocalSync}, {@link LocalSessions}, {@link AdminCall} and {@link MemberCloser}. Called by any
  * thread.
  */
-public final class LocalMember implements Member {
+public final class LocalMember implements Member, AccessControlled {
     /** Long enough for one failed leadership transfer and a second, successful one. */
     private static final int TRANSFER_ELECTION_TIMEOUTS = 6;
 
@@ -63,6 +66,7 @@ public final class LocalMember implements Member {
     private final LocalSync sync;
     private final Peer self;
     private final @Nullable String group;
+    private final AccessControl access;
     private final long timeoutMs;
     private final CompletableFuture<Void> closed;
     private final MemberLoops loops;
@@ -81,6 +85,7 @@ public final class LocalMember implements Member {
         this.sync = new LocalSync(node, components.requests, callbacks, loops.guard);
         this.self = new Peer(node.self(), node.advertised());
         this.group = resources.environment().groupName();
+        this.access = resources.access();
         this.timeoutMs = node.config().joinTimeoutMs();
         this.closed = ReadOnlyFuture.of(closed, loops.snapshotsGuard);
         this.waiters = PendingCalls.until(this.closed);
@@ -116,6 +121,16 @@ public final class LocalMember implements Member {
     @Override
     public Optional<String> group() {
         return Optional.ofNullable(group);
+    }
+
+    @Override
+    public AccessControl accessControl() {
+        return access;
+    }
+
+    @Override
+    public String accessGroup() {
+        return group == null ? Permission.NO_GROUP : group;
     }
 
     @Override

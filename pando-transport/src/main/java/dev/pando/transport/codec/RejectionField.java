@@ -31,6 +31,7 @@ final class RejectionField {
             case CLOSED -> 6;
             case STALE -> 7;
             case HALTED -> 8;
+            case DENIED -> 9;
         };
     }
 }

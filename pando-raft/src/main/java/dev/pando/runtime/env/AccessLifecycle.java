@@ -1,0 +1,68 @@
+package dev.pando.runtime.env;
+
+import dev.pando.Authorizer;
+import dev.pando.RaftOptions;
+import dev.pando.StartException;
+import dev.pando.access.AccessControl;
+import dev.pando.access.AccessFile;
+import dev.pando.access.AuditLog;
+import dev.pando.access.PolicyException;
+import dev.pando.internal.Failures;
+import dev.pando.internal.loop.EventLoop;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/** Creates the {@link AccessControl} of a member or host, and keeps it current. Called by any thread. */
+public final class AccessLifecycle {
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(AccessControl.REFRESH_INTERVAL_MS);
+
+    private AccessLifecycle() {}
+
+    /** @throws StartException if the access file is unusable */
+    public static AccessControl open(RaftOptions options, Environment environment) {
+        AuditLog audit = environment.isSilent() ? AuditLog.discarding() : new AuditLog();
+        Path file = options.accessFile();
+        if (file != null) {
+            return AccessControl.byFile(read(file), audit);
+        }
+        Authorizer authorizer = options.authorizer();
+        return authorizer == null ? AccessControl.off(audit) : AccessControl.byAuthorizer(authorizer, audit);
+    }
+
+    /** Fails a start with an unusable access file before the member waits for its peers. */
+    public static void checkFile(RaftOptions options) {
+        Path file = options.accessFile();
+        if (file != null) {
+            AccessFile unused = read(file);
+        }
+    }
+
+    /** Rejects a group's options that set a policy which its host would not enforce. */
+    public static void checkGroup(String group, RaftOptions ofGroup, RaftOptions ofHost) {
+        Path file = ofGroup.accessFile();
+        Authorizer authorizer = ofGroup.authorizer();
+        boolean hasOtherFile = file != null && !file.equals(ofHost.accessFile());
+        boolean hasOtherAuthorizer = authorizer != null && !authorizer.equals(ofHost.authorizer());
+        if (hasOtherFile || hasOtherAuthorizer) {
+            throw new StartException("The options of group '" + group + "' set an access file or authorizer that is"
+                    + " not the host's. A host has one policy for all groups: set it on the options on which you call"
+                    + " host().");
+        }
+    }
+
+    private static AccessFile read(Path file) {
+        try {
+            return AccessFile.open(file);
+        } catch (PolicyException e) {
+            throw new StartException(Failures.messageOf(e), e);
+        }
+    }
+
+    /** Refreshes until the loop is closed. The loop must have no other work, which could delay a withdrawal. */
+    public static void refreshOn(EventLoop loop, AccessControl access) {
+        loop.schedule(INTERVAL_NANOS, () -> {
+            access.refresh();
+            refreshOn(loop, access);
+        });
+    }
+}
