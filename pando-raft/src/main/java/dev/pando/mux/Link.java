@@ -5,10 +5,12 @@ import dev.pando.internal.limit.HeapLimit;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.MuxMessage;
+import dev.pando.transport.Principal;
 import dev.pando.transport.spi.WireFormat;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +79,10 @@ final class Link {
 
     @Nullable HostProcess peer() {
         return peer;
+    }
+
+    Optional<Principal> principal() {
+        return connection.principal();
     }
 
     Outbox outbox() {

@@ -5,12 +5,14 @@ import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
 import dev.pando.transport.MuxMessage;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Principal;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import dev.pando.transport.codec.FrameCodec;
 import dev.pando.transport.spi.WireFormat;
 import java.net.ProtocolException;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -309,6 +311,12 @@ final class LinkChannel implements Channel {
         if (isOpen()) {
             binding().link.silence().watch(number(), nanos, task);
         }
+    }
+
+    @Override
+    public Optional<Principal> principal() {
+        Binding bound = binding;
+        return bound == null ? Optional.empty() : bound.link.principal();
     }
 
     @Override
