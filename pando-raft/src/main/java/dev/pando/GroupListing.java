@@ -100,8 +100,14 @@ public record GroupListing(List<Group> groups, List<HostLoad> hosts, Optional<Fl
      *
      * @param replicas how many of the groups' replicas are or should be there
      * @param problem why it did not respond, or empty if it did
+     * @param access its access policy; empty if it did not respond; since 0.4
      */
-    public record HostLoad(String address, int replicas, int leaders, String problem) {
+    public record HostLoad(String address, int replicas, int leaders, String problem, Optional<AccessStatus> access) {
+        /** Creates a host whose access policy is unknown. */
+        public HostLoad(String address, int replicas, int leaders, String problem) {
+            this(address, replicas, leaders, problem, Optional.empty());
+        }
+
         public boolean isReachable() {
             return problem.isEmpty();
         }

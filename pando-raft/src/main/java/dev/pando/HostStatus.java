@@ -14,6 +14,7 @@ import java.util.List;
  * @param network the connections to other hosts and to clients; each carries many groups
  * @param connectedHosts the addresses of the hosts to which a connection is open, sorted. An unused connection closes
  * @param recovery what the host and its fleet keep stopped or have lost; since 0.4
+ * @param access the host's access policy; since 0.4
  * @apiNote Application API.
  * @since 0.2
  */
@@ -25,13 +26,14 @@ public record HostStatus(
         Storage storage,
         Vitals.Network network,
         List<String> connectedHosts,
-        RecoveryState recovery) {
+        RecoveryState recovery,
+        AccessStatus access) {
 
     public HostStatus {
         connectedHosts = List.copyOf(connectedHosts);
     }
 
-    /** Creates the status of a host that has nothing fenced, lost or in its trash. */
+    /** Creates the status of a host that has no access policy, and nothing fenced, lost or in its trash. */
     public HostStatus(
             Replicas replicas,
             Conditions conditions,
@@ -48,7 +50,8 @@ public record HostStatus(
                 storage,
                 network,
                 connectedHosts,
-                new RecoveryState(false, 0, 0, 0, 0, 0, 0, 0));
+                new RecoveryState(false, 0, 0, 0, 0, 0, 0, 0),
+                AccessStatus.OFF);
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -32,6 +33,10 @@ import java.util.Optional;
  *     three or four, and so on. A voter does not count if it is unresponsive, fetching a snapshot or under repair, or if
  *     its disk is full or stalled, or a state machine is halted. It is 0 without a quorum. A follower reports the
  *     number that it last received from the leader, normally within the last election timeout, and 0 until then
+ * @param access the reporting member's access policy; since 0.4
+ * @param peerAccess the policies that other members have recently reported: a leader knows its followers', and a
+ *     follower its leader's. Empty if none of these members has a policy, and for a group on hosts, where
+ *     {@link GroupListing.HostLoad#access} has them; since 0.4
  * @apiNote Application API.
  * @since 0.1
  */
@@ -51,13 +56,55 @@ public record Status(
         String obstacle,
         Vitals vitals,
         List<MemberEvent> events,
-        int spareVoters) {
+        int spareVoters,
+        AccessStatus access,
+        Map<MemberId, AccessStatus> peerAccess) {
     /** The maximum number of events that a status holds. */
     public static final int MAX_EVENTS = 100;
 
     public Status {
         members = List.copyOf(members);
         events = List.copyOf(events);
+        peerAccess = Map.copyOf(peerAccess);
+    }
+
+    /** Creates the status of a cluster without an access policy. */
+    public Status(
+            ClusterId cluster,
+            MemberId self,
+            long term,
+            Optional<MemberId> leader,
+            long commitIndex,
+            long appliedIndex,
+            long lastIndex,
+            boolean canCommit,
+            long rosterIndex,
+            int protocolLevel,
+            List<MemberStatus> members,
+            Optional<MachinesStatus> machines,
+            String obstacle,
+            Vitals vitals,
+            List<MemberEvent> events,
+            int spareVoters) {
+        this(
+                cluster,
+                self,
+                term,
+                leader,
+                commitIndex,
+                appliedIndex,
+                lastIndex,
+                canCommit,
+                rosterIndex,
+                protocolLevel,
+                members,
+                machines,
+                obstacle,
+                vitals,
+                events,
+                spareVoters,
+                AccessStatus.OFF,
+                Map.of());
     }
 
     /** Creates a status whose {@link #spareVoters} are estimated from the members' roles and states. */

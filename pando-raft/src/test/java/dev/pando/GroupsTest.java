@@ -47,7 +47,7 @@ final class GroupsTest {
 
         assertThat(listing.hosts())
                 .containsExactlyInAnyOrderElementsOf(three.stream()
-                        .map(host -> new GroupListing.HostLoad(host.address(), 2, 1, ""))
+                        .map(host -> new GroupListing.HostLoad(host.address(), 2, 1, "", Optional.of(AccessStatus.OFF)))
                         .toList());
         assertThat(listing.groups()).extracting(GroupListing.Group::name).containsExactly("a", "b", "c");
         assertThat(listing.groups()).allSatisfy(group -> {

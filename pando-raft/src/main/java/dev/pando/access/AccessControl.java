@@ -1,6 +1,7 @@
 package dev.pando.access;
 
 import dev.pando.AccessRole;
+import dev.pando.AccessStatus;
 import dev.pando.Authorizer;
 import dev.pando.transport.Principal;
 import java.util.Collections;
@@ -67,6 +68,19 @@ public final class AccessControl {
 
     public AuditLog audit() {
         return audit;
+    }
+
+    public AccessStatus status() {
+        long denials = audit.denialCount();
+        if (file != null) {
+            Policy policy = file.policy();
+            AccessStatus.Mode mode = policy.isEnforced() ? AccessStatus.Mode.ENFORCE : AccessStatus.Mode.AUDIT;
+            return new AccessStatus(mode, policy.hash(), file.problem(), denials);
+        }
+        if (authorizer != null) {
+            return new AccessStatus(AccessStatus.Mode.CUSTOM, "", "", denials);
+        }
+        return denials == 0 ? AccessStatus.OFF : new AccessStatus(AccessStatus.Mode.OFF, "", "", denials);
     }
 
     public AccessState state() {

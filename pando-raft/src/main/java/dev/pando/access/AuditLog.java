@@ -2,6 +2,7 @@ package dev.pando.access;
 
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,7 +16,7 @@ public final class AuditLog {
     private final InstantSource clock;
     private final Output output;
     private final DenialBudget budget = new DenialBudget();
-    private long denialCount;
+    private final AtomicLong denialCount = new AtomicLong();
     private long omittedCount;
     private long lastSummaryMs;
 
@@ -85,12 +86,12 @@ public final class AuditLog {
     }
 
     /** Returns the number of denials since the start, including omitted ones and those of {@code mode audit}. */
-    public synchronized long denialCount() {
-        return denialCount;
+    public long denialCount() {
+        return denialCount.get();
     }
 
     private synchronized boolean countDenial(Caller caller, String request) {
-        denialCount++;
+        denialCount.incrementAndGet();
         boolean isRecorded = budget.spend(caller.principal().name(), request, clock.millis());
         if (!isRecorded) {
             omittedCount++;

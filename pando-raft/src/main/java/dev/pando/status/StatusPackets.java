@@ -87,9 +87,9 @@ public final class StatusPackets {
         if (isForwarding) {
             metrics.put(FORWARDING, 1L);
         }
-        return new Packet.Vitals(
-                metrics,
-                isComplete ? status.events().stream().map(StatusPackets::packet).toList() : List.of());
+        List<Packet.MemberEvent> events =
+                isComplete ? status.events().stream().map(StatusPackets::packet).toList() : List.of();
+        return new Packet.Vitals(metrics, AccessReports.append(events, status));
     }
 
     private static void addRemedies(MachinesStatus machines, Map<String, Long> metrics) {
@@ -171,7 +171,9 @@ public final class StatusPackets {
                 s.obstacle(),
                 s.vitals(),
                 s.events(),
-                spareVoters(reply));
+                spareVoters(reply),
+                AccessReports.ofSender(reply),
+                AccessReports.ofPeers(reply));
     }
 
     /** Converts a packet, estimating the spare voters from its members. */

@@ -1,5 +1,6 @@
 package dev.pando.fleet.protocol;
 
+import dev.pando.AccessStatus;
 import dev.pando.fleet.metadata.Origin;
 import dev.pando.storage.host.HostFence;
 import java.util.Optional;
@@ -23,10 +24,11 @@ public record HostDetails(
         String formerAddress,
         boolean isUnknown,
         boolean isEstablished,
-        int trashEntries) {
+        int trashEntries,
+        AccessStatus access) {
     /** What is assumed of an older host. */
     public static final HostDetails NONE =
-            new HostDetails(false, 0, false, Origin.NONE, Optional.empty(), "", false, false, 0);
+            new HostDetails(false, 0, false, Origin.NONE, Optional.empty(), "", false, false, 0, AccessStatus.OFF);
 
     public boolean hasMoved() {
         return !formerAddress.isEmpty();

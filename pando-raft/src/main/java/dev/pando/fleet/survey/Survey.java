@@ -336,7 +336,8 @@ public final class Survey {
                                 leaders.getOrDefault(host, 0),
                                 responds(host)
                                         ? ""
-                                        : census.failures().getOrDefault(host, "Host " + host + " was not reached.")))
+                                        : census.failures().getOrDefault(host, "Host " + host + " was not reached."),
+                                hostAt(host).map(info -> info.details().access())))
                         .toList(),
                 Optional.ofNullable(fleet)
                         .map(known -> new Fleet(

@@ -1,5 +1,6 @@
 package dev.pando.runtime.fleet;
 
+import dev.pando.AccessStatus;
 import dev.pando.HostOptions;
 import dev.pando.RaftOptions;
 import dev.pando.core.membership.ClusterId;
@@ -49,6 +50,8 @@ public interface FleetHost {
     HostPacket.Located locate(String group);
 
     boolean isDiskStalled();
+
+    AccessStatus accessStatus();
 
     Standing standingOf(String group);
 

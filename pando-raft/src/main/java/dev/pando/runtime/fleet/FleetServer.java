@@ -217,7 +217,8 @@ final class FleetServer {
                 agent.enrolment.formerAddress(),
                 agent.enrolment.isUnknown(),
                 state.isEstablished(),
-                host.trashEntries().size());
+                host.trashEntries().size(),
+                host.accessStatus());
     }
 
     private String condition(int freeSlots) {

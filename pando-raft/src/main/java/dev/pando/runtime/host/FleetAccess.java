@@ -1,5 +1,6 @@
 package dev.pando.runtime.host;
 
+import dev.pando.AccessStatus;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.protocol.Request;
@@ -30,6 +31,11 @@ record FleetAccess(HostRuntime host) implements FleetHost {
     @Override
     public HostPacket.Located locate(String group) {
         return host.admin.reports.locate(group);
+    }
+
+    @Override
+    public AccessStatus accessStatus() {
+        return host.resources.access.status();
     }
 
     @Override

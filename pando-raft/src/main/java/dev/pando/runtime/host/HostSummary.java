@@ -92,7 +92,8 @@ final class HostSummary {
                 summary.storage(host.watchdog.isDiskStalled(), host.journal.counts()),
                 new Vitals.Network(traffic.connections(), traffic.sentBytes(), traffic.receivedBytes()),
                 host.mux.connectedHosts(),
-                RecoveryCounts.of(host.fleet, summary.views));
+                RecoveryCounts.of(host.fleet, summary.views),
+                host.access.status());
     }
 
     private HostStatus.Replicas replicas(int limit) {

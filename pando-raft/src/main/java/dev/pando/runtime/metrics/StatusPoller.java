@@ -1,8 +1,10 @@
 package dev.pando.runtime.metrics;
 
+import dev.pando.AccessStatus;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.status.AccessReports;
 import dev.pando.transport.Packet;
 import java.util.Map;
 import java.util.Objects;
@@ -143,6 +145,25 @@ public final class StatusPoller {
     public Packet.@Nullable StatusReply of(MemberId member) {
         Report report = reports.get(member);
         return report == null ? null : report.status;
+    }
+
+    /** Returns the access policies in the recent reports; none if neither they nor this member have a policy. */
+    public Map<MemberId, AccessStatus> peerAccess(boolean hasOwnPolicy) {
+        if (!hasOwnPolicy && !isAnyPolicyReported()) {
+            return Map.of();
+        }
+        Map<MemberId, AccessStatus> peers = new TreeMap<>();
+        reports.forEach((member, report) -> peers.put(member, AccessReports.ofSender(report.status)));
+        return peers;
+    }
+
+    private boolean isAnyPolicyReported() {
+        for (Report report : reports.values()) {
+            if (AccessReports.ofSender(report.status).mode() != AccessStatus.Mode.OFF) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns a member's status if it arrived after a time; otherwise null. */

@@ -249,7 +249,7 @@ public final class NodeComponents {
                         node,
                         new QuiescingNode(node, this, resources.environment().observer()))
                 : null;
-        statusPublisher = new StatusPublisher(node, this, loops.notifier);
+        statusPublisher = new StatusPublisher(node, this, loops.notifier, resources.access());
         snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline, peers::isInTransit);
         installer = new SnapshotInstaller(node, resources, monitor, repairCoordinator, pipeline, applier);
         exports = new ExportServer(node, resources, repairCoordinator, dispatcher, compactor.backups());

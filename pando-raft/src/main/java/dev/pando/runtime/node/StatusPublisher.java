@@ -1,5 +1,6 @@
 package dev.pando.runtime.node;
 
+import dev.pando.AccessStatus;
 import dev.pando.MachinesStatus.Versions;
 import dev.pando.Member;
 import dev.pando.Peer;
@@ -8,6 +9,7 @@ import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.Term;
 import dev.pando.Vitals;
+import dev.pando.access.AccessControl;
 import dev.pando.core.RaftCore;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
@@ -36,6 +38,7 @@ import java.util.function.Predicate;
 public final class StatusPublisher {
     private final NodeContext node;
     private final NodeComponents components;
+    private final AccessControl access;
     private final ClusterSurvey survey;
     private final ReadinessCheck readiness;
     private final AvailabilityMonitor availability;
@@ -66,9 +69,11 @@ public final class StatusPublisher {
             String obstacle,
             int spareVoters,
             long waitingAppends,
-            Map<String, Versions> versions) {}
+            Map<String, Versions> versions,
+            Map<MemberId, AccessStatus> peerAccess) {}
 
-    StatusPublisher(NodeContext node, NodeComponents components, Notifier notifier) {
+    StatusPublisher(NodeContext node, NodeComponents components, Notifier notifier, AccessControl access) {
+        this.access = access;
         this.node = node;
         this.components = components;
         this.survey = new ClusterSurvey(node, components);
@@ -128,7 +133,9 @@ public final class StatusPublisher {
                 seen.obstacle,
                 isComplete ? components.monitor.metrics().vitals(waiting) : StatusPackets.UNKNOWN_VITALS,
                 isComplete ? components.monitor.events().events() : List.of(),
-                seen.spareVoters);
+                seen.spareVoters,
+                access.status(),
+                isComplete ? seen.peerAccess : Map.of());
     }
 
     /** May be called from any thread. */
@@ -263,7 +270,7 @@ public final class StatusPublisher {
         List<Status.MemberStatus> members =
                 last.members.stream().map(StatusPublisher::withoutProgress).toList();
         loopState =
-                new LoopState(0, last.term, Optional.empty(), last.rosterIndex, members, obstacle, 0, 0, last.versions);
+                new LoopState(0, last.term, Optional.empty(), last.rosterIndex, members, obstacle, 0, 0, last.versions, Map.of());
         readiness.stopped(obstacle);
         Term ended = new Term(last.term, Optional.empty());
         if (!ended.equals(term)) {
@@ -323,7 +330,13 @@ public final class StatusPublisher {
                 cluster.obstacle(),
                 cluster.spareVoters(),
                 components.memberSession.size(),
-                components.versions.status());
+                components.versions.status(),
+                peerAccess());
+    }
+
+    /** A quiescent group does not poll, so its reports would be outdated. Hosts report their policies themselves. */
+    private Map<MemberId, AccessStatus> peerAccess() {
+        return components.quiescence == null ? components.poller.peerAccess(access.isEnabled()) : Map.of();
     }
 
     private Optional<Peer> leader() {

@@ -1,5 +1,6 @@
 package dev.pando.fleet.survey;
 
+import dev.pando.AccessStatus;
 import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.NoLeaderException;
@@ -119,7 +120,7 @@ final class ScriptedFleet implements Hosts {
         Optional<HostFence> fence = Optional.ofNullable(fences.get(host));
         int trashed = trash.containsKey(host) ? 1 : 0;
         HostDetails details =
-                new HostDetails(true, 1, false, Origin.NONE, fence, "", unknown.contains(host), true, trashed);
+                new HostDetails(true, 1, false, Origin.NONE, fence, "", unknown.contains(host), true, trashed, AccessStatus.OFF);
         return new HostInfo(
                 host,
                 idOf(host),

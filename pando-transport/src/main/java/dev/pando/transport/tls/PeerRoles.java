@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerRoles {
     private final TlsOptions options;
 
-    PeerRoles(TlsOptions options) {
+    public PeerRoles(TlsOptions options) {
         this.options = options;
     }
 

@@ -1,0 +1,36 @@
+package dev.pando;
+
+import java.util.Locale;
+
+/**
+ * The access policy that one member or host uses. Each server decides by its own policy, so all should report the same
+ * mode and hash.
+ *
+ * @param hash 12 hexadecimal digits that identify the statements of the access file; empty without one
+ * @param problem why the file's present content is not in use; empty if it is
+ * @param denials the requests denied since the server started, including those that {@link Mode#AUDIT} only logs
+ * @apiNote Application API.
+ * @since 0.4
+ */
+public record AccessStatus(Mode mode, String hash, String problem, long denials) {
+    /** The status of a server that has no policy. */
+    public static final AccessStatus OFF = new AccessStatus(Mode.OFF, "", "", 0);
+
+    /** How a server decides. */
+    public enum Mode {
+        /** The server has no policy, or is older than 0.4. Every authenticated caller has all rights. */
+        OFF,
+        /** The server logs the requests that its access file does not grant, and allows them. */
+        AUDIT,
+        /** The server denies the requests that its access file does not grant. */
+        ENFORCE,
+        /** The application's {@link Authorizer} decides. */
+        CUSTOM;
+
+        /** Returns the name in lower case, as in JSON and the audit log. */
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+}

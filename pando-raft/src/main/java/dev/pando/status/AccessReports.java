@@ -1,0 +1,78 @@
+package dev.pando.status;
+
+import dev.pando.AccessStatus;
+import dev.pando.Status;
+import dev.pando.core.membership.MemberId;
+import dev.pando.transport.Packet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries access policies in a status packet. Each is an event of a kind that earlier versions ignore, so the packet is
+ * valid at every protocol level. Stateless.
+ */
+public final class AccessReports {
+    private static final String KIND = "ACCESS";
+    private static final int MAX_PEERS = Packet.Vitals.MAX_EVENTS - Status.MAX_EVENTS - 1;
+
+    private AccessReports() {}
+
+    /** Returns the events, followed by the policies of a status. */
+    static List<Packet.MemberEvent> append(List<Packet.MemberEvent> events, Status status) {
+        if (status.access().equals(AccessStatus.OFF) && status.peerAccess().isEmpty()) {
+            return events;
+        }
+        List<Packet.MemberEvent> all = new ArrayList<>(events);
+        all.add(encode(null, status.access()));
+        status.peerAccess().entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .limit(MAX_PEERS)
+                .forEach(peer -> all.add(encode(peer.getKey(), peer.getValue())));
+        return all;
+    }
+
+    public static boolean isReport(Packet.MemberEvent event) {
+        return event.kind().equals(KIND);
+    }
+
+    public static AccessStatus ofSender(Packet.StatusReply reply) {
+        for (Packet.MemberEvent event : reply.vitals().events()) {
+            if (isReport(event) && event.about() == null) {
+                return decode(event);
+            }
+        }
+        return AccessStatus.OFF;
+    }
+
+    static Map<MemberId, AccessStatus> ofPeers(Packet.StatusReply reply) {
+        Map<MemberId, AccessStatus> peers = new TreeMap<>();
+        for (Packet.MemberEvent event : reply.vitals().events()) {
+            MemberId peer = event.about();
+            if (isReport(event) && peer != null) {
+                peers.put(peer, decode(event));
+            }
+        }
+        return peers;
+    }
+
+    private static Packet.MemberEvent encode(@Nullable MemberId peer, AccessStatus access) {
+        String detail = String.join(" ", access.mode().name(), access.hash(), access.problem());
+        return new Packet.MemberEvent(access.denials(), 0, KIND, 0, peer, detail);
+    }
+
+    /** A mode from a later version counts as {@code CUSTOM}: the server decides in a way that this one cannot describe. */
+    private static AccessStatus decode(Packet.MemberEvent event) {
+        String[] fields = event.detail().split(" ", 3);
+        AccessStatus.Mode mode = Stream.of(AccessStatus.Mode.values())
+                .filter(each -> each.name().equals(fields[0]))
+                .findAny()
+                .orElse(AccessStatus.Mode.CUSTOM);
+        String hash = fields.length > 1 ? fields[1] : "";
+        String problem = fields.length > 2 ? fields[2] : "";
+        return new AccessStatus(mode, hash, problem, event.number());
+    }
+}
