@@ -1,5 +1,6 @@
 package dev.pando.client;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.ClosedException;
 import dev.pando.Compaction;
 import dev.pando.NoLeaderException;
@@ -21,6 +22,7 @@ import dev.pando.client.tail.ExportConnection;
 import dev.pando.client.tail.TailStream;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.FailureCause;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.BufferedListener;
 import dev.pando.internal.call.PendingCalls;
@@ -364,10 +366,13 @@ final class ClientEngine implements FailoverConnection.Owner {
         }
     }
 
-    /** Fails the pending calls because the cluster is gone, or the group exists twice. Later calls look for it again. */
+    /** Fails the pending calls because the cluster is gone, exists twice or rejects the client. Later calls retry. */
     private void abandonCalls(RaftException why) {
         if (closed != null) {
             return;
+        }
+        if (FailureCause.is(why, FailureCause.Kind.CERTIFICATE_REJECTED)) {
+            failConnecting("No member accepted this client.");
         }
         CompletableFuture<FailoverConnection.Peer> waiting = connecting;
         connecting = null;
@@ -386,7 +391,9 @@ final class ClientEngine implements FailoverConnection.Owner {
         CompletableFuture<FailoverConnection.Peer> waiting = connecting;
         if (waiting != null) {
             connecting = null;
-            waiting.completeExceptionally(new NoLeaderException(why + addresses.errors()));
+            String message = why + addresses.errors();
+            boolean isDenied = addresses.isDenied() && !addresses.hasFoundHost();
+            waiting.completeExceptionally(isDenied ? new AccessDeniedException(message) : new NoLeaderException(message));
         }
     }
 

@@ -13,6 +13,8 @@ public final class FailureCause extends Exception {
         /** The data directory is an earlier copy, a second copy, or that of another cluster. */
         UNUSABLE_DATA,
         SEVERAL_CLUSTERS,
+        /** A client and its servers do not accept each other's certificates. */
+        CERTIFICATE_REJECTED,
         VOTE_AND_LOG_END_LOST,
         UNANSWERED_ATTEMPT,
         JOIN_TIMEOUT,

@@ -2,6 +2,8 @@ package dev.pando.transport;
 
 import dev.pando.core.membership.ProtocolLevel;
 import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Carries packets between members, and between clients and members. The default is TCP; {@code RaftOptions.transport}
@@ -90,6 +92,18 @@ public interface Transport extends AutoCloseable {
 
     /** Decides who may connect. Called by the transport's threads. */
     interface Acceptor {
+        /**
+         * Returns the rejection of a peer whose {@link Connection#principal} may not connect, or empty. A transport that
+         * authenticates peers calls this before {@code WireFormat.respond}, and sends a rejection as its verdict.
+         * Otherwise such a peer is disconnected without learning why.
+         *
+         * @since 0.4
+         */
+        default Optional<Verdict.Refusal> checkPeer(Connection connection) {
+            Objects.requireNonNull(connection, "connection");
+            return Optional.empty();
+        }
+
         /** Accepts or rejects a handshake. A rejected connection is closed once the rejection is sent. */
         Verdict greet(Hello hello);
 

@@ -92,6 +92,13 @@ public sealed interface Verdict {
          *
          * @since 0.4
          */
-        SUPERSEDED
+        SUPERSEDED,
+        /**
+         * The access policy has withdrawn the connecting side's credential. Older versions read this code as
+         * {@link #CERTIFICATE}.
+         *
+         * @since 0.4
+         */
+        DENIED
     }
 }

@@ -142,6 +142,7 @@ public final class FailoverConnection {
         if (current != null) {
             current.wake();
         } else if (!closed && (backoffTimer == null || isIdleBackoff)) {
+            addresses.forgetRejections();
             connect();
         }
     }
@@ -309,6 +310,7 @@ public final class FailoverConnection {
             memberTimeoutNanos = attempt.monitor.timeoutNanos();
             owner.onDisconnected();
         } else {
+            addresses.checkCredentials(loop, attempt.address, reason);
             owner.onConnectFailed();
         }
         if (!closed && current == null && backoffTimer == null) {

@@ -72,6 +72,7 @@ public final class KnownAddresses {
 
     private final ReplacementTimer replacement = new ReplacementTimer();
     private String lookupProblem = "";
+    private final CredentialRejections rejections = new CredentialRejections();
     private Consumer<RaftException> onLookupFailure = failure -> {};
 
     public KnownAddresses(List<String> configured) {
@@ -168,6 +169,19 @@ public final class KnownAddresses {
         loop.execute(() -> onLookupFailure.accept(failure));
     }
 
+    /** Records an attempt that did not open. Fails the pending calls, in a later task, if a certificate is the cause. */
+    void checkCredentials(EventLoop loop, String address, CloseReason reason) {
+        RaftException failure = rejections.onFailure(address, reason, this, loop.nanoTime());
+        if (failure != null) {
+            loop.execute(() -> onLookupFailure.accept(failure));
+        }
+    }
+
+    /** Keeps earlier rejections from failing a new call, since the certificate may have been renewed. */
+    void forgetRejections() {
+        rejections.reset();
+    }
+
     private void checkReplacement(EventLoop loop) {
         if (isSuperseded()) {
             RaftException failure = new ClusterReplacedException("Cluster " + cluster
@@ -250,7 +264,7 @@ public final class KnownAddresses {
         return (promising.isEmpty() || failures > promising.size() ? all : promising).get(0);
     }
 
-    private boolean isRemoved(String address) {
+    boolean isRemoved(String address) {
         MemberId owner = owners.get(address);
         return owner != null && lastSeen.getOrDefault(owner, 0L) < rosterIndex;
     }
@@ -280,6 +294,7 @@ public final class KnownAddresses {
     }
 
     void learn(Verdict.Welcome welcome) {
+        rejections.reset();
         cluster = welcome.cluster();
         if (welcome.electionTimeoutMs() != 0) {
             electionTimeoutMs = welcome.electionTimeoutMs();
@@ -357,6 +372,11 @@ public final class KnownAddresses {
                     CloseReason reason = failures.get(address);
                     return reason != null && (reason.isRefusedForGood() || reason.kind() == CloseReason.Kind.PROTOCOL);
                 });
+    }
+
+    /** Returns whether an address has rejected the client because its credential is on the deny list. */
+    public boolean isDenied() {
+        return failures.values().stream().anyMatch(reason -> reason.refusal() == Verdict.Code.DENIED);
     }
 
     /** Returns the latest errors of the failing addresses, to append to a message; may be empty. Thread-safe. */

@@ -129,6 +129,7 @@ public final class MemberBootstrap {
             EventLoop loop = environment.loop(
                     LoopKind.DISK, "pando-repair", failure -> log.log(Level.ERROR, failure, "The log repair failed."));
             cleanup.push(loop::close);
+            AccessLifecycle.refreshDuringStart(loop, options, environment);
             Path path = dataDir(() -> ListenAddresses.parse(listen).port());
             DataDirectory directory = open(path, Intent.RESUME, loop);
             cleanup.push(() -> Cleanup.closeDirectory(directory, log));
@@ -146,10 +147,10 @@ public final class MemberBootstrap {
      */
     public CompletableFuture<Discovered> discover(String listen, boolean restores, @Nullable Path otherData) {
         return releasingOnFailure(() -> {
-            AccessLifecycle.checkFile(options);
             CompletableFuture<Discovered> decision = new CompletableFuture<>();
             EventLoop loop = environment.loop(LoopKind.DISK, "pando-discovery", decision::completeExceptionally);
             cleanup.push(loop::close);
+            AccessLifecycle.refreshDuringStart(loop, options, environment);
             String address = ListenAddresses.toAdvertise(
                     listen, ListenAddresses.parse(listen).port(), options);
             PeerDiscovery discovery = new PeerDiscovery(

@@ -8,6 +8,9 @@ import dev.pando.Member;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
+import dev.pando.access.AccessControl;
+import dev.pando.access.AuditLog;
+import dev.pando.access.DenyListTransport;
 import dev.pando.backup.BackupReader;
 import dev.pando.internal.FailureCause;
 import dev.pando.internal.Failures;
@@ -15,6 +18,7 @@ import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.env.AccessLifecycle;
 import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.InMemoryDisk;
@@ -54,6 +58,9 @@ public final class MemberLauncher implements AutoCloseable {
 
     /** Null before the first phase of the start, and once a member owns it. */
     private @Nullable StartupTransport transport;
+
+    /** Guards the transport in all phases, and is created with it. */
+    private @Nullable AccessControl access;
 
     MemberLauncher(RaftOptions options, String listen) {
         this.options = options;
@@ -175,9 +182,10 @@ public final class MemberLauncher implements AutoCloseable {
     MemberBootstrap nextPhase() {
         ThreadFactory threads = threads(options);
         if (transport == null) {
-            transport = new StartupTransport(transport(options, listen, threads));
+            access = AccessLifecycle.open(options, new AuditLog());
+            transport = new StartupTransport(DenyListTransport.around(transport(options, listen, threads), access));
         }
-        return new MemberBootstrap(new SystemEnvironment(threads, disk(options), transport), options);
+        return new MemberBootstrap(new SystemEnvironment(threads, disk(options), transport, access), options);
     }
 
     /** Leaves the port to the member, or frees it if none is running. */
@@ -195,7 +203,10 @@ public final class MemberLauncher implements AutoCloseable {
     public static Environment pooledEnvironment(RaftOptions options, HostOptions hostOptions, String listen) {
         ThreadFactory threads = threads(options);
         String name = "pando-host-" + ListenAddresses.parse(listen).port();
-        return new PooledEnvironment(name, threads, disk(options), transport(options, listen, threads), hostOptions);
+        AccessControl access = AccessLifecycle.open(options, new AuditLog());
+        Transport transport = DenyListTransport.around(transport(options, listen, threads), access);
+        SystemEnvironment system = new SystemEnvironment(threads, disk(options), transport, access);
+        return new PooledEnvironment(name, threads, system, hostOptions);
     }
 
     public static ThreadFactory threads(RaftOptions options) {

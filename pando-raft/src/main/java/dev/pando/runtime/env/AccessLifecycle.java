@@ -20,7 +20,11 @@ public final class AccessLifecycle {
 
     /** @throws StartException if the access file is unusable */
     public static AccessControl open(RaftOptions options, Environment environment) {
-        AuditLog audit = environment.isSilent() ? AuditLog.discarding() : new AuditLog();
+        return open(options, environment.isSilent() ? AuditLog.discarding() : new AuditLog());
+    }
+
+    /** @throws StartException if the access file is unusable */
+    public static AccessControl open(RaftOptions options, AuditLog audit) {
         Path file = options.accessFile();
         if (file != null) {
             return AccessControl.byFile(read(file), audit);
@@ -29,11 +33,10 @@ public final class AccessLifecycle {
         return authorizer == null ? AccessControl.off(audit) : AccessControl.byAuthorizer(authorizer, audit);
     }
 
-    /** Fails a start with an unusable access file before the member waits for its peers. */
-    public static void checkFile(RaftOptions options) {
-        Path file = options.accessFile();
-        if (file != null) {
-            AccessFile unused = read(file);
+    /** Keeps the deny list current while discovery or repair has the member's port, on the loop of that phase. */
+    public static void refreshDuringStart(EventLoop loop, RaftOptions options, Environment environment) {
+        if (options.accessFile() != null && environment.groupName() == null) {
+            refreshOn(loop, environment.access(options));
         }
     }
 
@@ -58,7 +61,7 @@ public final class AccessLifecycle {
         }
     }
 
-    /** Refreshes until the loop is closed. The loop must have no other work, which could delay a withdrawal. */
+    /** Refreshes until the loop is closed. Other work on the loop delays a withdrawal. */
     public static void refreshOn(EventLoop loop, AccessControl access) {
         loop.schedule(INTERVAL_NANOS, () -> {
             access.refresh();

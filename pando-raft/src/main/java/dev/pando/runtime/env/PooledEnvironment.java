@@ -1,6 +1,8 @@
 package dev.pando.runtime.env;
 
 import dev.pando.HostOptions;
+import dev.pando.RaftOptions;
+import dev.pando.access.AccessControl;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.LoopPool;
 import dev.pando.internal.loop.LoopPool.Mode;
@@ -31,7 +33,11 @@ public final class PooledEnvironment implements Environment {
 
     /** @param name the prefix of the threads' names, such as {@code pando-host-10240} */
     public PooledEnvironment(String name, ThreadFactory threads, Disk disk, Transport transport, HostOptions options) {
-        this.system = new SystemEnvironment(threads, disk, transport);
+        this(name, threads, new SystemEnvironment(threads, disk, transport), options);
+    }
+
+    public PooledEnvironment(String name, ThreadFactory threads, SystemEnvironment system, HostOptions options) {
+        this.system = system;
         this.timer = new LoopTimer(name + "-timer", threads);
         for (LoopKind kind : LoopKind.values()) {
             Pool pool = poolFor(kind, options);
@@ -62,6 +68,11 @@ public final class PooledEnvironment implements Environment {
     @Override
     public EventLoop loop(LoopKind kind, String name, Consumer<Throwable> onFailure) {
         return Objects.requireNonNull(pools.get(kind)).loop(onFailure);
+    }
+
+    @Override
+    public AccessControl access(RaftOptions options) {
+        return system.access(options);
     }
 
     @Override

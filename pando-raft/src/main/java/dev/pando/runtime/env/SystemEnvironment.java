@@ -1,5 +1,7 @@
 package dev.pando.runtime.env;
 
+import dev.pando.RaftOptions;
+import dev.pando.access.AccessControl;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.ThreadEventLoop;
 import dev.pando.storage.Disk;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The production environment: real threads, a secure random source, and the given disk and transport. */
 public final class SystemEnvironment implements Environment {
@@ -19,12 +22,19 @@ public final class SystemEnvironment implements Environment {
     private final ThreadFactory threads;
     private final Disk disk;
     private final Transport transport;
+    private final @Nullable AccessControl access;
     private final ReplicaBudgets budgets = MemoryBudgets.PROCESS.share(null);
 
     /** The loops created so far. */
     private final List<EventLoop> loops = new CopyOnWriteArrayList<>();
 
     public SystemEnvironment(ThreadFactory threads, Disk disk, Transport transport) {
+        this(threads, disk, transport, null);
+    }
+
+    /** @param access the access control that already guards the transport, if any */
+    public SystemEnvironment(ThreadFactory threads, Disk disk, Transport transport, @Nullable AccessControl access) {
+        this.access = access;
         this.threads = threads;
         this.disk = disk;
         this.transport = transport;
@@ -55,6 +65,11 @@ public final class SystemEnvironment implements Environment {
     @Override
     public ThreadFactory rehearsalThreads() {
         return threads;
+    }
+
+    @Override
+    public AccessControl access(RaftOptions options) {
+        return access != null ? access : Environment.super.access(options);
     }
 
     @Override

@@ -60,7 +60,7 @@ final class PeerConnection implements ConnectionHandler {
     /** The address that the peer has reportedly moved to; null if there is none. */
     private @Nullable String reportedAddress;
 
-    /** Why the peer rejects this member until a version or an option changes; null if it does not. */
+    /** Why the peer rejects this member until a version, an option or the deny list changes; null if it does not. */
     private @Nullable String rejection;
 
     /** Whether another member has responded at the peer's address since the peer last did. */
@@ -391,7 +391,8 @@ final class PeerConnection implements ConnectionHandler {
 
     /** Whether the rejection lasts until an operator changes a version or an option. */
     private static boolean needsOperator(CloseReason reason) {
-        return reason.refusal() == Verdict.Code.LEVEL || reason.refusal() == Verdict.Code.OPTIONS;
+        return reason.refusal() == Verdict.Code.LEVEL || reason.refusal() == Verdict.Code.OPTIONS
+                || reason.refusal() == Verdict.Code.DENIED;
     }
 
     void close() {

@@ -25,6 +25,9 @@ public final class Handshake {
     /** Follows the reason of a rejection that has the code of {@code OTHER_CLUSTER}, which older versions know. */
     private static final int SUPERSEDED = 1;
 
+    /** Likewise follows the reason of a rejection that has the code of {@code CERTIFICATE}. */
+    private static final int DENIED = 2;
+
     private static final byte[] MAGIC = "PANDO\r\n\0".getBytes(StandardCharsets.US_ASCII);
 
     private Handshake() {}
@@ -78,6 +81,8 @@ public final class Handshake {
             out.message(rejection.reason());
             if (rejection.code() == Verdict.Code.SUPERSEDED) {
                 out.u8(SUPERSEDED);
+            } else if (rejection.code() == Verdict.Code.DENIED) {
+                out.u8(DENIED);
             }
         });
     }
@@ -142,6 +147,9 @@ public final class Handshake {
         Verdict.Code code = ofCode(in.u8());
         String reason = in.text();
         int refinement = in.remaining() == 0 ? 0 : in.u8();
+        if (code == Verdict.Code.CERTIFICATE && refinement == DENIED) {
+            return new Verdict.Refusal(Verdict.Code.DENIED, reason);
+        }
         boolean isSuperseded = code == Verdict.Code.OTHER_CLUSTER && refinement == SUPERSEDED;
         return new Verdict.Refusal(isSuperseded ? Verdict.Code.SUPERSEDED : code, reason);
     }
@@ -204,7 +212,7 @@ public final class Handshake {
             case BUSY -> 5;
             case COPY -> 6;
             case ITSELF -> 7;
-            case CERTIFICATE -> 8;
+            case CERTIFICATE, DENIED -> 8;
             case HOST -> 9;
             case UNKNOWN_GROUP -> 10;
         };

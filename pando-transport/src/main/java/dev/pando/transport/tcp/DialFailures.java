@@ -63,7 +63,7 @@ final class DialFailures {
         return switch (code) {
             case COPY, LEVEL, OPTIONS -> 0;
             case CLOSED, BUSY -> 1;
-            case CERTIFICATE -> 2;
+            case CERTIFICATE, DENIED -> 2;
             case OTHER_CLUSTER, SUPERSEDED, HOST, UNKNOWN_GROUP -> 3;
             case OTHER_MEMBER -> 4;
             case ITSELF -> 5;

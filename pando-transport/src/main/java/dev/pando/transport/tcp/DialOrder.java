@@ -13,6 +13,7 @@ import java.net.UnknownHostException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,11 @@ final class DialOrder {
     /** Returns an acceptor that also records where the accepted members connect from. */
     Transport.Acceptor observing(Transport.Acceptor acceptor) {
         return new Transport.Acceptor() {
+            @Override
+            public Optional<Verdict.Refusal> checkPeer(Connection connection) {
+                return acceptor.checkPeer(connection);
+            }
+
             @Override
             public Verdict greet(Hello hello) {
                 return acceptor.greet(hello);

@@ -21,6 +21,7 @@ import java.nio.channels.CancelledKeyException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -263,6 +264,10 @@ final class IncomingConnection implements HandshakeSlots.Pending {
         Verdict.Refusal untrusted = context.tls() == null ? null : context.tls().checkIdentity(connection, received);
         if (untrusted != null) {
             return untrusted;
+        }
+        Optional<Verdict.Refusal> denied = listener.acceptor().checkPeer(connection);
+        if (denied.isPresent()) {
+            return denied.get();
         }
         String busy = listener.admitted().admit(connection, received.isOfMember(), slots::freeDescriptor);
         return busy == null

@@ -321,7 +321,8 @@ final class OutgoingConnection {
     }
 
     private CloseReason tlsFailure(@Nullable String cause) {
-        String reason = "The TLS handshake with " + address + " failed: " + cause + ".";
+        String hint = context.tls() == null ? "" : context.tls().ownExpiryHint();
+        String reason = "The TLS handshake with " + address + " failed: " + cause + "." + hint;
         return CloseReason.refused(new Verdict.Refusal(Verdict.Code.CERTIFICATE, reason));
     }
 

@@ -10,6 +10,7 @@ import dev.pando.transport.codec.FrameCodec;
 import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.WireFormatException;
 import dev.pando.transport.internal.Failures;
+import dev.pando.transport.tls.ChainExpiry;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
@@ -71,6 +72,9 @@ final class TcpConnection implements Connection {
     /** Set by the TLS handshake, before the connection opens. */
     private volatile Optional<Principal> principal = Optional.empty();
 
+    /** Set with the principal; null without TLS. */
+    private volatile @Nullable ChainExpiry expiry;
+
     TcpConnection(TransportContext context, String remoteAddress) {
         this.context = context;
         this.remoteAddress = remoteAddress;
@@ -99,8 +103,15 @@ final class TcpConnection implements Connection {
         onEnd = action;
     }
 
-    void onAuthenticated(Principal peer) {
+    void onAuthenticated(Principal peer, ChainExpiry until) {
+        expiry = until;
         principal = Optional.of(peer);
+    }
+
+    /** Returns the expiry of the peer's certificate chain if it has passed, otherwise null. */
+    @Nullable ChainExpiry passedExpiry() {
+        ChainExpiry until = expiry;
+        return until != null && until.hasPassed() ? until : null;
     }
 
     void onWelcome(Verdict.Welcome welcome) {
@@ -212,10 +223,17 @@ final class TcpConnection implements Connection {
         return opened == null ? 0 : Math.max(0, opened.driver.blockedNanos());
     }
 
-    /** Sends a keepalive on an idle connection and closes an unresponsive one. Runs on the timer thread. */
+    /** Sends a keepalive on an idle connection and closes an unresponsive or expired one. Runs on the timer thread. */
     private void checkLiveness() {
         Open opened = open;
         if (opened == null) {
+            return;
+        }
+        ChainExpiry until = passedExpiry();
+        if (until != null) {
+            String detail = "The connection to " + remoteAddress + " was closed: the peer's " + until.describe() + ".";
+            context.rateLimitedLog().info(RateLimitedLog.Topic.UNTRUSTED, detail);
+            end(CloseReason.Kind.LOST, detail);
             return;
         }
         Duration timeout = peerTimeout();

@@ -5,6 +5,7 @@ import dev.pando.transport.Address;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Verdict;
+import dev.pando.transport.tls.ChainExpiry;
 import dev.pando.transport.tls.CredentialFiles;
 import dev.pando.transport.tls.Credentials;
 import dev.pando.transport.tls.PeerNames;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +57,10 @@ final class TlsLayer {
         streams.handshake();
         register(connection, credentials, engine);
         credentials.checkDialled(TlsPeer.of(engine), host);
+        ChainExpiry expiry = connection.passedExpiry();
+        if (expiry != null) { // the trust manager of an SSLContext may ignore dates
+            throw new SSLException("the peer's " + expiry.describe());
+        }
         return streams;
     }
 
@@ -74,7 +80,7 @@ final class TlsLayer {
 
     private void register(TcpConnection connection, Credentials used, SSLEngine engine) throws IOException {
         TlsPeer peer = TlsPeer.of(engine);
-        connection.onAuthenticated(used.roles().principalOf(peer.certificate()));
+        connection.onAuthenticated(used.roles().principalOf(peer.certificate()), ChainExpiry.of(engine.getSession()));
         // Register first: either this thread sees new files, or their loader sees this peer.
         peers.put(connection, peer);
         Credentials now = files.current();
@@ -85,6 +91,10 @@ final class TlsLayer {
 
     /** Returns a rejection if the peer's certificate does not permit the identity in its hello, otherwise null. */
     Verdict.@Nullable Refusal checkIdentity(TcpConnection connection, Hello hello) {
+        ChainExpiry expiry = connection.passedExpiry();
+        if (expiry != null) { // no trust manager sees a resumed session
+            return new Verdict.Refusal(Verdict.Code.CERTIFICATE, "Your " + expiry.describe() + ".");
+        }
         TlsPeer peer = peer(connection);
         PeerNames names = peer.names();
         PeerRoles roles = files.current().roles();
@@ -121,6 +131,12 @@ final class TlsLayer {
                     "The connection to " + connection.remoteAddress() + " has not completed the TLS handshake.");
         }
         return peer;
+    }
+
+    /** Returns a sentence to append to a failed handshake's reason if this side's certificate has expired. */
+    String ownExpiryHint() {
+        ChainExpiry own = files.current().ownExpiry();
+        return own != null && own.hasPassed() ? " This side's " + own.describe() + "; renew it." : "";
     }
 
     void unregister(TcpConnection connection) {

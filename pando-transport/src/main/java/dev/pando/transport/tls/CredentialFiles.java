@@ -110,15 +110,11 @@ public final class CredentialFiles {
         }
     }
 
-    /**
-     * Warns before the certificate expires. Open connections outlive it, so expiry would go unnoticed until a
-     * reconnect.
-     */
     private void warnOfExpiry() {
         Credentials now = current;
         if (!now.equals(expiring) && now.expiresWithin(EXPIRY_WARNING)) {
             expiring = now;
-            LOG.warn("TLS certificate expires soon; new connections will fail unless it is renewed. In use: {}.", now);
+            LOG.warn("TLS certificate expires soon; all connections will fail unless it is renewed. In use: {}.", now);
         }
     }
 

@@ -8,6 +8,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 
 /**
  * TLS credentials as loaded at one time: this side's certificate and key, and the trusted CAs. Creates the engines of
@@ -45,6 +46,11 @@ public abstract sealed class Credentials permits FileCredentials, ContextCredent
      * @throws SSLException if the certificate is not that of a member at the host
      */
     public abstract void checkDialled(TlsPeer peer, String host) throws SSLException;
+
+    /** Returns when this side's chain expires, or null if only the application's key manager knows. */
+    public @Nullable ChainExpiry ownExpiry() {
+        return null;
+    }
 
     abstract boolean expiresWithin(Duration time);
 

@@ -19,6 +19,7 @@ final class FileCredentials extends Credentials {
     private final SingleKeyManager key;
     private final PeerTrust trust;
     private final int authorities;
+    private final ChainExpiry ownExpiry;
 
     private FileCredentials(TlsOptions options, SingleKeyManager key, String trustFile, List<X509Certificate> trusted)
             throws GeneralSecurityException {
@@ -26,6 +27,7 @@ final class FileCredentials extends Credentials {
         this.key = key;
         this.trust = new PeerTrust(trustFile, trusted, roles());
         this.authorities = trusted.size();
+        this.ownExpiry = ChainExpiry.of(key.getCertificateChain(""), Instant.now());
     }
 
     /**
@@ -73,6 +75,11 @@ final class FileCredentials extends Credentials {
     @Override
     public void checkDialled(TlsPeer peer, String host) {
         // PeerTrust checked the host name and the role during the handshake.
+    }
+
+    @Override
+    public ChainExpiry ownExpiry() {
+        return ownExpiry;
     }
 
     @Override

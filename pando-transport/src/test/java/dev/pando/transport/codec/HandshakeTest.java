@@ -109,6 +109,11 @@ final class HandshakeTest {
                         && i == content.length - 1) {
                     assertThat(Handshake.decodeVerdict(OFFER, truncated))
                             .isEqualTo(new Verdict.Refusal(Verdict.Code.OTHER_CLUSTER, r.reason()));
+                } else if (verdict instanceof Verdict.Refusal r
+                        && r.code() == Verdict.Code.DENIED
+                        && i == content.length - 1) {
+                    assertThat(Handshake.decodeVerdict(OFFER, truncated))
+                            .isEqualTo(new Verdict.Refusal(Verdict.Code.CERTIFICATE, r.reason()));
                 } else {
                     assertThatThrownBy(() -> Handshake.decodeVerdict(OFFER, truncated))
                             .isInstanceOf(WireFormatException.class);

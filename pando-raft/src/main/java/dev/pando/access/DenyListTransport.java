@@ -1,0 +1,187 @@
+package dev.pando.access;
+
+import dev.pando.transport.Connection;
+import dev.pando.transport.ConnectionHandler;
+import dev.pando.transport.Hello;
+import dev.pando.transport.Packet;
+import dev.pando.transport.Transport;
+import dev.pando.transport.Verdict;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the deny list to all connections of a member or host, whichever side opened them. It wraps the network
+ * transport itself, so it covers discovery, repair and the links between hosts alike. Thread-safe.
+ */
+public final class DenyListTransport implements Transport {
+    private final Transport transport;
+    private final AccessControl access;
+    private final Map<Gate, Connection> open = new ConcurrentHashMap<>();
+
+    private DenyListTransport(Transport transport, AccessControl access) {
+        this.transport = transport;
+        this.access = access;
+    }
+
+    /** Returns the transport itself if there is no access file, and so no deny list. */
+    public static Transport around(Transport transport, AccessControl access) {
+        if (access.policy() == null) {
+            return transport;
+        }
+        DenyListTransport guarded = new DenyListTransport(transport, access);
+        access.register(guarded::recheck);
+        return guarded;
+    }
+
+    @Override
+    public Listening listen(String address, Acceptor acceptor) throws IOException {
+        return transport.listen(address, new GuardedAcceptor(acceptor));
+    }
+
+    @Override
+    public Connection connect(String address, Hello hello, ConnectionHandler handler) {
+        return transport.connect(address, hello, new Gate(handler));
+    }
+
+    @Override
+    public Traffic traffic() {
+        return transport.traffic();
+    }
+
+    @Override
+    public void close() {
+        transport.close();
+    }
+
+    private void recheck() {
+        open.forEach((gate, connection) -> gate.closeIfDenied(connection, "stay connected"));
+    }
+
+    private boolean isDenied(Connection connection) {
+        return connection.principal().filter(access::isWithdrawn).isPresent();
+    }
+
+    /** Audits the rejection of a denied peer, and returns the message for that peer. */
+    private String reject(Connection connection, String action) {
+        Caller caller = new Caller(connection.principal().orElseThrow(), connection.remoteAddress());
+        return access.rejectWithdrawn(caller, action);
+    }
+
+    private final class GuardedAcceptor implements Acceptor {
+        private final Acceptor acceptor;
+
+        GuardedAcceptor(Acceptor acceptor) {
+            this.acceptor = acceptor;
+        }
+
+        @Override
+        public Optional<Verdict.Refusal> checkPeer(Connection connection) {
+            if (!isDenied(connection)) {
+                return acceptor.checkPeer(connection);
+            }
+            String message = reject(connection, "connect");
+            return Optional.of(new Verdict.Refusal(Verdict.Code.DENIED, message));
+        }
+
+        @Override
+        public Verdict greet(Hello hello) {
+            return acceptor.greet(hello);
+        }
+
+        @Override
+        public int highestLevel() {
+            return acceptor.highestLevel();
+        }
+
+        /** Checks again: the policy may have changed, and a custom transport may not call {@link #checkPeer}. */
+        @Override
+        public ConnectionHandler accepted(Connection connection, Hello hello) {
+            Gate gate = new Gate(isDenied(connection) ? null : acceptor.accepted(connection, hello));
+            gate.register(connection, "connect");
+            return gate;
+        }
+    }
+
+    /** Passes a connection's events to its handler until the peer is denied. */
+    private final class Gate implements ConnectionHandler {
+        /** Null if the peer was denied before the connection was accepted. */
+        private final @Nullable ConnectionHandler handler;
+
+        private volatile boolean isShut;
+
+        /** Whether the connection opened with a peer that was not denied. */
+        private volatile boolean wasAdmitted;
+
+        Gate(@Nullable ConnectionHandler handler) {
+            this.handler = handler;
+        }
+
+        void register(Connection connection, String action) {
+            open.put(this, connection); // first: either this thread sees a new policy, or its loader sees this gate
+            closeIfDenied(connection, action);
+            wasAdmitted = !isShut;
+        }
+
+        void closeIfDenied(Connection connection, String action) {
+            if (!isShut && (handler == null || isDenied(connection))) {
+                isShut = true;
+                String unused = reject(connection, action);
+                connection.close();
+            }
+        }
+
+        @Override
+        public void opened(Connection connection, Verdict.Welcome welcome) {
+            register(connection, "dial");
+            if (handler != null && wasAdmitted) {
+                handler.opened(connection, welcome);
+            }
+        }
+
+        @Override
+        public void received(Connection connection, long group, Packet packet) {
+            if (handler != null && !isShut) {
+                handler.received(connection, group, packet);
+            }
+        }
+
+        @Override
+        public void gather(Connection connection, long group, Packet packet) {
+            if (handler != null && !isShut) {
+                handler.gather(connection, group, packet);
+            }
+        }
+
+        @Override
+        public void flush() {
+            if (handler != null) {
+                handler.flush();
+            }
+        }
+
+        @Override
+        public boolean hasCapacity(Runnable resume) {
+            return handler == null || handler.hasCapacity(resume);
+        }
+
+        /** Never passes on a denied peer's own rejection, because a code such as {@code COPY} would stop this member. */
+        @Override
+        public void closed(Connection connection, CloseReason reason) {
+            open.remove(this);
+            closeIfDenied(connection, wasAdmitted ? "stay connected" : "dial");
+            if (handler != null) {
+                handler.closed(connection, isShut ? denial(connection) : reason);
+            }
+        }
+
+        private CloseReason denial(Connection connection) {
+            String detail = "The certificate of " + connection.remoteAddress() + " is on this server's deny list.";
+            return wasAdmitted
+                    ? new CloseReason(CloseReason.Kind.LOST, detail)
+                    : CloseReason.refused(new Verdict.Refusal(Verdict.Code.CERTIFICATE, detail));
+        }
+    }
+}

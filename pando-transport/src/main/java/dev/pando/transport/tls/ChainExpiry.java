@@ -1,0 +1,49 @@
+package dev.pando.transport.tls;
+
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+
+/**
+ * The end of the period for which a TLS handshake has authenticated its peer.
+ *
+ * @param subject the subject of the certificate that expires first
+ * @param epochMs when that certificate expires
+ */
+public record ChainExpiry(String subject, long epochMs) {
+    /** Returns the expiry of the peer's chain. A resumed session has the chain and creation time of the original. */
+    public static ChainExpiry of(SSLSession session) throws SSLPeerUnverifiedException {
+        return of(session.getPeerCertificates(), Instant.ofEpochMilli(session.getCreationTime()));
+    }
+
+    /**
+     * Ignores issuers that had already expired when the chain was verified. The trust manager has accepted the chain
+     * without them, as happens with an outdated cross-signed certificate.
+     */
+    static ChainExpiry of(Certificate[] chain, Instant verified) {
+        X509Certificate first = (X509Certificate) chain[0];
+        for (Certificate each : chain) {
+            X509Certificate certificate = (X509Certificate) each;
+            Instant end = endOf(certificate);
+            if (!end.isBefore(verified) && end.isBefore(endOf(first))) {
+                first = certificate;
+            }
+        }
+        return new ChainExpiry(first.getSubjectX500Principal().toString(), endOf(first).toEpochMilli());
+    }
+
+    private static Instant endOf(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant();
+    }
+
+    public boolean hasPassed() {
+        return System.currentTimeMillis() > epochMs;
+    }
+
+    /** Returns a clause for messages, to follow a possessive. */
+    public String describe() {
+        return "certificate for '" + subject + "' expired on " + Instant.ofEpochMilli(epochMs);
+    }
+}
