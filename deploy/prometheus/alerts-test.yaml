@@ -666,3 +666,93 @@ tests:
           - exp_labels: {job: x, address: a, severity: info}
             exp_annotations:
               summary: 6 replicas expire in the trash of host a. To keep one, use `pando export` or `pando groups adopt`.
+
+  - name: access alerts of members, of which a2 is too old to have a policy
+    interval: 1m
+    input_series:
+      - series: 'pando_term{cluster="a", member="a1"}'
+        values: 1x20
+      - series: 'pando_term{cluster="a", member="a2"}'
+        values: 1x20
+      - series: 'pando_term{cluster="b", member="b1"}'
+        values: 1x20
+      - series: 'pando_term{cluster="b", member="b2"}'
+        values: 1x20
+      - series: 'pando_access_policy{cluster="a", member="a1"}'
+        values: 281474976710655x20
+      - series: 'pando_access_policy{cluster="b", member="b1"}'
+        values: 281474976710655x20
+      - series: 'pando_access_policy{cluster="b", member="b2"}'
+        values: 281474976710655x20
+      - series: 'pando_access_file_unusable{cluster="a", member="a1"}'
+        values: 1x20
+      - series: 'pando_access_file_unusable{cluster="b", member="b1"}'
+        values: 0x20
+      - series: 'pando_access_denials_total{cluster="a", member="a1"}'
+        values: 0+1x20
+      - series: 'pando_access_denials_total{cluster="b", member="b1"}'
+        values: 0x15 9x4
+    alert_rule_test:
+      - eval_time: 19m
+        alertname: AccessPoliciesDiffer
+        exp_alerts:
+          - exp_labels: {cluster: a, severity: warning}
+            exp_annotations:
+              summary: "The members of cluster a use different access policies. `pando status` lists them."
+      - eval_time: 19m
+        alertname: AccessFileUnusable
+        exp_alerts:
+          - exp_labels: {cluster: a, member: a1, severity: warning}
+            exp_annotations:
+              summary: "Member a1 keeps its previous policy and cannot restart. Run `pando access check` on its access file."
+      - eval_time: 19m
+        alertname: AccessDenials
+        exp_alerts:
+          - exp_labels: {cluster: a, member: a1, severity: warning}
+            exp_annotations:
+              summary: "Member a1 keeps receiving requests without a grant. Its audit log names the callers."
+
+  - name: access alerts of hosts, of which a2 is too old to have a policy
+    interval: 1m
+    input_series:
+      - series: 'pando_host_replicas_limit{job="a", address="a1"}'
+        values: 1x20
+      - series: 'pando_host_replicas_limit{job="a", address="a2"}'
+        values: 1x20
+      - series: 'pando_host_replicas_limit{job="b", address="b1"}'
+        values: 1x20
+      - series: 'pando_host_replicas_limit{job="b", address="b2"}'
+        values: 1x20
+      - series: 'pando_host_access_policy{job="a", address="a1"}'
+        values: 281474976710655x20
+      - series: 'pando_host_access_policy{job="b", address="b1"}'
+        values: 281474976710655x20
+      - series: 'pando_host_access_policy{job="b", address="b2"}'
+        values: 281474976710655x20
+      - series: 'pando_host_access_file_unusable{job="a", address="a1"}'
+        values: 1x20
+      - series: 'pando_host_access_file_unusable{job="b", address="b1"}'
+        values: 0x20
+      - series: 'pando_host_access_denials_total{job="a", address="a1"}'
+        values: 0+1x20
+      - series: 'pando_host_access_denials_total{job="b", address="b1"}'
+        values: 0x15 9x4
+    alert_rule_test:
+      - eval_time: 19m
+        alertname: HostAccessPoliciesDiffer
+        exp_alerts:
+          - exp_labels: {job: a, severity: warning}
+            exp_annotations:
+              summary: "The hosts of job a use different access policies. `pando groups list` lists them."
+      - eval_time: 19m
+        alertname: HostAccessFileUnusable
+        exp_alerts:
+          - exp_labels: {job: a, address: a1, severity: warning}
+            exp_annotations:
+              summary: "Host a1 keeps its previous policy and cannot restart. Run `pando access check` on its access file."
+      - eval_time: 19m
+        alertname: HostAccessDenials
+        exp_alerts:
+          - exp_labels: {job: a, address: a1, severity: warning}
+            exp_annotations:
+              summary: "Host a1 keeps receiving requests without a grant. Its audit log names the callers."

@@ -283,3 +283,53 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "{{ $value }} replicas expire in the trash of host {{ $labels.address }}. To keep one, use `pando export` or `pando groups adopt`."
+
+  - name: pando-access
+    rules:
+      # A server older than 0.4 lacks the metric, and counts as having no policy.
+      - alert: AccessPoliciesDiffer
+        expr: >-
+          max by (cluster) (pando_access_policy or 0 * pando_term)
+          != min by (cluster) (pando_access_policy or 0 * pando_term)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The members of cluster {{ $labels.cluster }} use different access policies. `pando status` lists them."
+
+      - alert: AccessFileUnusable
+        expr: pando_access_file_unusable == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Member {{ $labels.member }} keeps its previous policy and cannot restart. Run `pando access check` on its access file."
+
+      - alert: AccessDenials
+        expr: rate(pando_access_denials_total[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Member {{ $labels.member }} keeps receiving requests without a grant. Its audit log names the callers."
+
+      # A server older than 0.4 lacks the metric, and counts as having no policy.
+      - alert: HostAccessPoliciesDiffer
+        expr: >-
+          max by (job) (pando_host_access_policy or 0 * pando_host_replicas_limit)
+          != min by (job) (pando_host_access_policy or 0 * pando_host_replicas_limit)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The hosts of job {{ $labels.job }} use different access policies. `pando groups list` lists them."
+
+      - alert: HostAccessFileUnusable
+        expr: pando_host_access_file_unusable == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Host {{ $labels.address }} keeps its previous policy and cannot restart. Run `pando access check` on its access file."
+
+      - alert: HostAccessDenials
+        expr: rate(pando_host_access_denials_total[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Host {{ $labels.address }} keeps receiving requests without a grant. Its audit log names the callers."

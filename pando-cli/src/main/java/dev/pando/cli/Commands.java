@@ -1,5 +1,6 @@
 package dev.pando.cli;
 
+import dev.pando.cli.access.AccessCommand;
 import dev.pando.cli.certs.CertsCommand;
 import dev.pando.cli.groups.GroupsCommand;
 import dev.pando.cli.map.DeleteCommand;
@@ -55,7 +56,7 @@ final class Commands {
         run start resume join host append tail get put delete list watch quota lock locks unlock elect queue
         counter status members leave remove transfer reconfigure skip postpone-deadline
         retire groups replace recover backup
-        compact verify dump export repair certs shell completion version help
+        compact verify dump export repair certs access shell completion version help
         """.split("\\s"));
 
     private Commands() {}
@@ -131,6 +132,7 @@ final class Commands {
             case "export" -> new ExportCommand(environment);
             case "repair" -> new RepairCommand(environment);
             case "certs" -> new CertsCommand(environment);
+            case "access" -> new AccessCommand();
             case "shell" -> new ShellCommand(environment);
             case "completion" -> new CompletionCommand(environment);
             case "version" -> new VersionCommand(environment);

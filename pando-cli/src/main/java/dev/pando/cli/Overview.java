@@ -55,6 +55,7 @@ final class Overview {
           retire       Retire a state machine permanently
           groups       List, create, delete, rebalance and drain the groups of hosts
           certs        Create a certificate authority and TLS certificates
+          access       Test an access file, or create a token for it
         Work on a stopped member's data:
           verify       Check a data directory or a backup
           dump         Print the entries in the log

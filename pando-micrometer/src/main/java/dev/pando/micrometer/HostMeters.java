@@ -45,6 +45,7 @@ final class HostMeters {
         stores();
         network();
         recovery();
+        AccessMeters.register(meters, name("access."), m -> m.status().access());
         FleetGauge.all(host.address()).forEach(this::fleet);
     }
 

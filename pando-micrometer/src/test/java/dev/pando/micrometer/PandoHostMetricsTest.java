@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
+import dev.pando.AccessStatus;
 import dev.pando.Fleet;
 import dev.pando.Fleet.HostState;
 import dev.pando.Fleet.Operation;
@@ -113,7 +114,8 @@ final class PandoHostMetricsTest {
                 new HostStatus.Storage(32, 33, true, 34, 35, 36),
                 new Vitals.Network(37, 38, 39),
                 List.of("b:1", "c:1"),
-                new HostStatus.RecoveryState(true, 40, 41, 42, 43, 44, 45, 46));
+                new HostStatus.RecoveryState(true, 40, 41, 42, 43, 44, 45, 46),
+                new AccessStatus(AccessStatus.Mode.ENFORCE, "00000000002f", "A mistake.", 48));
         AtomicInteger reads = new AtomicInteger();
         Host fixed = answering(Host.class, host, "status", () -> {
             reads.incrementAndGet();

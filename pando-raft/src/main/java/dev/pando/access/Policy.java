@@ -115,6 +115,14 @@ public final class Policy implements Authorizer {
                 && (denied.contains(principal.name()) || denied.contains(SERIAL_PREFIX + principal.serial()));
     }
 
+    /** Returns the principal names on the deny list, sorted. */
+    public List<String> deniedNames() {
+        return denied.stream()
+                .filter(name -> !name.startsWith(SERIAL_PREFIX))
+                .sorted()
+                .toList();
+    }
+
     /** Returns the principal names of the tokens. */
     public Set<String> tokenNames() {
         return new TreeSet<>(tokenNamesByDigest.values());

@@ -18,7 +18,7 @@ import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 
 /** Reads and formats certificates and private keys as PEM (RFC 7468). */
-final class Pem {
+public final class Pem {
     private static final int MAX_FILE_BYTES = 1 << 20;
     private static final int LINE_LENGTH = 64;
 
@@ -30,7 +30,7 @@ final class Pem {
     }
 
     /** Returns the file's certificates in order; at least one. */
-    static List<X509CertificateHolder> certificates(Path file) throws IOException {
+    public static List<X509CertificateHolder> certificates(Path file) throws IOException {
         return read(file, X509CertificateHolder.class, "certificate");
     }
 

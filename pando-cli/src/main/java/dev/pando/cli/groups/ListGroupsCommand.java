@@ -7,6 +7,7 @@ import dev.pando.GroupListing;
 import dev.pando.Groups;
 import dev.pando.PandoClient;
 import dev.pando.Trouble;
+import dev.pando.cli.output.AccessReport;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.CliContext;
@@ -27,7 +28,8 @@ import picocli.CommandLine.Option;
                     + " healthy majority. Orphans do not count.",
             "With --json: one object with groups, hosts, fleet and troubles. Each group has name, status, clusterId, leader (an address),"
                     + " term, commitIndex, trouble, canServe, orphan, and replicas with host, member, role, state and"
-                    + " problem. Each host has address, replicas, leaders, reachable, problem, condition, zone, drained"
+                    + " problem. Each host has address, replicas, leaders, reachable, problem, condition, zone, drained,"
+                    + " access (mode, hash, problem and denials)"
                     + " and voter (in the metadata group). The fleet has id, controller, problem and the running"
                     + " operations, and is null for standalone hosts. Each trouble has kind, notice, group, clusterId,"
                     + " host, description, and remedies with action, when and command. Unknown values are null."
@@ -72,14 +74,21 @@ final class ListGroupsCommand extends GroupsSubcommand {
                 .flatMap(lines -> lines)
                 .map(TerminalText::escape)
                 .collect(Collectors.joining(System.lineSeparator()));
+        String notes = (accessText(listing) + troubles).stripTrailing();
         if (isTroubleOnly) {
-            return troubles.isEmpty() ? "no trouble" : troubles;
+            return notes.isEmpty() ? "no trouble" : notes;
         }
         String groups = listing.groups().isEmpty() && !reachesOnlyFencedHosts(listing)
                 ? "no groups; `pando groups create` creates some" + System.lineSeparator()
                 : groupTable(listing);
-        return String.join(System.lineSeparator(), groups, hostTable(listing), troubles)
+        return String.join(System.lineSeparator(), groups, hostTable(listing), notes)
                 .stripTrailing();
+    }
+
+    private String accessText(GroupListing listing) {
+        AccessReport access = AccessReport.of(listing);
+        boolean isShown = isTroubleOnly ? access.hasTrouble() : access.hasPolicy();
+        return isShown ? String.join(System.lineSeparator(), access.lines("access: ")) + System.lineSeparator() : "";
     }
 
     /** Returns why groups cannot be created, unless a trouble of the fleet or a host explains that. */
@@ -206,7 +215,8 @@ final class ListGroupsCommand extends GroupsSubcommand {
                     .put("condition", state.condition())
                     .put("zone", state.zone())
                     .put("drained", state.isDrained())
-                    .put("voter", state.isVoter());
+                    .put("voter", state.isVoter())
+                    .set("access", AccessReport.json(host.access()));
         }
         result.set("fleet", listing.fleet().map(ListGroupsCommand::toJson).orElse(null));
         listing.troubles().stream().map(TroubleReport::json).forEach(result.putArray("troubles")::add);

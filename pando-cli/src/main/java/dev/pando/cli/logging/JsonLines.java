@@ -4,7 +4,11 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import dev.pando.access.AuditLog;
 import dev.pando.cli.support.TerminalText;
 import dev.pando.runtime.env.MemberLogger;
 import java.io.IOException;
@@ -52,8 +56,27 @@ final class JsonLines {
         encoder.getFieldNames().setVersion("[ignore]");
         encoder.getFieldNames().setLevelValue("[ignore]");
         encoder.addProvider(new MemberFields());
+        encoder.addProvider(new AuditFields());
         encoder.start();
         return encoder;
+    }
+
+    /** Adds the fields of an audit line, so that one filter reads them in both log formats. */
+    private static final class AuditFields extends AbstractJsonProvider<ILoggingEvent> {
+        private final JsonFactory parsers = new JsonFactory();
+
+        @Override
+        public void writeTo(JsonGenerator json, ILoggingEvent event) throws IOException {
+            if (!event.getLoggerName().equals(AuditLog.LOGGER)) {
+                return;
+            }
+            try (JsonParser line = parsers.createParser(event.getFormattedMessage())) {
+                line.nextToken(); // the opening brace
+                for (JsonToken next = line.nextToken(); next == JsonToken.FIELD_NAME; next = line.nextToken()) {
+                    json.copyCurrentStructure(line);
+                }
+            }
+        }
     }
 
     /** Adds the member, group and term that end a member's messages as fields, each once it is known. */

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.status.NopStatusListener;
+import dev.pando.access.AuditLog;
 import dev.pando.cli.support.ErrorStream;
 import java.io.PrintStream;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,13 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
         format = settings.format();
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logback) {
             setLevel(logback, settings.level());
+        }
+    }
+
+    /** Writes the audit log at every level. */
+    static void enableAudit() {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logback) {
+            logback.getLogger(AuditLog.LOGGER).setLevel(Level.INFO);
         }
     }
 

@@ -74,6 +74,10 @@ public final class Logging {
         } else if (!onlyPrints) {
             LogbackSetup.apply(settings);
         }
+        boolean isServer = command.findOption("--access-file") != null;
+        if (isServer && !onlyPrints) {
+            LogbackSetup.enableAudit();
+        }
     }
 
     /** Finds the format of a command line that is invalid, where parsing may have stopped before the option. */

@@ -3,6 +3,7 @@ package dev.pando.cli.logging;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import dev.pando.access.AuditLog;
 import dev.pando.cli.support.TerminalText;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -21,6 +22,9 @@ final class TextLines {
 
     static String of(ILoggingEvent event) {
         String logger = event.getLoggerName();
+        if (logger.equals(AuditLog.LOGGER)) { // a JSON object with its own timestamp
+            return TerminalText.escapeControls(event.getFormattedMessage()) + System.lineSeparator();
+        }
         StringBuilder text = new StringBuilder(TIMESTAMP.format(event.getInstant()))
                 .append(" [")
                 .append(event.getLevel())

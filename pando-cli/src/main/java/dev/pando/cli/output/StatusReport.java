@@ -30,6 +30,7 @@ public final class StatusReport {
         node.put("obstacle", status.obstacle());
         node.put("spareVoters", status.spareVoters());
         node.put("protocolLevel", status.protocolLevel());
+        node.set("access", AccessReport.json(Optional.of(status.access())));
         ArrayNode members = node.putArray("members");
         for (MemberStatus member : status.members()) {
             ObjectNode each = members.addObject();
@@ -43,6 +44,7 @@ public final class StatusReport {
             putKnown(each, "lastContactMs", member.lastContactMs());
             putKnown(each, "roundTripMicros", member.roundTripMicros());
             putKnown(each, "protocolLevel", member.protocolLevel());
+            each.set("access", AccessReport.json(AccessReport.ofMember(status, member.id())));
         }
         machines(status, group).ifPresent(machines -> node.set("machines", machines.json()));
         node.set("vitals", Json.known(status.vitals()));
@@ -123,6 +125,7 @@ public final class StatusReport {
         lines.add("can lose    " + (status.canCommit() ? failureTolerance(status.spareVoters()) : "no voter"));
         lines.add("protocol    level " + protocolLevel(status));
         machines(status, group).ifPresent(machines -> lines.add("machines    " + machines.summary()));
+        lines.addAll(AccessReport.of(status).lines("access      "));
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();
     }
 

@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
                     + " if any, each under details), vitals (metrics) and events (recent elections, membership changes and faults)."
                     + " Each member has id, address, role, state, matchIndex, lag (entries behind the leader),"
                     + " percent (of the log replicated), lastContactMs, roundTripMicros and protocolLevel"
-                    + " (highest supported). Unknown values are null. See docs/operations/monitoring.md."
+                    + " (highest supported). The status and each member also have access, with mode, hash, problem"
+                    + " and denials. Unknown values are null. See docs/operations/monitoring.md."
         })
 public final class StatusCommand extends RemoteCommand {
     /** Moves the cursor to the top left. Overwriting each line instead of clearing the screen avoids flicker. */

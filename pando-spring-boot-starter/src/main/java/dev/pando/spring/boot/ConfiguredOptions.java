@@ -1,7 +1,9 @@
 package dev.pando.spring.boot;
 
+import dev.pando.Authorizer;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -46,6 +48,20 @@ final class ConfiguredOptions {
             options = options.acceptMixedLog();
         }
         return options;
+    }
+
+    /** Adds the access file and the authorizer to options that lack them. */
+    static RaftOptions withAccess(RaftOptions given, @Nullable Path file, @Nullable Authorizer authorizer) {
+        RaftOptions result = authorizer == null || given.authorizer() != null ? given : given.authorizer(authorizer);
+        if (file == null || result.accessFile() != null) {
+            return result;
+        }
+        try {
+            return result.accessFile(file);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidConfigurationPropertyValueException(
+                    "pando.access-file", file, String.valueOf(e.getMessage()));
+        }
     }
 
     private RaftOptions withPeers(RaftOptions given, List<String> peers) {

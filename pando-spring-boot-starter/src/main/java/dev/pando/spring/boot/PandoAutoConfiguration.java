@@ -1,5 +1,6 @@
 package dev.pando.spring.boot;
 
+import dev.pando.Authorizer;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
 import org.springframework.beans.factory.ObjectProvider;
@@ -32,12 +33,13 @@ public class PandoAutoConfiguration {
     RaftOptions pandoRaftOptions(
             PandoProperties properties,
             ObjectProvider<RaftOptionsCustomizer> customizers,
-            ObjectProvider<SslBundles> bundles) {
+            ObjectProvider<SslBundles> bundles,
+            ObjectProvider<Authorizer> authorizer) {
         RaftOptions options = new ConfiguredOptions(properties, bundles::getIfUnique).options();
         for (RaftOptionsCustomizer customizer : customizers.orderedStream().toList()) {
             options = customizer.customize(options);
         }
-        return options;
+        return ConfiguredOptions.withAccess(options, properties.accessFile(), authorizer.getIfAvailable());
     }
 
     @Bean
@@ -46,9 +48,13 @@ public class PandoAutoConfiguration {
             PandoProperties properties,
             RaftOptions options,
             ApplicationEventPublisher events,
-            Environment environment) {
+            Environment environment,
+            ObjectProvider<Authorizer> authorizer) {
+        // The application may define the options bean itself. That must not turn access control off.
+        RaftOptions guarded =
+                ConfiguredOptions.withAccess(options, properties.accessFile(), authorizer.getIfAvailable());
         boolean isListenSet =
                 Binder.get(environment).bind("pando.listen", String.class).isBound();
-        return new MemberFactory(properties, options, events, isListenSet);
+        return new MemberFactory(properties, guarded, events, isListenSet);
     }
 }

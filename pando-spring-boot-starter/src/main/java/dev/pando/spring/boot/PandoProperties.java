@@ -48,6 +48,8 @@ import org.springframework.util.unit.DataSize;
  * @param retainAge Age at which the entries of a raw log are deleted, at least 1 s. Default: no limit.
  * @param peers The cluster's members, each as HOST or HOST:PORT, the same list on every instance. The member resumes,
  *     joins, replaces its lost predecessor or, if no peer has data, bootstraps. Use it instead of join and found.
+ * @param accessFile File that grants roles to remote clients, reloaded when it changes. Without it or an Authorizer
+ *     bean, every client has all rights.
  * @apiNote Application API.
  * @since 0.1
  */
@@ -77,11 +79,68 @@ public record PandoProperties(
         @Nullable Integer maxConnections,
         @Nullable DataSize retainSize,
         @Nullable Duration retainAge,
-        @DefaultValue List<String> peers) {
+        @DefaultValue List<String> peers,
+        @Nullable Path accessFile) {
 
     /** The constructor that Spring binds the properties with. */
     @ConstructorBinding
     public PandoProperties {}
+
+    /** Creates properties without an access file. */
+    public PandoProperties(
+            boolean enabled,
+            String listen,
+            @Nullable String advertise,
+            @Nullable Path dataDir,
+            List<String> join,
+            boolean found,
+            @Nullable Tls tls,
+            boolean insecure,
+            boolean readReplica,
+            int priority,
+            boolean leaveOnStop,
+            @Nullable Duration electionTimeout,
+            @Nullable Duration joinTimeout,
+            @Nullable Duration appendTimeout,
+            @Nullable DataSize maxEntrySize,
+            List<String> maps,
+            List<String> counters,
+            List<String> locks,
+            List<String> elections,
+            List<String> queues,
+            boolean acceptMixedLog,
+            @Nullable Integer maxConnections,
+            @Nullable DataSize retainSize,
+            @Nullable Duration retainAge,
+            List<String> peers) {
+        this(
+                enabled,
+                listen,
+                advertise,
+                dataDir,
+                join,
+                found,
+                tls,
+                insecure,
+                readReplica,
+                priority,
+                leaveOnStop,
+                electionTimeout,
+                joinTimeout,
+                appendTimeout,
+                maxEntrySize,
+                maps,
+                counters,
+                locks,
+                elections,
+                queues,
+                acceptMixedLog,
+                maxConnections,
+                retainSize,
+                retainAge,
+                peers,
+                null);
+    }
 
     /** Creates properties with the defaults for all later components. */
     public PandoProperties(

@@ -1,0 +1,42 @@
+package dev.pando.cli.access;
+
+import dev.pando.access.PolicyParser;
+import dev.pando.cli.certs.Pem;
+import dev.pando.transport.Principal;
+import dev.pando.transport.TlsOptions;
+import dev.pando.transport.tls.PeerRoles;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+
+/** Resolves an argument that is a principal's name or a certificate file. */
+final class PrincipalArgument {
+    private PrincipalArgument() {}
+
+    static Principal parse(String word) throws IOException {
+        if (word.matches("(?is)anonymous|(cert|token|spiffe):.*")) {
+            return Principal.of(PolicyParser.principalName(word));
+        }
+        Path file = Path.of(word);
+        if (!Files.exists(file)) { // the word is not quoted, because it may be a token
+            throw new IllegalArgumentException(
+                    "PRINCIPAL must be cert:NAME, token:NAME, a SPIFFE id, anonymous, or an existing certificate file");
+        }
+        TlsOptions defaults = TlsOptions.of(file, file, file); // only its member mark is used
+        return new PeerRoles(defaults).principalOf(firstCertificate(file));
+    }
+
+    private static X509Certificate firstCertificate(Path file) throws IOException {
+        byte[] encoded = Pem.certificates(file).get(0).getEncoded();
+        try {
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            return (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(encoded));
+        } catch (CertificateException e) {
+            throw new IllegalArgumentException(file + " holds an invalid certificate: " + e.getMessage(), e);
+        }
+    }
+}
