@@ -97,7 +97,7 @@ final class CertsCommandTest {
     }
 
     @Test
-    void theCaKeyIsOutsideTheDirectoryThatIsCopied() throws Exception {
+    void eachHolderGetsADirectoryWithOnlyItsOwnKey() throws Exception {
         assertThat(run("a,b")).as(cli::err).isZero();
 
         assertThat(files().keySet())
@@ -106,6 +106,15 @@ final class CertsCommandTest {
                         "tls/ca.crt",
                         "tls/client-admin.crt",
                         "tls/client-admin.key",
+                        "tls/holders/client-admin/ca.crt",
+                        "tls/holders/client-admin/client-admin.crt",
+                        "tls/holders/client-admin/client-admin.key",
+                        "tls/holders/member-a/ca.crt",
+                        "tls/holders/member-a/member-a.crt",
+                        "tls/holders/member-a/member-a.key",
+                        "tls/holders/member-b/ca.crt",
+                        "tls/holders/member-b/member-b.crt",
+                        "tls/holders/member-b/member-b.key",
                         "tls/member-a.crt",
                         "tls/member-a.key",
                         "tls/member-b.crt",
@@ -117,7 +126,7 @@ final class CertsCommandTest {
     @DisabledOnOs(OS.WINDOWS)
     void onlyTheOwnerCanReadKeys() throws Exception {
         certs("a");
-        for (String key : List.of("tls-ca.key", "tls/member-a.key", "tls/client-admin.key")) {
+        for (String key : List.of("tls-ca.key", "tls/member-a.key", "tls/client-admin.key", "tls/holders/member-a/member-a.key")) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve(key))))
                     .isEqualTo("rw-------");
         }
@@ -215,7 +224,7 @@ final class CertsCommandTest {
         assertThat(certs("a,b")).containsExactly("kept ca.crt", "kept member-a.crt", "created member-b.crt");
         assertThat(certs("--client Ann")).containsExactly("kept ca.crt", "created client-ann.crt");
 
-        assertThat(files()).containsAllEntriesOf(before).hasSize(before.size() + 4);
+        assertThat(files()).containsAllEntriesOf(before).hasSize(before.size() + 10);
         certificate("member-b").verify(certificate("ca").getPublicKey());
         certificate("client-ann").verify(certificate("ca").getPublicKey());
     }
@@ -243,6 +252,49 @@ final class CertsCommandTest {
         assertThat(names("member-a"))
                 .containsExactly("a", "lb", "localhost", "127.0.0.1", "0:0:0:0:0:0:0:1", "pando:member", "other");
         assertThat(certificate("client-admin").getSubjectAlternativeNames()).isNull();
+    }
+
+    @Test
+    void renewalAddsTheHoldersDirectoriesToAFlatDirectory() throws Exception {
+        certs("a");
+        Files.move(folder.resolve("tls/holders"), folder.resolve("elsewhere"));
+
+        certs("--renew");
+
+        assertHolderIsCurrent("member-a");
+        assertHolderIsCurrent("client-admin");
+    }
+
+    @Test
+    void rekeyReplacesOneKeyAndListsEveryCertificateOfTheOldOne() throws Exception {
+        certs("a --client ann");
+        String first = serial("client-ann");
+        certs("--renew");
+        assertHolderIsCurrent("client-ann");
+        String second = serial("client-ann");
+        Map<String, String> before = files();
+
+        assertThat(run("--rekey --client ann")).as(cli::err).isZero();
+
+        assertThat(cli.out()).contains("cert:ann", serial("client-ann"));
+        assertThat(cli.out().lines().filter(line -> line.startsWith("deny")))
+                .containsExactly("deny serial:" + first, "deny serial:" + second);
+        assertThat(files())
+                .containsEntry("tls/member-a.key", before.get("tls/member-a.key"))
+                .doesNotContainValue(before.get("tls/client-ann.key"));
+        assertHolderIsCurrent("client-ann");
+        assertFailsAndChangesNothing("--rekey --client anne", 1, "check the name");
+    }
+
+    private String serial(String name) throws Exception {
+        return certificate(name).getSerialNumber().toString(16);
+    }
+
+    private void assertHolderIsCurrent(String name) {
+        for (String file : List.of("ca.crt", name + ".crt", name + ".key")) {
+            assertThat(folder.resolve("tls/holders/" + name + "/" + file))
+                    .hasSameBinaryContentAs(folder.resolve("tls/" + file));
+        }
     }
 
     @Test

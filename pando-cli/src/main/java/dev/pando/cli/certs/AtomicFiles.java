@@ -26,15 +26,34 @@ final class AtomicFiles {
 
     /** Creates a file that only its owner could ever read. Never replaces a file. */
     static void createKey(Path file, String pem) throws IOException {
-        write(file, pem, OWNER_ONLY, false);
+        write(file, pem.getBytes(US_ASCII), OWNER_ONLY, false);
     }
 
     /** Creates or replaces a file. */
     static void writeCertificate(Path file, String pem) throws IOException {
-        write(file, pem, READABLE, true);
+        write(file, pem.getBytes(US_ASCII), READABLE, true);
     }
 
-    private static void write(Path file, String pem, String permissions, boolean replaces) throws IOException {
+    static void replaceKey(Path file, String pem) throws IOException {
+        write(file, pem.getBytes(US_ASCII), OWNER_ONLY, true);
+    }
+
+    static void copyKey(Path source, Path target) throws IOException {
+        copy(source, target, OWNER_ONLY);
+    }
+
+    static void copyCertificate(Path source, Path target) throws IOException {
+        copy(source, target, READABLE);
+    }
+
+    /** Leaves an identical target alone, so that it keeps the owner and permissions that the operator gave it. */
+    private static void copy(Path source, Path target, String permissions) throws IOException {
+        if (!Files.exists(target) || Files.mismatch(source, target) >= 0) {
+            write(target, Files.readAllBytes(source), permissions, true);
+        }
+    }
+
+    private static void write(Path file, byte[] content, String permissions, boolean replaces) throws IOException {
         Path directory = requireNonNull(file.toAbsolutePath().getParent());
         FileDisk disk = new FileDisk();
         Path temporary;
@@ -49,7 +68,7 @@ final class AtomicFiles {
                     e);
         }
         try {
-            Files.writeString(temporary, pem, US_ASCII, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
             if (replaces) {
                 Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
             } else {

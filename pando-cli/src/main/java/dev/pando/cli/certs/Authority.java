@@ -5,6 +5,7 @@ import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Failures;
 import dev.pando.transport.TlsOptions;
+import dev.pando.transport.tls.PeerRoles;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -156,9 +157,21 @@ public final class Authority {
 
     /** Returns a new certificate, in PEM format, with the key and names of the old one and the added hosts. */
     String renew(X509CertificateHolder old, List<CertificateHost> added, Validity validity) throws IOException {
+        return reissue(old, old.getSubjectPublicKeyInfo(), added, validity);
+    }
+
+    /** Like {@link #renew}, but with a new key. */
+    Issued rekey(X509CertificateHolder old, List<CertificateHost> added, Validity validity) throws IOException {
+        KeyPair keys = newKeys();
+        return new Issued(reissue(old, publicKeyOf(keys), added, validity), pem(encode(keys)));
+    }
+
+    private String reissue(
+            X509CertificateHolder old, SubjectPublicKeyInfo publicKey, List<CertificateHost> added, Validity validity)
+            throws IOException {
         Set<GeneralName> names = alternativeNames(old);
         names.addAll(alternativeNames(added));
-        return leaf(old.getSubject(), old.getSubjectPublicKeyInfo(), names, validity);
+        return leaf(old.getSubject(), publicKey, names, validity);
     }
 
     boolean hasIssued(X509CertificateHolder other) {
@@ -170,6 +183,15 @@ public final class Authority {
             return true;
         } catch (GeneralSecurityException e) {
             return false;
+        }
+    }
+
+    /** Returns the name by which an access file refers to the certificate's holder. */
+    static String principalOf(X509CertificateHolder certificate) {
+        try {
+            return PeerRoles.principalName(new JcaX509CertificateConverter().getCertificate(certificate));
+        } catch (GeneralSecurityException e) {
+            throw failed("read a certificate", e);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.pando.cli.certs;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.cli.certs.Issuance.Action;
+import dev.pando.cli.certs.Issuance.Holder;
 import dev.pando.cli.certs.Issuance.Outcome;
 import dev.pando.cli.options.CertificateHost;
 import dev.pando.cli.options.TlsDirectory;
@@ -34,11 +35,13 @@ import picocli.CommandLine.Parameters;
         name = "certs",
         description = {
             "Creates a CA and member and client certificates for --tls-dir.",
-            "Run it again to add hosts or clients under the same CA. It never overwrites a key. Member certificates"
+            "DIR holds every member's and client's key. Give each of them only its own directory in DIR/holders.",
+            "Run it again to add hosts or clients under the same CA. Only --rekey replaces a key. Member certificates"
                     + " are also valid for localhost. The CA is valid for 10 years, and every certificate from a day"
                     + " ago, to allow for clock skew.",
             "With --json: one object with directory and certificates, each with role (ca, member or client), action"
-                    + " (created, renewed or kept), certificate, key and expires."
+                    + " (created, renewed, rekeyed or kept), certificate, key and expires. Members and clients also"
+                    + " have directory, principal, serial and replacedSerials."
         },
         exitCodeList = {
             " 0:all requested certificates exist",
@@ -95,6 +98,12 @@ public final class CertsCommand implements Callable<Integer> {
                     + " stay.")
     private boolean renews;
 
+    @Option(
+            names = "--rekey",
+            description = "Like --renew, but also replace the keys. Prints the lines for the access file that withdraw"
+                    + " the old certificates.")
+    private boolean rekeys;
+
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
@@ -124,18 +133,19 @@ public final class CertsCommand implements Callable<Integer> {
         TlsDirectory directory = new TlsDirectory(out);
         List<TlsDirectory.Pair> existing = directory.list();
         boolean isForAll = members.isEmpty() && names.isEmpty();
-        require(renews || !isForAll, "give the members' hosts, as in `pando certs host1,host2,host3`, or --client");
-        require(!renews || !existing.isEmpty(), out + " has no certificates to renew; give their directory with --out");
+        boolean replaces = renews || rekeys;
+        require(replaces || !isForAll, "give the members' hosts, as in `pando certs host1,host2,host3`, or --client");
+        require(!replaces || !existing.isEmpty(), out + " has no certificates to renew; give their directory with --out");
         require(sharedHosts.isEmpty() || isForAll || !members.isEmpty(), "--san requires the members' hosts");
 
         List<CertificateHost> shared = parseHosts(sharedHosts);
         Stream.concat(members.stream().filter(host -> !existing.contains(directory.member(host))), shared.stream())
                 .forEach(host -> requireUsable(host, members.size() == 1 ? members : List.of(), shared));
-        Issuance issuance = new Issuance(directory, authorityKey(), days, shared, renews);
+        Issuance issuance = new Issuance(directory, authorityKey(), days, shared, onExisting());
         for (CertificateHost host : members) {
             issuance.member(host);
         }
-        boolean needsClient = names.isEmpty() && !renews && existing.stream().allMatch(TlsDirectory.Pair::isMember);
+        boolean needsClient = names.isEmpty() && !replaces && existing.stream().allMatch(TlsDirectory.Pair::isMember);
         for (String name : needsClient ? List.of(TlsDirectory.DEFAULT_CLIENT) : names) {
             issuance.client(name);
         }
@@ -145,6 +155,13 @@ public final class CertsCommand implements Callable<Integer> {
             }
         }
         return issuance.commit();
+    }
+
+    private Action onExisting() {
+        if (rekeys) {
+            return Action.REKEYED;
+        }
+        return renews ? Action.RENEWED : Action.KEPT;
     }
 
     /** Members accept a short wildcard, but other clients need a longer one in the same certificate. */
@@ -213,9 +230,9 @@ public final class CertsCommand implements Callable<Integer> {
         }
         stream.print(table);
         stream.println();
+        printHolders(outcomes, stream);
         Outcome authority = outcomes.get(0);
         if (authority.action() == Action.CREATED) {
-            stream.println("Copy " + out + " to each host, and pass it as --tls-dir to members and clients.");
             stream.println("Keep " + authority.key() + " secret and off the hosts. You need it to add or renew"
                     + " certificates.");
         } else if (outcomes.stream().allMatch(each -> each.action() == Action.KEPT)) {
@@ -224,6 +241,32 @@ public final class CertsCommand implements Callable<Integer> {
             stream.println("Signed by the existing CA in " + authority.key() + ". Copy the new files to the hosts that"
                     + " use them; no restart is needed.");
         }
+        if (rekeys) {
+            printWithdrawals(outcomes, stream);
+        }
+    }
+
+    private void printHolders(List<Outcome> outcomes, PrintStream stream) {
+        TextTable table = new TextTable(List.of("DIRECTORY", "PRINCIPAL", "SERIAL"));
+        for (Holder each : holdersOf(outcomes)) {
+            table.row(List.of(each.directory().toString(), each.principal(), each.serial()));
+        }
+        stream.print(table);
+        stream.println();
+        stream.println("Give each member or client only its own directory, to pass as --tls-dir.");
+        stream.println("Do not hand out " + out + " itself: it holds all of their keys.");
+    }
+
+    private static void printWithdrawals(List<Outcome> outcomes, PrintStream stream) {
+        stream.println("The old keys work until their certificates expire. To withdraw them, add these lines to the"
+                + " --access-file of every server:");
+        for (Holder each : holdersOf(outcomes)) {
+            each.replacedSerials().forEach(serial -> stream.println("deny serial:" + serial));
+        }
+    }
+
+    private static List<Holder> holdersOf(List<Outcome> outcomes) {
+        return outcomes.stream().flatMap(each -> Stream.ofNullable(each.holder())).toList();
     }
 
     private void warn(List<Outcome> outcomes) {
@@ -246,13 +289,21 @@ public final class CertsCommand implements Callable<Integer> {
         ObjectNode node = Json.object().put("directory", out.toString());
         ArrayNode certificates = node.putArray("certificates");
         for (Outcome each : outcomes) {
-            certificates
+            ObjectNode entry = certificates
                     .addObject()
                     .put("role", each.role())
                     .put("action", actionOf(each))
                     .put("certificate", each.certificate().toString())
                     .put("key", each.key().toString())
                     .put("expires", each.expires().toString());
+            Holder holder = each.holder();
+            if (holder != null) {
+                entry.put("directory", holder.directory().toString())
+                        .put("principal", holder.principal())
+                        .put("serial", holder.serial());
+                ArrayNode replaced = entry.putArray("replacedSerials");
+                holder.replacedSerials().forEach(replaced::add);
+            }
         }
         return node;
     }

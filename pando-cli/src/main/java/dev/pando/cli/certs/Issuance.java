@@ -26,6 +26,7 @@ final class Issuance {
     enum Action {
         CREATED,
         RENEWED,
+        REKEYED,
         KEPT
     }
 
@@ -33,8 +34,12 @@ final class Issuance {
      * What happened to one certificate.
      *
      * @param role {@code ca}, {@code member} or {@code client}
+     * @param holder null for the CA
      */
-    record Outcome(String role, Action action, Path certificate, Path key, Instant expires) {}
+    record Outcome(String role, Action action, Path certificate, Path key, Instant expires, @Nullable Holder holder) {}
+
+    /** A member's or client's own directory, and how an access file names it and its certificates. */
+    record Holder(Path directory, String principal, String serial, List<String> replacedSerials) {}
 
     /** @param certificate the new certificate as PEM, and likewise the key; null leaves the file as it is */
     private record Change(
@@ -48,22 +53,24 @@ final class Issuance {
     private final boolean isNewAuthority;
     private final Validity validity;
     private final List<CertificateHost> sharedHosts;
-    private final boolean renews;
+    private final Action onExisting;
+    private final HolderDirectories holders;
     private final Map<Pair, Change> changes = new LinkedHashMap<>();
 
     /**
      * @param authorityKey the file with the CA's key, followed by its certificate
      * @param sharedHosts further names for every member certificate
-     * @param renews whether existing certificates are renewed or kept
+     * @param onExisting whether existing certificates are kept, renewed or rekeyed
      */
-    Issuance(TlsDirectory directory, Path authorityKey, int days, List<CertificateHost> sharedHosts, boolean renews)
+    Issuance(TlsDirectory directory, Path authorityKey, int days, List<CertificateHost> sharedHosts, Action onExisting)
             throws IOException {
         Instant now = Instant.now();
         this.directory = directory;
         this.authorityKey = authorityKey;
         this.validity = Validity.ofDays(now, days);
         this.sharedHosts = sharedHosts;
-        this.renews = renews;
+        this.onExisting = onExisting;
+        this.holders = new HolderDirectories(directory);
         this.isNewAuthority = !Files.exists(authorityKey);
         this.authority = isNewAuthority ? createAuthority(now) : loadAuthority(now);
     }
@@ -106,11 +113,14 @@ final class Issuance {
         }
     }
 
-    private static boolean isAbsent(Pair files) {
+    private boolean isAbsent(Pair files) {
         boolean hasCertificate = Files.exists(files.certificate());
         if (!hasCertificate && Files.exists(files.key())) {
-            throw new CommandException(files.key() + " has no certificate, and keys are never overwritten; restore "
+            throw new CommandException(files.key() + " has no certificate, and was not overwritten; restore "
                     + files.certificate() + ", or delete the key to get a new one");
+        }
+        if (!hasCertificate && onExisting == Action.REKEYED) { // a misspelt name must not pass for a replaced key
+            throw new CommandException(files.certificate() + " does not exist; check the name, or omit --rekey to create it");
         }
         return !hasCertificate;
     }
@@ -119,15 +129,18 @@ final class Issuance {
         changes.put(files, new Change(Action.CREATED, issued.certificate(), issued.key()));
     }
 
-    /** Renews or keeps a certificate. Its key is not needed, and may have been moved to its owner. */
+    /** Renews, rekeys or keeps a certificate. Its key is not needed, and may have been moved to its owner. */
     void existing(Pair files) throws IOException {
-        X509CertificateHolder old = Pem.certificates(files.certificate()).get(0);
+        X509CertificateHolder old = certificateOf(files);
         if (!authority.hasIssued(old)) {
             throw new CommandException(files.certificate() + " was not issued by the CA of " + authorityKey
                     + "; give its CA's key with --ca-key, or delete the certificate and its key to get new ones");
         }
         List<CertificateHost> added = files.isMember() ? sharedHosts : List.of();
-        if (renews) {
+        if (onExisting == Action.REKEYED) {
+            Authority.Issued issued = authority.rekey(old, added, validity);
+            changes.put(files, new Change(Action.REKEYED, issued.certificate(), issued.key()));
+        } else if (onExisting == Action.RENEWED) {
             changes.put(files, new Change(Action.RENEWED, authority.renew(old, added, validity), null));
         } else if (Authority.namesAll(old, added)) {
             changes.put(files, new Change(Action.KEPT, null, null));
@@ -146,23 +159,40 @@ final class Issuance {
         }
         List<Outcome> outcomes = new ArrayList<>();
         Action action = isNewAuthority ? Action.CREATED : Action.KEPT;
-        outcomes.add(new Outcome("ca", action, directory.authorities(), authorityKey, authority.expires()));
+        outcomes.add(new Outcome("ca", action, directory.authorities(), authorityKey, authority.expires(), null));
         for (Map.Entry<Pair, Change> change : changes.entrySet()) {
             outcomes.add(write(change.getKey(), change.getValue()));
         }
         return outcomes;
     }
 
-    private static Outcome write(Pair files, Change change) throws IOException {
-        if (change.key() != null) {
+    /** After a crash between a new key and its certificate, the two do not match until {@code --rekey} is repeated. */
+    private Outcome write(Pair files, Change change) throws IOException {
+        boolean isRekeyed = change.action() == Action.REKEYED;
+        if (isRekeyed || change.action() == Action.RENEWED) {
+            holders.recordReplacement(files, serialOf(certificateOf(files)));
+        }
+        if (change.key() != null && isRekeyed) {
+            AtomicFiles.replaceKey(files.key(), change.key());
+        } else if (change.key() != null) {
             AtomicFiles.createKey(files.key(), change.key());
         }
         if (change.certificate() != null) {
             AtomicFiles.writeCertificate(files.certificate(), change.certificate());
         }
-        Instant expires =
-                Pem.certificates(files.certificate()).get(0).getNotAfter().toInstant();
+        Path own = holders.update(files);
+        X509CertificateHolder written = certificateOf(files);
+        Holder holder = new Holder(own, Authority.principalOf(written), serialOf(written), holders.replacedSerials(files));
+        Instant expires = written.getNotAfter().toInstant();
         String role = files.isMember() ? "member" : "client";
-        return new Outcome(role, change.action(), files.certificate(), files.key(), expires);
+        return new Outcome(role, change.action(), files.certificate(), files.key(), expires, holder);
+    }
+
+    private static X509CertificateHolder certificateOf(Pair files) throws IOException {
+        return Pem.certificates(files.certificate()).get(0);
+    }
+
+    private static String serialOf(X509CertificateHolder certificate) {
+        return certificate.getSerialNumber().toString(16);
     }
 }

@@ -51,13 +51,16 @@ public final class PeerRoles {
     }
 
     /**
-     * Returns the identity that a trusted certificate proves: its SPIFFE id, else {@code cert:} and its common name. With
+     * Returns the name that a trusted certificate proves: its SPIFFE id, else {@code cert:} and its common name. With
      * no common name or several, the name is only {@code cert:}, to which an access file cannot grant a role.
      */
-    public Principal principalOf(X509Certificate certificate) {
+    public static String principalName(X509Certificate certificate) {
         String spiffeId = SpiffeIds.of(certificate);
-        String name = spiffeId != null ? spiffeId : "cert:" + CommonNames.of(certificate.getSubjectX500Principal());
-        return new Principal(name, certificate.getSerialNumber().toString(16), isMember(certificate));
+        return spiffeId != null ? spiffeId : "cert:" + CommonNames.of(certificate.getSubjectX500Principal());
+    }
+
+    public Principal principalOf(X509Certificate certificate) {
+        return new Principal(principalName(certificate), certificate.getSerialNumber().toString(16), isMember(certificate));
     }
 
     /** Returns whether the certificate's holder may connect at all, as a client or a member. */
