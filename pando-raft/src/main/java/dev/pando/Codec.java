@@ -6,6 +6,7 @@ import dev.pando.internal.format.Checksums;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 
 /**
@@ -91,6 +92,30 @@ public interface Codec<T> {
      */
     default Codec<T> withRequiredVersion(ToIntFunction<? super T> versionOf) {
         return new VersionedCodec<>(this, Objects.requireNonNull(versionOf, "versionOf"));
+    }
+
+    /**
+     * Returns the role that a remote caller needs for a command, or for a query of the command type. A member calls this
+     * method on its consensus thread. An exception denies the request, and a role below {@link AccessRole#READ} counts
+     * as that role. The queries of a {@link QueryType} always need {@link AccessRole#READ}.
+     *
+     * @param encoded the bytes that the caller sent, which may be invalid; must not be modified
+     * @param usual the default: {@link AccessRole#WRITE} if the request was submitted as a command, and
+     *     {@link AccessRole#READ} if it is a query
+     * @since 0.4
+     */
+    default AccessRole requiredRole(byte[] encoded, AccessRole usual) {
+        return usual;
+    }
+
+    /**
+     * Returns a codec for commands that is like this one, but takes {@link #requiredRole} from a function of the decoded
+     * request and its usual role.
+     *
+     * @since 0.4
+     */
+    default Codec<T> withRequiredRole(BiFunction<? super T, AccessRole, AccessRole> roleOf) {
+        return new RoleCodec<>(this, Objects.requireNonNull(roleOf, "roleOf"));
     }
 
     /**

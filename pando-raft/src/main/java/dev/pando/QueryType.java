@@ -16,5 +16,9 @@ public record QueryType<Q, A>(Codec<Q> queries, Codec<A> results) {
     public QueryType {
         Objects.requireNonNull(queries, "queries");
         Objects.requireNonNull(results, "results");
+        if (RoleCodec.isUsedBy(queries)) {
+            throw new IllegalArgumentException("The queries of a QueryType always need the role 'read', so their codec"
+                    + " cannot use withRequiredRole(). Make a query that needs more a query of the command type.");
+        }
     }
 }

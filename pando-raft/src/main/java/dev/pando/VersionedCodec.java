@@ -11,6 +11,11 @@ record VersionedCodec<T>(Codec<T> codec, ToIntFunction<? super T> versionOf) imp
     }
 
     @Override
+    public AccessRole requiredRole(byte[] encoded, AccessRole usual) {
+        return codec.requiredRole(encoded, usual);
+    }
+
+    @Override
     public byte[] encode(T value) {
         return codec.encode(value);
     }

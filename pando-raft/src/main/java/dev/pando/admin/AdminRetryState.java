@@ -1,5 +1,6 @@
 package dev.pando.admin;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.ClosedException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
@@ -67,6 +68,12 @@ public final class AdminRetryState {
         mayHaveStarted |=
                 wasSent && rejection.code() == Refusal.Code.NO_LEADER && !operation.rejectionMeansNotStarted();
         return null;
+    }
+
+    /** Returns the exception for a caller that is denied access. A denial says nothing about an earlier attempt. */
+    public RaftException onDenial(Refusal denial) {
+        isAwaitingResponse = false;
+        return abandonedError(new AccessDeniedException(denial.detail()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.pando.recipes;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.ClusterReplacedException;
 import dev.pando.InterruptedOperationException;
 import dev.pando.Machine;
@@ -121,6 +122,17 @@ final class Calls {
     /** Returns whether a call failed because its cluster was deleted, restored or replaced. */
     static boolean isClusterGone(@Nullable Throwable failure) {
         return failure instanceof ClusterReplacedException || failure instanceof UnknownGroupException;
+    }
+
+    /** Returns whether the caller is shut out: it lacks a role, or its cluster is gone. A prompt retry fails too. */
+    static boolean isShutOut(@Nullable Throwable failure) {
+        return failure instanceof AccessDeniedException || isClusterGone(failure);
+    }
+
+    /** Returns whether the cluster may have rejected a command for its protocol level, so that an older one may work. */
+    static boolean allowsFallback(Throwable failure) {
+        Throwable cause = cause(failure);
+        return cause instanceof NotDoneException && !(cause instanceof AccessDeniedException);
     }
 
     /** Returns whether a numbered command got a result that its codec cannot decode, and thus another recipe's. */

@@ -1,5 +1,6 @@
 package dev.pando.recipes;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.ClosedException;
 import dev.pando.Consistency;
 import dev.pando.EntryTooLargeException;
@@ -26,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * 10% faster than another. A suspended host's clock may stop; only fencing tokens protect against what such a leader
  * does when it wakes up.
  *
- * <p>The candidacy ends automatically when its member stops. If its client's cluster is deleted or replaced, a leader is
- * deposed at its next renewal, and {@link #trouble} has the cause. This class is thread-safe.
+ * <p>The candidacy ends automatically when its member stops. If its client's cluster is deleted or replaced, or denies
+ * access, a leader is deposed at its next renewal, and {@link #trouble} has the cause. This class is thread-safe.
  *
  * @apiNote Application API.
  * @since 0.1
@@ -75,6 +76,9 @@ public final class Candidacy implements AutoCloseable {
      * without this one learning that it won.
      */
     private boolean isInDoubt;
+
+    /** Why the last attempt was denied access; null if it was not. */
+    private @Nullable Throwable denial;
 
     /** When to attempt even if reads show a holder. Below protocol level 2, only a command expires a lease. */
     private long nextAttemptNanos;
@@ -235,7 +239,7 @@ public final class Candidacy implements AutoCloseable {
     }
 
     private void recordOutcome(@Nullable Throwable failure) {
-        if (Calls.isClusterGone(failure) && !Calls.isClusterGone(trouble)) {
+        if (Calls.isShutOut(failure) && !Calls.isShutOut(trouble)) {
             LOG.warn("Candidate '{}' cannot take part in election '{}'.", candidate, election, failure);
         }
         trouble = failure;
@@ -262,6 +266,9 @@ public final class Candidacy implements AutoCloseable {
         long begin = timer.nanoTime();
         send(() -> locks.holderAsync(election, Consistency.LINEARIZABLE), (holder, failure) -> {
             recordOutcome(failure);
+            if (failure == null) {
+                trouble = denial; // the right to read says nothing about the right to attempt
+            }
             isInDoubt |= timer.nanoTime() - begin > leaseNanos / 3;
             if (!isInDoubt && holder != null && (holder.isEmpty() || isAttemptDue())) {
                 CompletableFuture<?> unused = attempt();
@@ -283,6 +290,7 @@ public final class Candidacy implements AutoCloseable {
                 claim.onResponse(attempt != null && attempt.acquired() ? attempt.holder() : null));
         onResponse(request, (attempt, failure) -> {
             recordOutcome(failure);
+            denial = failure instanceof AccessDeniedException ? failure : null;
             if (attempt == null || !attempt.acquired()) {
                 tryAgainLater(claim);
             } else if (leaseMs > MAX_ATTEMPT_LEASE_MS) {

@@ -19,6 +19,11 @@ abstract class CompactCodec<T> implements Codec<T> {
     /** @throws IOException if the input is not valid output of {@link #write} */
     abstract T read(DataInput in) throws IOException;
 
+    /** Returns the type letter of an encoded command, or 0 if it is empty. */
+    static int typeOf(byte[] encoded) {
+        return encoded.length == 0 ? 0 : encoded[0];
+    }
+
     /** @throws IllegalArgumentException if the value cannot be encoded */
     @Override
     public byte[] encode(T value) {

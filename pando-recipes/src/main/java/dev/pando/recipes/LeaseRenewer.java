@@ -81,7 +81,7 @@ final class LeaseRenewer {
             long renewedUntilNanos = timer.nanoTime() + usableNanos(leaseNanos);
             // A cluster's successor may know nothing of this lease, and grant the lock to another caller.
             holder.renew((isHeld, failure) ->
-                    onResponse(Calls.isClusterGone(failure) ? Boolean.FALSE : isHeld, renewedUntilNanos));
+                    onResponse(Calls.isShutOut(failure) ? Boolean.FALSE : isHeld, renewedUntilNanos));
         }
     }
 

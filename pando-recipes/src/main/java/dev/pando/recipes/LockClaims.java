@@ -119,7 +119,7 @@ final class LockClaims {
         private boolean isRetried(Throwable failure, long beginNanos) {
             return !(failure instanceof ClosedException
                             || failure instanceof MachineHaltedException
-                            || Calls.isClusterGone(failure))
+                            || Calls.isShutOut(failure))
                     && timer.nanoTime() - beginNanos < retryPeriodNanos;
         }
 

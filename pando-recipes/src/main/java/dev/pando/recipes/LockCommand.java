@@ -1,5 +1,6 @@
 package dev.pando.recipes;
 
+import dev.pando.AccessRole;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -107,6 +108,15 @@ sealed interface LockCommand {
     /** Encodes a command as a type letter followed by its fields. */
     final class Format extends CompactCodec<LockCommand> {
         private Format() {}
+
+        @Override
+        public AccessRole requiredRole(byte[] encoded, AccessRole usual) {
+            return switch (typeOf(encoded)) {
+                case QuotaChange.TYPE -> AccessRole.ADMIN;
+                case 'w' -> AccessRole.WRITE; // abandoning a Turn removes the waiter from its queues
+                default -> usual;
+            };
+        }
 
         @Override
         public boolean isUrgent(LockCommand command) {

@@ -2,7 +2,6 @@ package dev.pando.recipes;
 
 import dev.pando.InterruptedOperationException;
 import dev.pando.Machine;
-import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import java.time.Duration;
 import java.util.Objects;
@@ -112,7 +111,7 @@ abstract class LockWait<T> {
     /** Submits a command of protocol level 3, and the fallback if the cluster rejects it. */
     CompletableFuture<LockCommand.Result> submitOrElse(LockCommand command, LockCommand fallback) {
         return submit(command)
-                .exceptionallyCompose(failure -> Calls.cause(failure) instanceof NotDoneException
+                .exceptionallyCompose(failure -> Calls.allowsFallback(failure)
                         ? submit(fallback)
                         : CompletableFuture.failedFuture(failure));
     }

@@ -1,5 +1,6 @@
 package dev.pando.recipes;
 
+import dev.pando.AccessRole;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -168,6 +169,15 @@ sealed interface MapCommand {
     /** Encodes a command as a type letter followed by its fields. */
     final class Format extends CompactCodec<MapCommand> {
         private Format() {}
+
+        @Override
+        public AccessRole requiredRole(byte[] encoded, AccessRole usual) {
+            return switch (typeOf(encoded)) {
+                case QuotaChange.TYPE -> AccessRole.ADMIN;
+                case 'h' -> AccessRole.READ; // a watch submits PersistHistory
+                default -> usual;
+            };
+        }
 
         @Override
         public boolean isUrgent(MapCommand command) {

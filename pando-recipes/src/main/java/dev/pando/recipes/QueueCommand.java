@@ -1,5 +1,6 @@
 package dev.pando.recipes;
 
+import dev.pando.AccessRole;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -127,6 +128,14 @@ sealed interface QueueCommand {
     /** Encodes a command as a type letter followed by its fields. */
     final class Format extends CompactCodec<QueueCommand> {
         private Format() {}
+
+        @Override
+        public AccessRole requiredRole(byte[] encoded, AccessRole usual) {
+            return switch (typeOf(encoded)) {
+                case QuotaChange.TYPE, 'm' -> AccessRole.ADMIN; // 'm' is LimitDeliveries
+                default -> usual;
+            };
+        }
 
         @Override
         public boolean isUrgent(QueueCommand command) {

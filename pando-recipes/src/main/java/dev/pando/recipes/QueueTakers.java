@@ -1,7 +1,6 @@
 package dev.pando.recipes;
 
 import dev.pando.Machine;
-import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,7 +64,7 @@ final class QueueTakers {
      */
     CompletableFuture<QueueCommand.Result> undo(QueueItem item) {
         return Calls.start(() -> machine.submitAsync(new QueueCommand.UndoTake(item.token())))
-                .exceptionallyCompose(failure -> Calls.cause(failure) instanceof NotDoneException
+                .exceptionallyCompose(failure -> Calls.allowsFallback(failure)
                         ? machine.submitAsync(new QueueCommand.GiveBack(item.token()))
                         : CompletableFuture.failedFuture(failure))
                 .whenComplete((undone, failure) -> {

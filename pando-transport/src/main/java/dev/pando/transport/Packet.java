@@ -167,7 +167,8 @@ public sealed interface Packet {
      * {@code firstSequence} is that of one {@link Append}, which gets at most one such rejection. Clients rely on this
      * to prove that a payload never entered the log.
      *
-     * @param expected the sequence number that the sender expects next, or 0 if the order is not the problem
+     * @param expected the sequence number that the sender expects next, or 0 if the order is not the problem. In a
+     *     denial, the sequence number of one denied payload, or 0 if all are denied
      */
     record AppendRefused(long session, long firstSequence, Refusal refusal, long expected) implements Packet {}
 

@@ -1,20 +1,32 @@
 package dev.pando.client.append;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.EntryTooLargeException;
+import dev.pando.NotDoneException;
+import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
+import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.command.InflightWindow;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /** A payload or command that a client is appending, with the future of its result. Thread-safe. */
 public abstract sealed class ClientAppend implements InflightWindow.Item permits ClientPayload, ClientCommand {
+    private static final String RESULT_LOST =
+            "The command took effect once, but its result is no longer cached or is too large to send to a client.";
+    private static final String OUTCOME_LOST = "The cluster no longer knows whether it accepted the payload.";
+
     private final byte[] payload;
     private final boolean isPrivate;
     private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
 
     /** How many transmissions in the current session were not rejected. Accessed only on the client's event loop. */
     private int openTransmissions;
+
+    /** Why a member has denied access; null if none has. Accessed only on the client's event loop. */
+    private @Nullable String denial;
 
     /** Written before the append is shared with another thread. */
     private boolean bypassesLimiter;
@@ -70,6 +82,31 @@ public abstract sealed class ClientAppend implements InflightWindow.Item permits
     @Override
     public final boolean markSent() {
         return state.compareAndSet(State.WAITING, State.SENT);
+    }
+
+    final void deny(String why) {
+        denial = why;
+    }
+
+    @Override
+    public final boolean isDenied() {
+        return denial != null;
+    }
+
+    /** Returns the failure of a denied append that is known not to be in the log. */
+    final AccessDeniedException denial() {
+        return new AccessDeniedException(Objects.requireNonNull(denial));
+    }
+
+    /** Returns the failure that an outcome reports if the append did not enter the log; otherwise null. */
+    final @Nullable NotDoneException notDoneIn(byte[] outcome) {
+        NotDoneException rejection = CommandOutcome.notDoneIn(outcome);
+        return rejection != null && isDenied() ? denial() : rejection;
+    }
+
+    /** Returns the failure of an append whose outcome the cluster no longer has. */
+    final OutcomeUnknownException outcomeLost() {
+        return new OutcomeUnknownException(machine() == 0 || isDenied() ? OUTCOME_LOST : RESULT_LOST);
     }
 
     final void transmitted() {

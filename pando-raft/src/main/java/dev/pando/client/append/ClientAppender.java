@@ -1,5 +1,6 @@
 package dev.pando.client.append;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.Appended;
 import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
@@ -19,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -45,10 +47,6 @@ public final class ClientAppender {
     private static final long QUEUE_FULL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long HALTED_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private static final String RESULT_LOST =
-            "The command took effect once, but its result is no longer cached or is too large to send to a client.";
-    private static final String OUTCOME_LOST = "The cluster no longer knows whether it accepted the payload.";
-
     private final EventLoop loop;
     private final FailoverConnection link;
     private final AppendCompleter completer;
@@ -56,7 +54,7 @@ public final class ClientAppender {
     private final SessionKeepAlive keepAlive;
     private final RetryPacer pacer;
     private final HaltFailover halts;
-    private final Consumer<Consumer<Packet.@Nullable StatusReply>> levelFetcher;
+    private final BiConsumer<Consumer<Packet.StatusReply>, Consumer<RaftException>> levelFetcher;
     private final CommandLimit commands = new CommandLimit();
     private final ResultChunks chunks = new ResultChunks();
 
@@ -95,7 +93,7 @@ public final class ClientAppender {
             AppendCompleter completer,
             long ttlMs,
             boolean renewsIdleSession,
-            Consumer<Consumer<Packet.@Nullable StatusReply>> levelFetcher) {
+            BiConsumer<Consumer<Packet.StatusReply>, Consumer<RaftException>> levelFetcher) {
         this.levelFetcher = levelFetcher;
         this.loop = loop;
         this.link = link;
@@ -250,6 +248,9 @@ public final class ClientAppender {
         if (refusal.code() == Refusal.Code.INVALID) {
             pacer.stop();
             failWaiting("Could not open a client session: " + refusal.detail(), NotDoneException::new);
+        } else if (refusal.code() == Refusal.Code.DENIED) {
+            pacer.stop();
+            failWaiting(refusal.detail() + " Changing data needs the role 'write'.", AccessDeniedException::new);
         } else {
             pacer.retryLater(refusal);
         }
@@ -318,14 +319,14 @@ public final class ClientAppender {
             haltReason = "";
         }
         window.remove(sequence);
-        RaftException failure = halt != null ? halt : CommandOutcome.notDoneIn(outcome);
+        RaftException failure = halt != null ? halt : append.notDoneIn(outcome);
         if (failure != null) {
             completer.fail(append, failure);
         } else if (outcome.length > 0 && append instanceof ClientCommand<?> command) {
             halts.applied(command.machine());
             completer.succeed(command, outcome);
         } else {
-            completer.fail(append, new OutcomeUnknownException(append.machine() == 0 ? OUTCOME_LOST : RESULT_LOST));
+            completer.fail(append, append.outcomeLost());
         }
     }
 
@@ -438,11 +439,18 @@ public final class ClientAppender {
         if (next instanceof ClientCommand<?> command && !known.allows(command)) {
             if (!isFetchingLevel) {
                 isFetchingLevel = true;
-                levelFetcher.accept(this::onLevel);
+                levelFetcher.accept(this::onLevel, this::onLevelFailure);
             }
             return false;
         }
         return window.size() < MAX_IN_FLIGHT && (next == null || next.machine() == 0 || commands.admits(window.size()));
+    }
+
+    private void onLevelFailure(RaftException failure) {
+        if (failure instanceof AccessDeniedException) {
+            failWaiting(String.valueOf(failure.getMessage()), AccessDeniedException::new);
+        }
+        onLevel(null);
     }
 
     /** Fails the queued commands that some member could not decode, and sends the others. */

@@ -55,6 +55,10 @@ final class RejectedSession {
 
     /** Records any rejection. One that is final stops the sending of the appends that it concerns. */
     void received(Packet.AppendRefused refused) {
+        if (refused.refusal().code() == Packet.Refusal.Code.DENIED) {
+            denied(refused);
+            return;
+        }
         // The leader may have accepted the packet's payloads before the one that it expects.
         long sequence = Math.max(refused.firstSequence(), refused.expected());
         ClientAppend append = window.get(sequence);
@@ -70,19 +74,36 @@ final class RejectedSession {
         }
     }
 
+    /** Marks the payloads for which placeholders must be sent. The member has forwarded no payload of the packet. */
+    private void denied(Packet.AppendRefused refused) {
+        long first = refused.firstSequence();
+        long end = uncount(first, first);
+        boolean isWholePacket = refused.expected() == 0;
+        long from = isWholePacket ? first : refused.expected();
+        long to = isWholePacket ? end : from + 1;
+        for (long sequence = from; sequence < to; sequence++) {
+            ClientAppend append = window.get(sequence);
+            if (append != null) {
+                append.deny(refused.refusal().detail());
+            }
+        }
+    }
+
     /**
      * Uncounts a transmission of a packet's payloads from the rejected one on. A rejection does not say which of
      * several packets with the same start it concerns, so it counts for the shortest that contains that payload. No
      * payload is then uncounted more often than it was rejected.
+     *
+     * @return the sequence number after that packet; 0 if there is none
      */
-    private void uncount(long first, long rejected) {
+    private long uncount(long first, long rejected) {
         List<Long> ends = packetEnds.get(first);
         if (ends == null) {
-            return; // the rejection concerns no payloads, or only acknowledged ones
+            return 0; // the rejection concerns no payloads, or only acknowledged ones
         }
         Long end = ends.stream().filter(e -> e > rejected).min(Long::compare).orElse(null);
         if (end == null) {
-            return;
+            return 0;
         }
         ends.remove(end);
         if (ends.isEmpty()) {
@@ -94,6 +115,7 @@ final class RejectedSession {
                 append.transmissionRejected();
             }
         }
+        return end;
     }
 
     /** Records acknowledgements. Another leader may have accepted the offender, and then the session continues. */
@@ -137,6 +159,8 @@ final class RejectedSession {
                 completer.fail(append, ClientAppend.tooLarge(append.payload().length, maxEntryBytes));
             } else if (isInDoubt) {
                 completer.fail(append, unknown());
+            } else if (append.isDenied()) {
+                completer.fail(append, append.denial());
             } else if (append == invalid && !hasOversized) {
                 completer.fail(append, new NotDoneException("The cluster rejected the request: " + offence));
             } else {

@@ -183,6 +183,12 @@ final class MemberMonitor {
     /** Records that a packet has arrived. */
     void onPacket(Packet packet) {
         quietTicks = 0;
+        if (packet instanceof Packet.Refused refused
+                && refused.requestId() == FailoverConnection.PING
+                && refused.refusal().code() == Packet.Refusal.Code.DENIED) {
+            isPingInFlight = false;
+            isStatusCurrent = true; // no status will come, and an idle client of a group must still stop ticking
+        }
         if (carriesLargeResult(packet)) {
             resultNanos = loop.nanoTime();
         }

@@ -1,5 +1,6 @@
 package dev.pando.client.request;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.Compaction;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
@@ -101,6 +102,8 @@ public final class CompactRequest implements ConnectionHandler {
         } else if (packet instanceof Packet.Refused refused) {
             if (refused.refusal().code() == Packet.Refusal.Code.INVALID) {
                 finish(new NotDoneException(refused.refusal().detail()));
+            } else if (refused.refusal().code() == Packet.Refusal.Code.DENIED) {
+                finish(new AccessDeniedException(refused.refusal().detail()));
             } else {
                 fail(refused.refusal().detail());
             }

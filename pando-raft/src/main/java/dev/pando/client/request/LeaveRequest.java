@@ -1,5 +1,6 @@
 package dev.pando.client.request;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
@@ -41,6 +42,9 @@ public final class LeaveRequest implements ConnectionHandler {
 
     /** Whether the member may have received the request. */
     private boolean wasSent;
+
+    /** Whether the member may have received an attempt before the latest one. */
+    private boolean wasSentBefore;
 
     private boolean isInDoubt;
 
@@ -110,6 +114,7 @@ public final class LeaveRequest implements ConnectionHandler {
 
     private void send(Connection opened) {
         if (opened == connection && !result.isDone()) {
+            wasSentBefore = wasSent;
             wasSent = true;
             opened.send(0, new Packet.Leave(REQUEST_ID));
         }
@@ -132,6 +137,13 @@ public final class LeaveRequest implements ConnectionHandler {
             case INVALID ->
                 finish(new NotDoneException(
                         "The member at " + member.address() + " cannot leave: " + rejection.detail()));
+            case DENIED -> {
+                if (wasSentBefore) {
+                    fail(rejection.detail());
+                } else {
+                    finish(new AccessDeniedException(rejection.detail()));
+                }
+            }
             case CLOSED -> from.close();
             default -> loop.schedule(backoff.nextDelayNanos(), () -> send(from));
         }

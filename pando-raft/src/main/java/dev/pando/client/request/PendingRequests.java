@@ -59,30 +59,30 @@ public final class PendingRequests {
     }
 
     /**
-     * Requests a status with the committed level and versions, without a timeout; reports null on failure. A status does
+     * Requests a status with the committed level and versions, without a timeout. A status does
      * not settle these while its configuration is uncommitted, so it is requested again once a leader has a quorum.
      */
-    public void committedStatus(Consumer<Packet.@Nullable StatusReply> onStatus) {
+    public void committedStatus(Consumer<Packet.StatusReply> onStatus, Consumer<RaftException> onError) {
         status(
                 Long.MAX_VALUE,
                 status -> {
                     if (status.configurationIndex() > 0 && status.configurationIndex() <= status.commitIndex()) {
                         onStatus.accept(status);
                     } else {
-                        committedStatusAfterQuorum(onStatus);
+                        committedStatusAfterQuorum(onStatus, onError);
                     }
                 },
-                failure -> onStatus.accept(null));
+                onError);
     }
 
-    private void committedStatusAfterQuorum(Consumer<Packet.@Nullable StatusReply> onStatus) {
+    private void committedStatusAfterQuorum(Consumer<Packet.StatusReply> onStatus, Consumer<RaftException> onError) {
         CompletableFuture<Long> confirmed = new CompletableFuture<>();
         readIndex(Long.MAX_VALUE, confirmed);
         CompletableFuture<?> unused = confirmed.whenComplete((index, failure) -> {
             if (failure == null) {
-                committedStatus(onStatus);
+                committedStatus(onStatus, onError);
             } else {
-                onStatus.accept(null);
+                onError.accept((RaftException) failure);
             }
         });
     }
@@ -273,6 +273,11 @@ public final class PendingRequests {
         @Override
         @Nullable RaftException rejectionError(Refusal rejection) {
             return state.onRejection(rejection, true);
+        }
+
+        @Override
+        RaftException denialError(Refusal denial) {
+            return state.onDenial(denial);
         }
 
         @Override

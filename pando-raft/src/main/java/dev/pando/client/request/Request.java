@@ -1,5 +1,6 @@
 package dev.pando.client.request;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.ClosedException;
 import dev.pando.RaftException;
 import dev.pando.client.connection.FailoverConnection;
@@ -49,6 +50,10 @@ abstract class Request {
     /** Records a rejection. Returns the exception for the caller, or null to retry. */
     abstract @Nullable RaftException rejectionError(Refusal rejection);
 
+    RaftException denialError(Refusal denial) {
+        return new AccessDeniedException(denial.detail());
+    }
+
     abstract RaftException timeoutError(long timeoutNanos);
 
     RaftException closedError(ClosedException why) {
@@ -88,7 +93,8 @@ abstract class Request {
     }
 
     void onRejection(Refusal rejection) {
-        RaftException failure = rejectionError(rejection);
+        RaftException failure =
+                rejection.code() == Refusal.Code.DENIED ? denialError(rejection) : rejectionError(rejection);
         if (failure == null && rejection.code() == Refusal.Code.CLOSED) {
             context.connection().failOver(rejection.detail());
         } else {

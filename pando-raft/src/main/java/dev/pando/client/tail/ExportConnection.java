@@ -1,5 +1,6 @@
 package dev.pando.client.tail;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.ClosedException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
@@ -230,6 +231,8 @@ public final class ExportConnection implements FailoverConnection.Owner {
         if (packet instanceof Packet.Refused refused) {
             if (refused.refusal().code() == Packet.Refusal.Code.INVALID) {
                 close(new NotDoneException(refused.refusal().detail()));
+            } else if (refused.refusal().code() == Packet.Refusal.Code.DENIED) {
+                close(new AccessDeniedException(refused.refusal().detail()));
             } else {
                 failOverLater(refused.refusal().detail());
             }

@@ -1,5 +1,6 @@
 package dev.pando.client.tail;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.ClosedException;
 import dev.pando.CompactedException;
 import dev.pando.Entry;
@@ -205,6 +206,10 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
             case INVALID ->
                 end("the member at " + memberAddress() + " rejected the request for entries from index " + nextIndex
                         + ": " + rejection.detail());
+            case DENIED -> {
+                listener.fail(() -> new AccessDeniedException(rejection.detail()));
+                finish();
+            }
             case CLOSED -> connection.failOver(rejection.detail());
             default -> loop.schedule(backoff.nextDelayNanos(), this::sendRequest);
         }

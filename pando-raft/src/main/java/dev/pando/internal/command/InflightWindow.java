@@ -52,6 +52,11 @@ public final class InflightWindow<T extends InflightWindow.Item> {
             return false;
         }
 
+        /** Whether a member has denied access. The append is then sent as one of the {@link Placeholders}. */
+        default boolean isDenied() {
+            return false;
+        }
+
         /** Identifies the thread that submitted the command. Two threads may have the same value. */
         default int caller() {
             return 0;
@@ -145,18 +150,20 @@ public final class InflightWindow<T extends InflightWindow.Item> {
         }
         int machine = append.machine();
         Packet.MachineRef target = append.target();
+        boolean isDenied = append.isDenied();
         List<byte[]> payloads = new ArrayList<>((int) Math.min(MAX_INITIAL_PAYLOADS, end - cursor + queue.size()));
         long packetBytes = 0;
         while (append != null && append.machine() == machine && Objects.equals(append.target(), target)) {
             byte[] payload = append.payload();
             packetBytes += payload.length;
-            if (!isValidPacketSize(payloads.size() + 1, packetBytes, maxPacketBytes)) {
+            if (append.isDenied() != isDenied || !isValidPacketSize(payloads.size() + 1, packetBytes, maxPacketBytes)) {
                 break;
             }
             payloads.add(payload);
             append = getOrAssign(cursor + payloads.size(), queue);
         }
-        return new Packet.Append(session, openedIndex, cursor, false, machine, payloads, target);
+        Packet.Append packet = new Packet.Append(session, openedIndex, cursor, false, machine, payloads, target);
+        return isDenied ? Placeholders.replacing(packet) : packet;
     }
 
     /** Whether a packet may hold so many payloads of this total size. A single payload may exceed the limit. */

@@ -223,6 +223,11 @@ final class AppendAdmission {
         if (!validator.canReplace(append.machine(), append.target())) {
             return invalid(problem);
         }
+        if (append.machine() == OperatorEntries.MACHINE
+                && session.owner() == null
+                && validator.haltLimit().isReached()) {
+            return invalid(HaltLimit.MESSAGE); // placeholders must not grow a log that cannot be compacted
+        }
         byte[] payload = OperatorEntries.rejection(problem, node.config().maxEntryBytes());
         return appendAll(session, OperatorEntries.MACHINE, List.of(payload));
     }

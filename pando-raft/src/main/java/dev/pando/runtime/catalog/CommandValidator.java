@@ -109,7 +109,7 @@ public final class CommandValidator {
                             "This cluster's log belongs to its state machines. Submit a command instead of appending.");
         }
         if (machine == OperatorEntries.MACHINE) {
-            return sender == null ? invalid("Only a member can skip a command; clients cannot.") : null;
+            return sender == null ? invalid(describeOperatorEntry(target)) : null;
         }
         CatalogEntry listed = listed(machine);
         CatalogEntry entry = listed != null ? listed : registered(machine);
@@ -136,6 +136,27 @@ public final class CommandValidator {
         }
         boolean isUnlisted = listed == null && hasCatalog();
         return !isUnlisted && usage.isUsed(machine) ? null : checkFirstUse(entry, isUnlisted);
+    }
+
+    /** A client's entry for the built-in state machine is a placeholder if it states another target. */
+    private String describeOperatorEntry(Packet.@Nullable MachineRef target) {
+        if (target == null || target.name().equals(OperatorEntries.NAME)) {
+            return "Only a member can skip a command; clients cannot.";
+        }
+        boolean isKnown =
+                target.equals(Packet.MachineRef.RAW) || target.name().equals(listedName(MachineIds.of(target.name())));
+        return isKnown ? "The member that received the command did not authorize it." : describeUnknown(0, target);
+    }
+
+    /** Returns the name that the catalog has for an id, or null if it has none. */
+    public @Nullable String listedName(int machine) {
+        CatalogEntry entry = listed(machine);
+        return entry == null ? null : entry.name();
+    }
+
+    public boolean isRetired(int machine) {
+        CatalogEntry entry = listed(machine);
+        return entry != null && entry.isRetired();
     }
 
     private boolean isAnyOtherVoterFit(CatalogEntry entry) {

@@ -106,6 +106,12 @@ public final class TailServer {
         }
     }
 
+    public List<Packet.Tail> openTails(Connection connection) {
+        return tails.getOrDefault(connection, Map.of()).values().stream()
+                .map(tailing -> tailing.tail)
+                .toList();
+    }
+
     public void connectionClosed(Connection connection) {
         Map<Long, Tailing> own = tails.remove(connection);
         if (own != null) {

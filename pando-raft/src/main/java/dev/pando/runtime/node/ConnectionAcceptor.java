@@ -1,6 +1,7 @@
 package dev.pando.runtime.node;
 
 import dev.pando.Roster;
+import dev.pando.access.Caller;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
@@ -14,10 +15,10 @@ import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Principal;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -189,16 +190,28 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
             inbound.close();
             return new IgnoringHandler();
         }
-        Connection connection = atLevel(inbound, Math.min(hello.maxLevel(), highestLevel));
+        int level = Math.min(hello.maxLevel(), highestLevel);
+        Connection connection = atLevel(inbound, level);
+        PacketRouter router = target.components().packetRouter;
         RemotePrincipal caller = RemotePrincipal.of(hello);
         if (caller.equals(RemotePrincipal.CLIENT)) {
             ClientShare share = ClientShare.of(inbound);
             share.add(Resource.CHANNELS, 1); // until the packet router has handled its closing
             ClientConnection client = new ClientConnection(
                     connection, (wrapped, id) -> target.components().appends.detach(id, wrapped));
-            return handler(target, caller, client, share, client::fromClient);
+            Principal principal = inbound.principal().orElse(Principal.ANONYMOUS);
+            ClientCaller remote = new ClientCaller(client, new Caller(principal, inbound.remoteAddress()), level);
+            target.loop().execute(() -> router.clientOpened(remote, share));
+            Receiver checked = (group, packet) -> router.receivedFromClient(remote, group, client.fromClient(packet));
+            return handler(target, caller, client, share, checked);
         }
-        return handler(target, caller, connection, ClientShare.UNLIMITED, packet -> packet);
+        target.loop().execute(() -> router.opened(caller, connection));
+        Receiver trusted = (group, packet) -> router.received(connection, caller, group, packet);
+        return handler(target, caller, connection, ClientShare.UNLIMITED, trusted);
+    }
+
+    private interface Receiver {
+        void received(long group, Packet packet);
     }
 
     private static Connection atLevel(Connection inbound, int level) {
@@ -212,15 +225,13 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
      * Creates the handler that passes a connection's packets to the node's event loop.
      *
      * @param wrapped the connection, or the wrapper that the node uses for it
-     * @param translate translates each received packet before the node handles it
      */
     private static ConnectionHandler handler(
             RaftNode target,
             RemotePrincipal caller,
             Connection wrapped,
             ClientShare share,
-            UnaryOperator<Packet> translate) {
-        target.loop().execute(() -> target.components().packetRouter.opened(caller, wrapped, share));
+            Receiver receiver) {
         return LoopHandlers.on(target.loop(), new ConnectionHandler() {
             @Override
             public void opened(Connection opened, Verdict.Welcome welcome) {
@@ -229,7 +240,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
 
             @Override
             public void received(Connection from, long group, Packet packet) {
-                target.components().packetRouter.received(wrapped, caller, group, translate.apply(packet));
+                receiver.received(group, packet);
             }
 
             @Override

@@ -1,10 +1,13 @@
 package dev.pando.runtime.node;
 
+import dev.pando.access.AccessControl;
+import dev.pando.access.Permission;
 import dev.pando.core.Event;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import dev.pando.internal.Failures;
+import dev.pando.internal.call.CallTracker;
 import dev.pando.mux.ClientShare;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
@@ -17,6 +20,7 @@ import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -30,7 +34,11 @@ final class PacketRouter {
     private final QueryHandler queries;
     private final RepairRequestHandler repairRequests;
 
-    private final Map<Connection, ClientShare> clients = new LinkedHashMap<>();
+    private final ClientGate gate;
+    private final OpenClientRequests openRequests;
+    private final Map<Connection, Client> clients = new LinkedHashMap<>();
+
+    private record Client(ClientCaller caller, ClientShare share) {}
 
     PacketRouter(NodeContext node, NodeResources resources, NodeComponents components) {
         this.node = node;
@@ -38,23 +46,41 @@ final class PacketRouter {
         this.tails = new TailServer(node, components.requests, components.dispatcher);
         this.queries = new QueryHandler(node, components.registry, components.machines, components.requests);
         this.repairRequests = new RepairRequestHandler(node, resources, components.repairCoordinator);
+        AccessControl access = resources.access();
+        // Without a policy, roles serve only the audit log, and must not wake the monitor of stuck calls.
+        CallTracker calls = access.isEnabled() ? resources.loops().codecCalls : new CallTracker();
+        RequestRoles roles = new RequestRoles(components.registry, components.validator, calls, node.log());
+        String group = Objects.requireNonNullElse(resources.environment().groupName(), Permission.NO_GROUP);
+        this.gate = new ClientGate(node, access, group, roles);
+        this.openRequests = new OpenClientRequests(node, access, gate, queries, tails, components.exports);
     }
 
-    void opened(RemotePrincipal caller, Connection connection, ClientShare share) {
+    void opened(RemotePrincipal caller, Connection connection) {
         MemberId member = caller.member();
         if (member != null) {
             components.peers.inboundOpened(member, caller.process(), caller.level(), connection);
             if (caller.level() < FeatureLevel.MACHINE_REGISTRATIONS) {
                 components.registrations.update(member, null);
             }
-        } else if (caller.equals(RemotePrincipal.CLIENT)) {
-            clients.put(connection, share);
         }
+    }
+
+    void clientOpened(ClientCaller caller, ClientShare share) {
+        clients.put(caller.connection(), new Client(caller, share));
     }
 
     /** Pushes the new membership to all clients, because every member that a client knows may eventually leave. */
     void rosterChanged(Packet.StatusReply status) {
-        clients.keySet().forEach(client -> node.respond(client, status));
+        clients.forEach((connection, client) -> {
+            if (gate.maySeeStatus(client.caller())) {
+                node.respond(connection, gate.redact(client.caller(), status));
+            }
+        });
+    }
+
+    /** Called when the node stops. */
+    void close() {
+        openRequests.close();
     }
 
     void closed(RemotePrincipal caller, Connection connection) {
@@ -63,13 +89,30 @@ final class PacketRouter {
             components.peers.inboundClosed(member, connection);
         }
         clients.remove(connection);
+        openRequests.forget(connection);
         components.appends.connectionClosed(connection);
         tails.connectionClosed(connection);
         components.exports.connectionClosed(connection);
         queries.connectionClosed(connection);
     }
 
-    /** Handles a packet from an inbound connection. */
+    /** Handles a packet from a remote client, if the client has the role for it. */
+    void receivedFromClient(ClientCaller client, long group, Packet packet) {
+        if (node.isStopped() || group != node.group() || !clients.containsKey(client.connection())) {
+            return;
+        }
+        if (!RemotePrincipal.CLIENT.maySend(packet)) {
+            disconnect(client.connection(), packet);
+            return;
+        }
+        openRequests.track(client, packet);
+        Packet admitted = gate.admit(client, packet);
+        if (admitted != null) {
+            received(client.connection(), RemotePrincipal.CLIENT, group, admitted);
+        }
+    }
+
+    /** Handles a packet that needs no check of roles: it is from a member or this process, or has passed the gate. */
     void received(Connection connection, RemotePrincipal caller, long group, Packet packet) {
         if (node.isStopped() || group != node.group()) {
             return;
@@ -78,12 +121,7 @@ final class PacketRouter {
         if (!caller.supports(components.level.committed())) {
             connection.close(); // connected before the level was raised; its next handshake is told why
         } else if (!caller.maySend(packet)) {
-            node.log()
-                    .info(
-                            "Closing the connection from {}: it is not authorized to send a packet of type {}.",
-                            connection.remoteAddress(),
-                            packet.getClass().getSimpleName());
-            connection.close();
+            disconnect(connection, packet);
         } else if (rejectsSnapshotRequest(packet, response -> node.respond(connection, response))) {
             return;
         } else if (member != null) {
@@ -91,6 +129,15 @@ final class PacketRouter {
         } else {
             fromOthers(connection, caller, packet);
         }
+    }
+
+    private void disconnect(Connection connection, Packet forbidden) {
+        node.log()
+                .info(
+                        "Closing the connection from {}: it is not authorized to send a packet of type {}.",
+                        connection.remoteAddress(),
+                        forbidden.getClass().getSimpleName());
+        connection.close();
     }
 
     /** Handles a packet from an outbound connection to a member: a response to something that this member sent. */
@@ -204,7 +251,8 @@ final class PacketRouter {
     }
 
     private ClientShare shareOf(Connection connection) {
-        return clients.getOrDefault(connection, ClientShare.UNLIMITED);
+        Client client = clients.get(connection);
+        return client == null ? ClientShare.UNLIMITED : client.share();
     }
 
     /** Lets a member's packet wake a quiescent replica. Returns whether the packet needs no further handling. */
@@ -235,7 +283,10 @@ final class PacketRouter {
     }
 
     private void request(Connection connection, Packet packet) {
-        components.requests.handle(packet, response -> node.respond(connection, response));
+        Client client = clients.get(connection);
+        components.requests.handle(
+                packet,
+                response -> node.respond(connection, client == null ? response : gate.redact(client.caller(), response)));
     }
 
     private void leave(Connection connection, Packet.Leave request) {

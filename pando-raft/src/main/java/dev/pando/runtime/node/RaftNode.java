@@ -408,6 +408,7 @@ public final class RaftNode implements NodeContext {
         components.snapshots.close();
         components.catchUps.close();
         components.exports.close();
+        components.packetRouter.close();
         components.repairCoordinator.close();
         components.haltedCompaction.close();
         if (components.pressure != null) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The identity of the remote end of an inbound connection, and the only place that decides which packets it may send.
  * The identity comes from the handshake. With TLS, a peer that claims any role other than client but has no member
- * certificate is rejected during the handshake. Immutable.
+ * certificate is rejected during the handshake. {@link ClientGate} then checks a client's roles. Immutable.
  *
  * @param member the member id; null unless the peer is a member
  * @param process the random id of the peer's process; 0 for a client
@@ -46,32 +46,17 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
     /** Whether the peer is authorized to send this packet. The packet's handler validates the content. */
     boolean maySend(Packet packet) {
         return switch (role) {
-            case CLIENT -> isForClients(packet) || (isForTheLeader(packet) && !addsServers(packet));
+            case CLIENT -> ClientRules.of(packet.getClass()) != null && !actsForMember(packet) && !addsServers(packet);
             case APPLICANT -> isForApplicants(packet);
             case MEMBER -> isForMembers(packet) || isForTheLeader(packet);
         };
     }
 
-    /**
-     * Client requests for the log, state machines and members. A client acts only in its own sessions, never on behalf
-     * of a member.
-     */
-    private static boolean isForClients(Packet packet) {
-        return (packet instanceof Packet.Append append && !append.forwarded())
-                || (packet instanceof Packet.OpenSession open && !open.forwarded() && open.owner() == null)
-                || (packet instanceof Packet.CloseSession close && !close.forwarded())
-                || packet instanceof Packet.Tail
-                || packet instanceof Packet.TailCredit
-                || packet instanceof Packet.TailCancel
-                || packet instanceof Packet.ExportOpen
-                || packet instanceof Packet.ExportRead
-                || packet instanceof Packet.ExportEntries
-                || packet instanceof Packet.Compact
-                || packet instanceof Packet.Query
-                || packet instanceof Packet.Skip
-                || packet instanceof Packet.ForceSkip
-                || packet instanceof Packet.PostponeDeadline
-                || packet instanceof Packet.Leave;
+    /** A client acts only in its own sessions, never on behalf of a member. */
+    private static boolean actsForMember(Packet packet) {
+        return (packet instanceof Packet.Append append && append.forwarded())
+                || (packet instanceof Packet.OpenSession open && (open.forwarded() || open.owner() != null))
+                || (packet instanceof Packet.CloseSession close && close.forwarded());
     }
 
     /**

@@ -78,6 +78,19 @@ public final class QueryHandler {
         }
     }
 
+    public List<Packet.Query> waitingQueries(Connection connection) {
+        QueryResponder responder = responders.get(connection);
+        return responder == null ? List.of() : responder.waitingQueries();
+    }
+
+    /** Ends a waiting query, and cleans up as if its client had disconnected. */
+    public void abandon(Connection connection, Packet.Query query) {
+        withdraw(connection, query.requestId());
+        if (machines != null) {
+            machines.reader().abandon(List.of(toMachineQuery(query, OptionalLong.empty())));
+        }
+    }
+
     public void connectionClosed(Connection connection) {
         QueryResponder responder = responders.remove(connection);
         if (responder != null) {

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +80,7 @@ public final class ExportServer {
             return true;
         }
         export.isBusy = true;
+        export.latestRequest = packet;
         if (packet instanceof Packet.ExportOpen open) {
             export.open(open);
         } else if (packet instanceof Packet.ExportRead read) {
@@ -117,6 +119,12 @@ public final class ExportServer {
         }
     }
 
+    /** Returns the latest request of the connection's export; empty if it has no export. */
+    public Optional<Packet> latestRequest(Connection connection) {
+        Export export = exports.get(connection);
+        return Optional.ofNullable(export == null ? null : export.latestRequest);
+    }
+
     public void connectionClosed(Connection connection) {
         Export export = exports.remove(connection);
         if (export != null) {
@@ -136,6 +144,7 @@ public final class ExportServer {
         private final Connection connection;
         private final ClientShare share;
         private boolean isBusy;
+        private @Nullable Packet latestRequest;
 
         /** The last index that this client does not need from the log; -1 unless it is making a backup. */
         private long heldAfter = -1;

@@ -1,0 +1,51 @@
+package dev.pando.runtime.node;
+
+import dev.pando.Authorizer;
+import dev.pando.MemberEvent;
+import dev.pando.transport.Packet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Removes the texts from a status that may quote a state machine's data: those of halts, failures and divergences. */
+final class StatusRedaction {
+    private static final String HIDDEN = "The details need the role 'read'. They are also in the member's log.";
+    private static final Set<String> QUOTING_EVENTS =
+            Set.of(MemberEvent.Kind.FAILURE.name(), MemberEvent.Kind.DIVERGED.name());
+
+    private StatusRedaction() {}
+
+    /** @param mayRead tests a state machine's name, or {@link Authorizer#ALL} */
+    static Packet.StatusReply apply(Packet.StatusReply status, Predicate<String> mayRead) {
+        Packet.MachinesStatus machines = status.machines();
+        if (machines == null || mayRead.test(Authorizer.ALL)) {
+            return status;
+        }
+        List<Packet.MachineStatus> details = machines.details().stream()
+                .map(machine -> redact(machine, mayRead))
+                .toList();
+        boolean isTroubleVisible = machines.trouble().isEmpty()
+                || details.stream().anyMatch(machine -> machine.trouble().equals(machines.trouble()));
+        String trouble = isTroubleVisible ? machines.trouble() : HIDDEN;
+        List<Packet.MemberEvent> events =
+                status.vitals().events().stream().map(StatusRedaction::redact).toList();
+        return status.withEvents(events)
+                .withMachines(
+                        new Packet.MachinesStatus(machines.appliedIndex(), machines.haltedIndex(), trouble, details));
+    }
+
+    private static Packet.MachineStatus redact(Packet.MachineStatus status, Predicate<String> mayRead) {
+        if (status.trouble().isEmpty() || mayRead.test(status.machine().name())) {
+            return status;
+        }
+        return new Packet.MachineStatus(
+                status.machine(), status.state(), status.haltedIndex(), HIDDEN, status.activeVersion(), status.awaited());
+    }
+
+    private static Packet.MemberEvent redact(Packet.MemberEvent event) {
+        if (!QUOTING_EVENTS.contains(event.kind())) {
+            return event;
+        }
+        return new Packet.MemberEvent(event.number(), event.atMs(), event.kind(), event.term(), event.about(), HIDDEN);
+    }
+}
