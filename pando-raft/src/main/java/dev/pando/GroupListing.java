@@ -13,14 +13,21 @@ import java.util.Optional;
  * @param hosts sorted by address
  * @param fleet empty if the hosts are standalone
  * @param troubles what is wrong and how to fix it, in the order in which to do so; since 0.4
+ * @param isFiltered whether an access policy may have hidden groups, with their troubles, operations and share of the
+ *     hosts' loads; since 0.4
  * @apiNote Application API.
  * @since 0.2
  */
-public record GroupListing(List<Group> groups, List<HostLoad> hosts, Optional<Fleet> fleet, List<Trouble> troubles) {
+public record GroupListing(List<Group> groups, List<HostLoad> hosts, Optional<Fleet> fleet, List<Trouble> troubles, boolean isFiltered) {
     public GroupListing {
         groups = List.copyOf(groups);
         hosts = List.copyOf(hosts);
         troubles = List.copyOf(troubles);
+    }
+
+    /** Creates a listing that is not filtered. */
+    public GroupListing(List<Group> groups, List<HostLoad> hosts, Optional<Fleet> fleet, List<Trouble> troubles) {
+        this(groups, hosts, fleet, troubles, false);
     }
 
     /** Creates a listing without troubles. */
@@ -31,6 +38,19 @@ public record GroupListing(List<Group> groups, List<HostLoad> hosts, Optional<Fl
     /** Creates a listing of standalone hosts. */
     public GroupListing(List<Group> groups, List<HostLoad> hosts) {
         this(groups, hosts, Optional.empty());
+    }
+
+    /**
+     * Checks that the listing can support a decision that affects all groups, such as stopping a host.
+     *
+     * @throws AccessDeniedException if it is filtered
+     * @since 0.4
+     */
+    public void requireComplete() {
+        if (isFiltered) {
+            throw new AccessDeniedException("Access denied: this needs a listing of all groups, and so the role"
+                    + " 'monitor' on */* on every host. An administrator can grant it in the access policy.");
+        }
     }
 
     /**

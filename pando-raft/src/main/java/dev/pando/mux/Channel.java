@@ -18,4 +18,7 @@ public interface Channel extends Connection {
      * @param task must not block
      */
     void onHostSilent(long nanos, Runnable task);
+
+    /** Returns whether the other end of the link is a host, which the transport authenticates like a member. */
+    boolean isPeerHost();
 }

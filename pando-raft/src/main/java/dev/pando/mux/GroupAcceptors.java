@@ -14,6 +14,7 @@ final class GroupAcceptors {
 
     private final Map<String, Registration> byName = new ConcurrentHashMap<>();
     private final Function<String, Verdict.Refusal> notListening;
+    private volatile ClientGate gate = (group, client, address) -> null;
 
     GroupAcceptors(Function<String, Verdict.Refusal> notListening) {
         this.notListening = notListening;
@@ -34,5 +35,13 @@ final class GroupAcceptors {
 
     Verdict.Refusal notListening(String group) {
         return notListening.apply(group);
+    }
+
+    ClientGate gate() {
+        return gate;
+    }
+
+    void setGate(ClientGate gate) {
+        this.gate = gate;
     }
 }

@@ -320,6 +320,12 @@ final class LinkChannel implements Channel {
     }
 
     @Override
+    public boolean isPeerHost() {
+        Binding bound = binding;
+        return bound != null && bound.link.peer() != null;
+    }
+
+    @Override
     public String remoteAddress() {
         return remoteAddress;
     }

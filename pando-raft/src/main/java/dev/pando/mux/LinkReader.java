@@ -6,6 +6,7 @@ import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
 import dev.pando.transport.MuxMessage;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Principal;
 import dev.pando.transport.Verdict;
 import dev.pando.transport.spi.WireFormat;
 import java.net.ProtocolException;
@@ -205,6 +206,13 @@ final class LinkReader implements ConnectionHandler {
         if (link.peer() == null && hello.isOfMember()) { // the transport has authenticated only a client
             return new Verdict.Refusal(
                     Verdict.Code.CERTIFICATE, "A client's connection cannot carry a member's channel.");
+        }
+        if (link.peer() == null && !group.equals(Multiplexer.ADMIN)) {
+            Principal client = link.principal().orElse(Principal.ANONYMOUS);
+            Verdict.Refusal denial = context.acceptors().gate().check(group, client, link.remoteAddress());
+            if (denial != null) {
+                return denial;
+            }
         }
         if (link.isFull()) {
             return new Verdict.Refusal(

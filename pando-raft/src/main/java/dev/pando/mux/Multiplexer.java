@@ -77,6 +77,11 @@ public final class Multiplexer implements AutoCloseable {
         return bound.port();
     }
 
+    /** Restricts the channels that clients may open. Call it before {@link #advertise}. */
+    public void setGate(ClientGate gate) {
+        context.acceptors().setGate(gate);
+    }
+
     /** Sets the address that the host announces to its peers. */
     public void advertise(String address) {
         context.handshake().advertise(address);

@@ -29,6 +29,7 @@ final class StopBlockers {
      *     what was committed then
      */
     static Found find(String host, GroupListing earlier, GroupListing now) {
+        now.requireComplete();
         boolean hasFullDisk = false;
         Map<Optional<ClusterId>, Long> committed = new HashMap<>();
         earlier.groups().forEach(group -> committed.put(group.cluster(), group.commitIndex()));

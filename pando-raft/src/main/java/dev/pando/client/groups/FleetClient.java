@@ -2,6 +2,7 @@ package dev.pando.client.groups;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
@@ -18,6 +19,7 @@ import dev.pando.fleet.protocol.Request;
 import dev.pando.fleet.survey.Census;
 import dev.pando.fleet.survey.Survey;
 import dev.pando.fleet.survey.Surveyor;
+import dev.pando.internal.Failures;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.loop.Async;
 import dev.pando.internal.loop.EventLoop;
@@ -95,6 +97,8 @@ public final class FleetClient {
                                         follows)
                                 .thenApply(second -> {
                                     if (second.found().isEmpty()) {
+                                        first.requireNoDenial();
+                                        second.requireNoDenial();
                                         throw new NoLeaderException(String.join(
                                                         " ", first.failures().values()) + " Retry when a host is up.");
                                     }
@@ -126,7 +130,10 @@ public final class FleetClient {
                                     .thenCompose(directory -> Surveyor.survey(census, directory, names)))
                             .orElseGet(() -> Surveyor.survey(census, null, names));
                 }),
-                failure -> attempts.getAndIncrement() == 1)); // once, if the host with the directory has failed
+                failure -> {
+                    int attempt = attempts.getAndIncrement(); // retries once, if the host with the directory has failed
+                    return attempt == 1 && !(failure instanceof AccessDeniedException);
+                }));
     }
 
     /** Brings the given hosts, and any more, into one fleet. See {@link Formation#advance}. */
@@ -211,6 +218,7 @@ public final class FleetClient {
     /** Implements {@link dev.pando.Groups#rebuildFleet}. */
     public CompletableFuture<List<HostInfo>> rebuild() {
         return hosts.run(() -> find(List.of(), true).thenCompose(census -> {
+            census.requireNoDenial();
             ClusterId lost = Formation.anchor(census)
                     .filter(HostInfo::hasFleet)
                     .orElseThrow(() -> new NotDoneException("The hosts have no fleet to rebuild."))
@@ -256,6 +264,11 @@ public final class FleetClient {
                             fleetHosts = order;
                         }
                         return response;
+                    }
+                    boolean mayBeAccepted = request instanceof Request.Commit
+                            && failures.stream().anyMatch(OutcomeUnknownException.class::isInstance);
+                    if (mayBeAccepted && Failures.unchecked(failure) instanceof AccessDeniedException denial) {
+                        throw Hosts.deniedRetry(denial);
                     }
                     throw Collections.max(
                             failures,

@@ -2,6 +2,7 @@ package dev.pando.client.groups;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
@@ -18,6 +19,7 @@ import dev.pando.fleet.survey.Census;
 import dev.pando.fleet.survey.GroupView;
 import dev.pando.fleet.survey.Survey;
 import dev.pando.fleet.survey.Surveyor;
+import dev.pando.internal.Failures;
 import dev.pando.internal.loop.Async;
 import dev.pando.transport.HostPacket;
 import java.util.Comparator;
@@ -50,6 +52,9 @@ public final class FleetRepairs {
     public CompletableFuture<Boolean> removeHost(String address) {
         return client.hosts.run(() -> client.enrol(List.of(), true)
                 .thenCompose(members -> describe(address).handle((host, failure) -> {
+                    if (failure != null && Failures.unchecked(failure) instanceof AccessDeniedException denial) {
+                        throw denial; // the host runs
+                    }
                     if (failure == null
                             && host.address().equals(address)
                             && host.details().fence().isEmpty()
@@ -217,11 +222,15 @@ public final class FleetRepairs {
         long startNanos = client.async.loop().nanoTime();
         return client.async.retry(
                 () -> condition.get().handle((isMet, failure) -> {
+                    if (failure != null && Failures.unchecked(failure) instanceof AccessDeniedException denial) {
+                        throw new OutcomeUnknownException(pending + " " + denial.getMessage(), denial);
+                    }
                     if (failure != null || !isMet) {
                         throw new OutcomeUnknownException(pending + " List the groups to see why.");
                     }
                     return true;
                 }),
-                failure -> client.elapsed(startNanos) < client.timeoutNanos);
+                failure -> !(failure.getCause() instanceof AccessDeniedException)
+                        && client.elapsed(startNanos) < client.timeoutNanos);
     }
 }

@@ -10,6 +10,7 @@ import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.GroupRecord;
 import dev.pando.fleet.metadata.Lineage;
 import dev.pando.fleet.metadata.MetadataGroup;
+import dev.pando.fleet.protocol.CallerScope;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.fleet.survey.Census;
@@ -59,7 +60,7 @@ record Formation(Census census) {
         return Async.forAll(
                         waiting,
                         host -> !host.hasFleet() || members.contains(host) || anchor.succeeds(host.fleet())
-                                ? census.call(host, new Request.Enrol(anchor))
+                                ? enrol(host, anchor)
                                 : merge(host, anchor))
                 .thenCompose(done -> pending(
                         anchor.hasQuorum()
@@ -89,7 +90,17 @@ record Formation(Census census) {
                                 host -> !host.isEnrolled() || !host.condition().equals("ok")));
     }
 
+    /** A caller that may not enrol hosts waits for one that is entering the fleet by itself. */
+    private CompletableFuture<Boolean> enrol(HostInfo host, HostInfo anchor) {
+        boolean isEntering = host.hasFleet() || !host.problem().isEmpty();
+        if (isEntering && host.details().scope() != CallerScope.ADMINISTERS_FLEET) {
+            return completedFuture(false);
+        }
+        return census.call(host, new Request.Enrol(anchor));
+    }
+
     private CompletableFuture<Boolean> bootstrap(boolean excusesDead) {
+        census.requireNoDenial();
         for (HostInfo host : census.found()) {
             if (!host.problem().isEmpty()) {
                 return pending(host.address() + ": " + host.problem());

@@ -1,5 +1,6 @@
 package dev.pando.client.groups;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.ClosedException;
 import dev.pando.Fleet;
 import dev.pando.InterruptedOperationException;
@@ -106,7 +107,11 @@ final class OperationCall {
             Interrupts.check("the operation ended");
             return await(client.follow(new Request.Follow(reference, Optional.ofNullable(seen), steps.size())));
         } catch (RaftException e) {
-            throw reference >= 0 && seen == null ? e : new OutcomeUnknownException(continues(Failures.messageOf(e)), e);
+            boolean isObserver = reference >= 0;
+            if (isObserver && (seen == null || e instanceof AccessDeniedException)) {
+                throw e;
+            }
+            throw new OutcomeUnknownException(continues(Failures.messageOf(e)), e);
         }
     }
 

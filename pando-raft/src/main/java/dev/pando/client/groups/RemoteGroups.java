@@ -183,6 +183,7 @@ public final class RemoteGroups implements Groups {
                 named.stream().map(host -> resolve(survey, host)).distinct().toList(),
                 options.parallelism());
         if (options.isDryRun()) {
+            survey.listing(List.of()).requireComplete();
             return new RebalancePlan(goal, survey, Map.of()).dryRun();
         }
         await(client().enrol(

@@ -1,5 +1,6 @@
 package dev.pando.client.hosts;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.GroupExistsException;
 import dev.pando.RaftException;
 import dev.pando.UnknownGroupException;
@@ -58,6 +59,10 @@ final class GroupLookup {
     private final Map<String, String> errors = new LinkedHashMap<>();
 
     private EventLoop.Timer timer = () -> {};
+    
+    /** The first denial by a given host or a member's host. Any other address may now belong to an unrelated host. */
+    private @Nullable AccessDeniedException denial;
+
     private boolean isAskingAll;
     private boolean isOverdue;
     private boolean isDone;
@@ -111,6 +116,11 @@ final class GroupLookup {
     private void onResponse(String address, Located located, @Nullable Throwable failure) {
         pending.remove(address);
         hosts.setUnresponsive(address, failure != null);
+        if (failure instanceof AccessDeniedException denied
+                && denial == null
+                && (hosts.given().contains(address) || members.contains(address))) {
+            denial = denied;
+        }
         if (failure != null) {
             errors.put(address, " " + Failures.messageOf(failure));
         } else {
@@ -137,7 +147,7 @@ final class GroupLookup {
         if (isAskingAll) {
             ask(hosts.all());
         }
-        if (pending.isEmpty() || (isOverdue && isRecordedAsAbsent())) {
+        if (pending.isEmpty() || (isOverdue && (denial != null || isRecordedAsAbsent()))) {
             finish(found);
         }
     }
@@ -280,6 +290,9 @@ final class GroupLookup {
     }
 
     private Placement notFound() {
+        if (denial != null) {
+            return failed(denial);
+        }
         List<String> stopped = hostsWith(located -> located.hasReplica() && located.cluster() == null);
         Map<ClusterId, List<String>> successors = successors();
         if (!stopped.isEmpty()

@@ -1,9 +1,11 @@
 package dev.pando.client.hosts;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.NoLeaderException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.NoResponseException;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Connection;
@@ -29,6 +31,7 @@ final class HostCall<T> implements ConnectionHandler {
     private static final long BACK_OFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Transport transport;
+    private final Hello hello;
     private final EventLoop loop;
     private final AtomicInteger electionTimeoutMs;
     private final String address;
@@ -62,12 +65,14 @@ final class HostCall<T> implements ConnectionHandler {
     /** @param electionTimeoutMs the value that a host stated last, or 0; shared with other calls */
     HostCall(
             Transport transport,
+            Hello hello,
             EventLoop loop,
             AtomicInteger electionTimeoutMs,
             String address,
             Exchange<T> exchange,
             CompletableFuture<T> result) {
         this.transport = transport;
+        this.hello = hello;
         this.loop = loop;
         this.electionTimeoutMs = electionTimeoutMs;
         this.address = address;
@@ -79,7 +84,7 @@ final class HostCall<T> implements ConnectionHandler {
         if (!result.isDone()) {
             attempts++;
             restartTimeout();
-            channel = transport.connect(address, Hello.client(ClusterId.UNKNOWN), this);
+            channel = transport.connect(address, hello, this);
         }
     }
 
@@ -137,6 +142,8 @@ final class HostCall<T> implements ConnectionHandler {
             result.complete(exchange.convert.apply(packet));
         } catch (ClassCastException e) {
             fail("it sent an unexpected " + packet.getClass().getSimpleName());
+        } catch (AccessDeniedException denial) {
+            result.completeExceptionally(isOperation() && attempts > 1 ? Hosts.deniedRetry(denial) : denial);
         } catch (RuntimeException reported) {
             result.completeExceptionally(reported);
         }

@@ -14,6 +14,7 @@ import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.loop.ApplicationLoop;
 import dev.pando.internal.loop.Async;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.transport.Hello;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.Transport;
 import java.util.List;
@@ -28,7 +29,11 @@ import org.jspecify.annotations.Nullable;
  * with an unwrapped exception: {@link dev.pando.NoLeaderException} if the host does not respond.
  */
 public final class HostRequests implements HostAccess {
+    /** The cluster id in the handshake of an admin channel that a host opens on a client's link. */
+    public static final ClusterId FROM_HOST = new ClusterId(0, 2);
+
     private final Transport transport;
+    private final Hello hello;
     private final EventLoop loop;
     private final BlockingGuard guard;
     private final AtomicInteger electionTimeoutMs = new AtomicInteger();
@@ -70,6 +75,12 @@ public final class HostRequests implements HostAccess {
     }
 
     public HostRequests(Transport adminTransport, EventLoop loop) {
+        this(adminTransport, loop, ClusterId.UNKNOWN);
+    }
+
+    /** @param mark {@link #FROM_HOST} or {@link ClusterId#UNKNOWN} */
+    public HostRequests(Transport adminTransport, EventLoop loop, ClusterId mark) {
+        this.hello = Hello.client(mark);
         this.transport = adminTransport;
         this.loop = loop;
         this.guard = BlockingGuard.NONE
@@ -174,7 +185,7 @@ public final class HostRequests implements HostAccess {
 
     private <T> CompletableFuture<T> send(String address, HostCall.Exchange<T> exchange) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        loop.execute(new HostCall<>(transport, loop, electionTimeoutMs, address, exchange, result)::connect);
+        loop.execute(new HostCall<>(transport, hello, loop, electionTimeoutMs, address, exchange, result)::connect);
         return result;
     }
 }

@@ -25,10 +25,11 @@ public record HostDetails(
         boolean isUnknown,
         boolean isEstablished,
         int trashEntries,
-        AccessStatus access) {
+        AccessStatus access,
+        CallerScope scope) {
     /** What is assumed of an older host. */
     public static final HostDetails NONE =
-            new HostDetails(false, 0, false, Origin.NONE, Optional.empty(), "", false, false, 0, AccessStatus.OFF);
+            new HostDetails(false, 0, false, Origin.NONE, Optional.empty(), "", false, false, 0, AccessStatus.OFF, CallerScope.ADMINISTERS_FLEET);
 
     public boolean hasMoved() {
         return !formerAddress.isEmpty();
@@ -37,5 +38,10 @@ public record HostDetails(
     /** Returns whether the host is known to run on a copy of another host's directory. */
     public boolean isCopy() {
         return fence.filter(known -> known.kind() == HostFence.Kind.COPY).isPresent();
+    }
+
+    /** Returns whether the host's listings may leave out groups for this caller. */
+    public boolean isFiltered() {
+        return scope == CallerScope.SEES_SOME_GROUPS;
     }
 }

@@ -1,5 +1,6 @@
 package dev.pando.fleet.protocol;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.ClosedException;
 import dev.pando.NoLeaderException;
 import dev.pando.OutcomeUnknownException;
@@ -38,5 +39,11 @@ public interface Hosts {
                 || failure instanceof OverloadedException
                 || failure instanceof StaleRosterException
                 || failure instanceof ClosedException;
+    }
+
+    /** Returns the failure of a change whose retry was denied, after an attempt that may have been accepted. */
+    static OutcomeUnknownException deniedRetry(AccessDeniedException denial) {
+        return new OutcomeUnknownException(
+                denial.getMessage() + " An earlier attempt may have taken effect, or still may.", denial);
     }
 }

@@ -2,6 +2,7 @@ package dev.pando.fleet.survey;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.NotDoneException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.protocol.HostInfo;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The hosts that were found at some addresses, and through their neighbours. Runs on the caller's loop. */
 public final class Census {
@@ -41,6 +43,8 @@ public final class Census {
 
     /** The hosts that responded but count as down, by address. */
     private final Map<String, HostInfo> excluded = new TreeMap<>();
+
+    private @Nullable AccessDeniedException denial;
 
     private Census(Hosts hosts, Predicate<HostInfo> follows) {
         this.hosts = hosts;
@@ -72,7 +76,7 @@ public final class Census {
     private CompletableFuture<Boolean> describe(String address, List<HostInfo> known) {
         return hosts.call(address, new Request.Describe()).handle((host, failure) -> {
             if (failure != null) {
-                fail(address, Failures.messageOf(Failures.unchecked(failure)));
+                fail(address, Failures.unchecked(failure));
             } else if (host.hasFleet()
                     && known.stream()
                             .noneMatch(other -> other.hasFleet()
@@ -101,6 +105,25 @@ public final class Census {
     /** Returns the hosts that responded, but belong to another fleet or run on a copied directory. */
     Map<String, HostInfo> excluded() {
         return excluded;
+    }
+
+    void fail(String address, RuntimeException failure) {
+        if (failure instanceof AccessDeniedException denied) {
+            denial = denied;
+        }
+        fail(address, Failures.messageOf(failure));
+    }
+
+    /** A host that denies the caller counts as down, but it runs. Call this before a step that gives up such hosts. */
+    public void requireNoDenial() {
+        if (denial != null) {
+            throw denial;
+        }
+    }
+
+    /** Returns whether a host's access policy may hide groups from the caller. */
+    public boolean isFiltered() {
+        return denial != null || found().stream().anyMatch(host -> host.details().isFiltered());
     }
 
     void fail(String address, String why) {

@@ -93,7 +93,8 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
 
     /** Returns the next of the steps that take a lost host out of the fleet. */
     private Remedy retiring(String address) {
-        if (!survey.deadHosts().contains(address)) {
+        boolean mayHaveHiddenReplicas = survey.census().isFiltered();
+        if (!mayHaveHiddenReplicas && !survey.deadHosts().contains(address)) {
             return Remedies.removing(address);
         }
         List<String> lost = List.of(address);

@@ -80,6 +80,8 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
 
     /** A merge stops both clusters of each name that the two fleets give to different ones. */
     public static LossPlan ofMerge(GroupListing own, GroupListing other) {
+        own.requireComplete();
+        other.requireComplete();
         Map<String, Map<Optional<ClusterId>, Group>> byName = new LinkedHashMap<>();
         Stream.concat(own.groups().stream(), other.groups().stream())
                 .filter(group -> !group.isOrphan())
@@ -98,6 +100,7 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
     }
 
     private static LossPlan givingUp(GroupListing listing, List<String> hosts) {
+        listing.requireComplete();
         Set<String> gone = new HashSet<>(hosts);
         listing.troubles().stream()
                 .filter(trouble -> trouble.kind() == Trouble.Kind.HOST_LOST)

@@ -346,7 +346,8 @@ public final class Survey {
                                 known.problem(),
                                 hosts(),
                                 known.operations())),
-                Diagnosis.of(this, named));
+                Diagnosis.of(this, named),
+                census.isFiltered());
     }
 
     /** Returns the hosts that respond, belong to the fleet, or have replicas. */

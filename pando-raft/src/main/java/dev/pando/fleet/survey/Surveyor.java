@@ -2,6 +2,7 @@ package dev.pando.fleet.survey;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.NotDoneException;
 import dev.pando.fleet.metadata.GroupRecord;
 import dev.pando.fleet.protocol.HostInfo;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the replicas of hosts and the groups of a fleet, page by page. Runs on the caller's loop. */
@@ -39,17 +41,51 @@ public final class Surveyor {
                 names.size() <= HostPacket.ReplicaPage.MAX_REPLICAS ? List.copyOf(new TreeSet<>(names)) : List.of();
         Map<String, List<HostPacket.Replica>> replicas = new TreeMap<>();
         return Async.forAll(census.found(), host -> replicas(census, host, few, new ArrayList<>())
+                        .thenCompose(all -> confirmAbsences(census, host, directory, names, all))
                         .handle((all, failure) -> {
                             if (failure == null) {
                                 replicas.put(host.address(), all);
                             } else {
-                                census.fail(host.address(), Failures.messageOf(Failures.unchecked(failure)));
+                                onFailure(census, host, names, Failures.unchecked(failure));
                             }
                             return true;
                         }))
                 .thenCompose(done -> trash(census))
                 .thenApply(trash -> new Survey(
                         census, directory, replicas, trash, name -> names.isEmpty() || names.contains(name)));
+    }
+
+    /** A denial fails a survey of named groups, because its caller is about to act on them. */
+    private static void onFailure(Census census, HostInfo host, Set<String> names, RuntimeException failure) {
+        if (failure instanceof AccessDeniedException && !names.isEmpty()) {
+            throw failure;
+        }
+        census.fail(host.address(), failure);
+    }
+
+    /**
+     * While hosts have different policies, one may hide a group that the directory shows. The replica would count as
+     * lost, and a restore could replace the group. A host denies a request that names a hidden group, so this asks by name.
+     */
+    private static CompletableFuture<List<HostPacket.Replica>> confirmAbsences(
+            Census census,
+            HostInfo host,
+            Request.@Nullable Directory directory,
+            Set<String> names,
+            List<HostPacket.Replica> listed) {
+        if (!host.details().isFiltered()) {
+            return completedFuture(listed);
+        }
+        Set<String> absent = new TreeSet<>(names);
+        if (directory != null && names.isEmpty()) {
+            directory.groups().forEach(group -> absent.add(group.name()));
+        }
+        listed.forEach(replica -> absent.remove(replica.group()));
+        if (absent.isEmpty()) {
+            return completedFuture(listed);
+        }
+        return replicas(census, host, List.copyOf(absent), new ArrayList<>())
+                .thenApply(more -> Stream.concat(listed.stream(), more.stream()).toList());
     }
 
     /** Reads each trash that is not empty. A host that fails now is left out, because no plan depends on its trash. */

@@ -1,5 +1,6 @@
 package dev.pando.internal.command;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.ClosedException;
 import dev.pando.ClusterReplacedException;
 import dev.pando.CommandRejectedException;
@@ -73,6 +74,7 @@ public final class QueryFailures {
             jdk(BufferOverflowException.class, message -> new BufferOverflowException()),
             jdk(BufferUnderflowException.class, message -> new BufferUnderflowException()),
             jdk(UncheckedIOException.class, message -> new UncheckedIOException(message, new IOException(message))),
+            pando(AccessDeniedException.class, (message, index) -> new AccessDeniedException(message)),
             pando(ClosedException.class, (message, index) -> new ClosedException(message)),
             pando(CommandRejectedException.class, (message, index) -> new CommandRejectedException(message)),
             pando(EntryTooLargeException.class, (message, index) -> new EntryTooLargeException(message)),

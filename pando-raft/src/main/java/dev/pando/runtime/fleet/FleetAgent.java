@@ -6,6 +6,7 @@ import dev.pando.Fleet;
 import dev.pando.Member;
 import dev.pando.NoLeaderException;
 import dev.pando.RaftOptions;
+import dev.pando.access.HostCaller;
 import dev.pando.client.hosts.HostRequests;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
@@ -231,8 +232,8 @@ public final class FleetAgent implements Hosts {
     }
 
     /** Serves a request other than one for replicas or uploads. */
-    public <T> CompletableFuture<T> serve(Request<T> request) {
-        return requests.run(() -> server.serve(request).thenApply(request.responseType()::cast));
+    public <T> CompletableFuture<T> serve(Request<T> request, HostCaller caller) {
+        return requests.run(() -> server.serve(request, caller).thenApply(request.responseType()::cast));
     }
 
     @Override
@@ -242,17 +243,14 @@ public final class FleetAgent implements Hosts {
 
     public Optional<Fleet> describe() {
         Attachment attached = attachment;
-        return isStandalone()
-                ? Optional.empty()
-                : Optional.of(
-                        attached != null
-                                ? attached.group.describe()
-                                : new Fleet(
-                                        Optional.of(enrolment.fleet()).filter(id -> enrolment.hasFleet()),
-                                        Optional.empty(),
-                                        enrolment.problem(),
-                                        List.of(),
-                                        List.of()));
+        if (isStandalone()) {
+            return Optional.empty();
+        }
+        if (attached != null) {
+            return Optional.of(attached.group.describe());
+        }
+        Optional<ClusterId> id = Optional.of(enrolment.fleet()).filter(known -> enrolment.hasFleet());
+        return Optional.of(new Fleet(id, Optional.empty(), enrolment.problem(), List.of(), List.of()));
     }
 
     /** Returns the addresses of the fleet's hosts. */
@@ -315,7 +313,7 @@ public final class FleetAgent implements Hosts {
         return !hasResumed || enrolment.isUndoingRebuild();
     }
 
-    Metadata state() {
+    public Metadata state() {
         return group().map(MetadataGroup::state).orElse(Metadata.EMPTY);
     }
 

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.StaleRosterException;
+import dev.pando.access.HostCaller;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.fleet.metadata.Command;
@@ -15,6 +16,7 @@ import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.metadata.OperationRecord;
 import dev.pando.fleet.metadata.Origin;
+import dev.pando.fleet.protocol.CallerScope;
 import dev.pando.fleet.protocol.HostDetails;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Ownership;
@@ -65,13 +67,14 @@ final class FleetServer {
         this.resources = agent.resources;
     }
 
-    CompletableFuture<?> serve(Request<?> request) {
+    CompletableFuture<?> serve(Request<?> request, HostCaller caller) {
+        CallerView view = new CallerView(caller);
         if (request instanceof Request.Describe) {
-            return completedFuture(describe());
+            return completedFuture(describe(view.scope()));
         } else if (request instanceof Request.Find find) {
             return find(find.group());
         } else if (request instanceof Request.Read read) {
-            return read(read);
+            return read(read, view);
         } else if (request instanceof Request.Wake wake) {
             Optional.ofNullable(host.view(wake.group()))
                     .map(ReplicaView::member)
@@ -79,7 +82,7 @@ final class FleetServer {
                     .ifPresent(member -> member.sync().barrierAsync());
             return completedFuture(true);
         } else if (request instanceof Request.Follow follow) {
-            return follow(follow);
+            return follow(follow, view);
         } else if (request instanceof Request.Step step) {
             return step(step);
         } else if (request instanceof Request.Bootstrap bootstrap) {
@@ -95,7 +98,7 @@ final class FleetServer {
         } else if (request instanceof Request.Screen) {
             return completedFuture(agent.standaloneScreening.evidence());
         } else if (request instanceof Request.ListTrash) {
-            return completedFuture(new Request.TrashListing(host.trashEntries()));
+            return completedFuture(view.trash(host.trashEntries()));
         } else if (request instanceof Request.Untrash untrash) {
             return untrash(untrash.group(), untrash.cluster());
         } else if (request instanceof Request.Unfence unfence) {
@@ -116,6 +119,9 @@ final class FleetServer {
         // Without a quorum, the read fails first, and the caller knows that nothing has changed.
         return group.read().thenCompose(state -> {
             Command command = ((Request.Commit) request).command();
+            if (command instanceof Command.Cancel cancel) {
+                return group.submit(view.cancellation(state, cancel.operation()));
+            }
             if (command instanceof Command.Submit submit) {
                 state.requireCapacity(submit.token()); // keeps the retries of many callers out of the log
             }
@@ -178,6 +184,10 @@ final class FleetServer {
     }
 
     HostInfo describe() {
+        return describe(CallerScope.ADMINISTERS_FLEET);
+    }
+
+    private HostInfo describe(CallerScope scope) {
         List<ReplicaView> replicas = host.views();
         String problem = agent.whyNotEnrolled();
         boolean isEnrolled = problem.isEmpty() && !agent.isStandalone();
@@ -202,10 +212,10 @@ final class FleetServer {
                 condition(freeSlots),
                 replicas.size(),
                 freeSlots,
-                Optional.of(details()));
+                Optional.of(details(scope)));
     }
 
-    private HostDetails details() {
+    private HostDetails details(CallerScope scope) {
         Metadata state = agent.state();
         boolean isOwn = state.lineage().id().equals(agent.enrolment.fleet());
         return new HostDetails(
@@ -218,7 +228,8 @@ final class FleetServer {
                 agent.enrolment.isUnknown(),
                 state.isEstablished(),
                 host.trashEntries().size(),
-                host.accessStatus());
+                host.accessStatus(),
+                scope);
     }
 
     private String condition(int freeSlots) {
@@ -283,28 +294,21 @@ final class FleetServer {
         return new Ownership(agent.lineage(), state.index(), List.copyOf(superseded), problem);
     }
 
-    private CompletableFuture<Request.Directory> read(Request.Read request) {
+    private CompletableFuture<Request.Directory> read(Request.Read request, CallerView view) {
         return confirm()
-                .thenApply(isCurrent -> new Request.Directory(
-                        agent.describe().orElseGet(() -> agent.metadata().describe()),
-                        isCurrent,
-                        agent.state().groups().entrySet().stream()
-                                .dropWhile(name -> name.getKey().compareTo(request.after()) <= 0)
-                                .limit(request.limit())
-                                .flatMap(name -> name.getValue().stream())
-                                .toList(),
-                        agent.state().ledger().map(Ledger::withoutTombstones)));
+                .thenApply(isCurrent -> view.directory(
+                        request, agent.describe().orElseGet(() -> agent.metadata().describe()), agent.state(), isCurrent));
     }
 
     private CompletableFuture<Boolean> confirm() {
         return agent.group().map(MetadataGroup::confirm).orElseGet(() -> completedFuture(false));
     }
 
-    private CompletableFuture<Request.Update> follow(Request.Follow request) {
+    private CompletableFuture<Request.Update> follow(Request.Follow request, CallerView view) {
         MetadataGroup group = agent.metadata();
         return group.read()
                 .thenCompose(state -> {
-                    OperationRecord operation = state.operation(request.operation());
+                    OperationRecord operation = view.followed(state, request.operation());
                     if (!request.seen().equals(Optional.of(operation.summary()))) {
                         return completedFuture(true);
                     }
@@ -317,7 +321,7 @@ final class FleetServer {
                     return agent.async.onLoop(host.releaseUploads(state)).thenApply(released -> state);
                 })
                 .thenApply(state -> {
-                    OperationRecord operation = state.operation(request.operation());
+                    OperationRecord operation = view.followed(state, request.operation());
                     return new Request.Update(
                             operation.summary(), operation.progress().after(request.knownSteps()));
                 });

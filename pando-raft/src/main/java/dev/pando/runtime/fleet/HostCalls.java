@@ -53,7 +53,7 @@ record HostCalls(FleetHost host, FleetHost.Resources resources, HostRequests req
                 failure -> resources.log().warn("A request to {} has failed: {}", address, Failures.messageOf(failure));
         Multiplexer client = Multiplexer.forClient(
                 environment.transport(), () -> environment.loop(LoopKind.RAFT, "pando-host-probe", onFailure));
-        return new HostRequests(client.channels(Multiplexer.ADMIN), async.loop())
+        return new HostRequests(client.channels(Multiplexer.ADMIN), async.loop(), HostRequests.FROM_HOST)
                 .call(address, request)
                 .whenComplete((response, failure) -> client.close());
     }

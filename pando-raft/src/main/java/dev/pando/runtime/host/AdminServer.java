@@ -3,7 +3,10 @@ package dev.pando.runtime.host;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import dev.pando.AccessDeniedException;
+import dev.pando.OutcomeUnknownException;
 import dev.pando.OverloadedException;
+import dev.pando.access.HostCaller;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.metadata.RecordCodec;
@@ -24,12 +27,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Serves a host's admin channels, each of which carries one request. Like the admin operations of a member, they are for
- * clients, whom the transport has authenticated. Called on the transport's threads.
+ * Serves a host's admin channels, each of which carries one request. Clients and other hosts use them, and
+ * {@link HostRules} decides what each may request. Called on the transport's threads.
  */
 final class AdminServer implements Transport.Acceptor {
     /** Beyond this, the channel of a request is closed, and its client retries. */
@@ -39,6 +44,8 @@ final class AdminServer implements Transport.Acceptor {
     final Uploads uploads;
     final ReplicaOperations steps;
 
+    private final HostResources resources;
+    private final HostRules rules;
     private final FleetAgent fleet;
     private final Verdict.Welcome welcome;
 
@@ -53,8 +60,11 @@ final class AdminServer implements Transport.Acceptor {
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicInteger inspections = new AtomicInteger();
 
+    /** The open channels that have requested an operation, with its group. */
+    private final Map<AdminChannel, String> waiting = new ConcurrentHashMap<>();
+
     AdminServer(HostRuntime host) {
-        HostResources resources = host.resources;
+        this.resources = host.resources;
         this.welcome = new Verdict.Welcome(
                 ProtocolLevel.HIGHEST,
                 HostPacket.SUPPORTS_FLEETS,
@@ -70,11 +80,13 @@ final class AdminServer implements Transport.Acceptor {
         this.uploads = new Uploads(uploadLoop, resources.environment.disk(), resources.directory.path(), resources.log);
         this.fleet = resources.fleet;
         this.steps = new ReplicaOperations(host, uploads);
-        this.operations = new OperationTable(loop, resources.address, steps::run);
+        this.operations = new OperationTable(loop, resources.address, steps::runForCaller);
+        this.rules = new HostRules(fleet::state, reports::isKnownHost);
     }
 
     /** Accepts channels until the multiplexer closes. */
     void listen(Multiplexer mux) {
+        resources.access.register(this::endWithdrawnWaits);
         try {
             Transport.Listening unused = mux.channels(Multiplexer.ADMIN).listen(":0", this);
         } catch (IOException e) {
@@ -96,7 +108,8 @@ final class AdminServer implements Transport.Acceptor {
     }
 
     @Override
-    public ConnectionHandler accepted(Connection channel, Hello hello) {
+    public ConnectionHandler accepted(Connection connection, Hello hello) {
+        AdminChannel channel = AdminChannel.of(resources, connection, hello);
         return new ConnectionHandler() {
             private boolean hasRequest;
 
@@ -111,49 +124,84 @@ final class AdminServer implements Transport.Acceptor {
                     channel.close();
                 } else {
                     hasRequest = true;
-                    dispatch(channel, packet);
+                    admit(channel, packet);
                 }
             }
 
             @Override
             public void closed(Connection closed, CloseReason reason) {
-                // An operation continues, and a retry finds its outcome.
+                waiting.remove(channel); // an operation continues, and a retry finds its outcome
             }
         };
     }
 
-    private void dispatch(Connection channel, Packet packet) {
+    /** Checks a request before it is queued, so that the queue holds no large packet of a denied caller. */
+    private void admit(AdminChannel channel, Packet packet) {
+        if (!(packet instanceof HostPacket request) || isInvalid(request)) {
+            channel.close();
+            return;
+        }
+        try {
+            rules.check(channel.caller(), request);
+        } catch (AccessDeniedException denial) {
+            channel.fail(denial);
+            return;
+        }
+        dispatch(channel, request);
+    }
+
+    private static boolean isInvalid(HostPacket packet) {
+        return packet instanceof HostPacket.Located
+                || packet instanceof HostPacket.ReplicaPage
+                || packet instanceof HostPacket.Operated
+                || (packet instanceof HostPacket.Upload upload
+                        && upload.bytes().remaining() > HostPacket.Upload.MAX_BYTES);
+    }
+
+    private void dispatch(AdminChannel channel, HostPacket packet) {
+        HostCaller caller = channel.caller();
         if (packet instanceof HostPacket.Locate locate) {
-            enqueue(
-                    loop,
-                    channel,
-                    () -> respond(
-                            channel, serve(new Request.Find(locate.group())).thenApply(Request.Location::replica)));
+            Request.Find find = new Request.Find(locate.group());
+            enqueue(loop, channel, () -> channel.respond(serve(find, caller).thenApply(Request.Location::replica)));
         } else if (packet instanceof HostPacket.FleetMessage message) {
             enqueue(
                     loop,
                     channel,
-                    () -> respond(
-                            channel, Async.<HostPacket>start(() -> serveEncoded(Request.decode(message.bytes())))));
+                    () -> channel.respond(
+                            Async.<HostPacket>start(() -> serveEncoded(Request.decode(message.bytes()), caller))));
         } else if (packet instanceof HostPacket.ListReplicas list) {
-            enqueue(listingLoop, channel, () -> respond(channel, reports.pageAfter(list.after(), List.of())));
+            enqueue(
+                    listingLoop,
+                    channel,
+                    () -> channel.respond(reports.pageAfter(list.after(), List.of(), caller::sees)));
         } else if (packet instanceof HostPacket.Operate operate) {
-            enqueue(loop, channel, () -> operations.submit(operate, outcome -> respond(channel, outcome)));
-        } else if (packet instanceof HostPacket.Upload upload
-                && upload.bytes().remaining() <= HostPacket.Upload.MAX_BYTES) {
-            enqueue(uploadLoop, channel, () -> respond(channel, uploads.write(upload)));
+            waiting.put(channel, operate.group());
+            enqueue(loop, channel, () -> operations.submit(operate, caller, channel::respond));
+        } else if (packet instanceof HostPacket.Upload upload) {
+            enqueue(uploadLoop, channel, () -> channel.respond(uploads.write(upload, caller)));
         } else {
             channel.close();
         }
     }
 
-    private <T> CompletableFuture<HostPacket> serveEncoded(Request<T> request) {
-        return serve(request)
+    private void endWithdrawnWaits() {
+        waiting.forEach((channel, group) -> {
+            if (!channel.caller().mayAdminister(group)) {
+                channel.fail(new OutcomeUnknownException("Access denied: the role 'admin' on " + group
+                        + "/* was withdrawn. The operation had been accepted, and may still take effect."));
+                channel.close();
+            }
+        });
+    }
+
+    private <T> CompletableFuture<HostPacket> serveEncoded(Request<T> request, HostCaller caller) {
+        rules.check(caller, request);
+        return serve(request, caller)
                 .thenApply(response -> new HostPacket.FleetMessage(
                         ByteBuffer.wrap(new RecordCodec<>(request.responseType()).encode(response))));
     }
 
-    <T> CompletableFuture<T> serve(Request<T> request) {
+    <T> CompletableFuture<T> serve(Request<T> request, HostCaller caller) {
         CompletableFuture<?> response;
         if (request instanceof Request.Inspect inspect) {
             if (inspections.incrementAndGet() > MAX_QUEUED) {
@@ -163,20 +211,22 @@ final class AdminServer implements Transport.Acceptor {
             response = CompletableFuture.supplyAsync(
                     () -> {
                         inspections.decrementAndGet();
-                        return reports.pageAfter(inspect.after(), inspect.groups());
+                        boolean isChecked = !inspect.groups().isEmpty();
+                        return reports.pageAfter(
+                                inspect.after(), inspect.groups(), group -> isChecked || caller.sees(group));
                     },
                     listingLoop);
         } else if (request instanceof Request.Keep keep) {
-            response = CompletableFuture.supplyAsync(() -> uploads.keep(keep.upload()), uploadLoop);
+            response = CompletableFuture.supplyAsync(() -> uploads.keep(keep.upload(), caller), uploadLoop);
         } else if (request instanceof Request.Find find && fleet.isStandalone()) {
             response = completedFuture(reports.locateWithoutFleet(find.group()));
         } else {
-            response = fleet.serve(request);
+            response = fleet.serve(request, caller);
         }
         return response.thenApply(request.responseType()::cast);
     }
 
-    private void enqueue(EventLoop target, Connection channel, Runnable task) {
+    private void enqueue(EventLoop target, AdminChannel channel, Runnable task) {
         if (queued.incrementAndGet() > MAX_QUEUED) {
             queued.decrementAndGet();
             channel.close();
@@ -184,18 +234,11 @@ final class AdminServer implements Transport.Acceptor {
         }
         target.execute(() -> {
             queued.decrementAndGet();
-            task.run();
+            try {
+                task.run();
+            } catch (AccessDeniedException denial) {
+                channel.fail(denial);
+            }
         });
-    }
-
-    private static void respond(Connection channel, HostPacket response) {
-        if (!channel.send(0, response)) {
-            channel.close();
-        }
-    }
-
-    private static void respond(Connection channel, CompletableFuture<? extends HostPacket> response) {
-        response.whenComplete(
-                (packet, failure) -> respond(channel, failure == null ? packet : OperationTable.outcome(failure)));
     }
 }

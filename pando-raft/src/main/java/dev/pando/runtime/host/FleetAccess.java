@@ -1,6 +1,7 @@
 package dev.pando.runtime.host;
 
 import dev.pando.AccessStatus;
+import dev.pando.access.HostCaller;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.protocol.Request;
@@ -77,7 +78,7 @@ record FleetAccess(HostRuntime host) implements FleetHost {
 
     @Override
     public <T> CompletableFuture<T> serve(Request<T> request) {
-        return host.admin.serve(request);
+        return host.admin.serve(request, HostCaller.HOST);
     }
 
     @Override

@@ -113,6 +113,7 @@ final class HostResources {
                     watchdog::isDiskStalled,
                     notListening);
             cleanup.push(mux::close);
+            mux.setGate(new GroupGate(access));
             port = listen(bind);
             address = ListenAddresses.toAdvertise(listen, port, options);
             mux.advertise(address);

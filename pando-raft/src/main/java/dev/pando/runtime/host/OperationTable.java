@@ -1,6 +1,7 @@
 package dev.pando.runtime.host;
 
 import dev.pando.OverloadedException;
+import dev.pando.access.HostCaller;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.HostPacket.Operate;
@@ -9,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,22 +26,25 @@ final class OperationTable {
 
     private final EventLoop loop;
     private final String address;
-    private final Function<Operate, CompletableFuture<?>> run;
+    private final BiFunction<Operate, HostCaller, CompletableFuture<?>> run;
 
     /** By id, the receiver of each running operation's outcome: the latest attempt. */
-    private final Map<Long, Consumer<Operated>> running = new LinkedHashMap<>();
+    private final Map<Id, Consumer<Operated>> running = new LinkedHashMap<>();
 
     /** By id, oldest first. */
-    private final Map<Long, Operated> outcomes = new LinkedHashMap<>();
+    private final Map<Id, Operated> outcomes = new LinkedHashMap<>();
 
-    OperationTable(EventLoop loop, String address, Function<Operate, CompletableFuture<?>> run) {
+    /** Each principal has its own ids, so that none receives or suppresses the outcome of another's operation. */
+    private record Id(String principal, long number) {}
+
+    OperationTable(EventLoop loop, String address, BiFunction<Operate, HostCaller, CompletableFuture<?>> run) {
         this.loop = loop;
         this.address = address;
         this.run = run;
     }
 
-    void submit(Operate request, Consumer<Operated> respond) {
-        long id = request.id();
+    void submit(Operate request, HostCaller caller, Consumer<Operated> respond) {
+        Id id = new Id(caller.name(), request.id());
         Operated known = outcomes.get(id);
         if (known != null) {
             respond.accept(known);
@@ -51,21 +55,20 @@ final class OperationTable {
                     + " admin operations, which is its limit. Retry when some have ended.")));
         } else {
             running.put(id, respond);
-            start(request);
+            start(id, request, caller);
         }
     }
 
-    private void start(Operate request) {
-        long id = request.id();
+    private void start(Id id, Operate request, HostCaller caller) {
         try {
             CompletableFuture<?> unused =
-                    run.apply(request).whenComplete((result, failure) -> loop.execute(() -> finish(id, failure)));
+                    run.apply(request, caller).whenComplete((result, failure) -> loop.execute(() -> finish(id, failure)));
         } catch (RuntimeException rejected) {
             finish(id, rejected);
         }
     }
 
-    private void finish(long id, @Nullable Throwable failure) {
+    private void finish(Id id, @Nullable Throwable failure) {
         Operated outcome = failure == null ? Operated.DONE : outcome(failure);
         outcomes.put(id, outcome);
         if (outcomes.size() > MAX_OUTCOMES) {

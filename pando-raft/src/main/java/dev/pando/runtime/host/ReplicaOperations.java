@@ -6,6 +6,7 @@ import dev.pando.RaftOptions;
 import dev.pando.Readiness;
 import dev.pando.Roster;
 import dev.pando.StaleRosterException;
+import dev.pando.access.HostCaller;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
@@ -29,6 +30,14 @@ import org.jspecify.annotations.Nullable;
  * blocks. Stateless.
  */
 record ReplicaOperations(HostRuntime host, Uploads uploads) {
+
+    /** Like {@link #run}, for a request that a caller has sent to this host. */
+    CompletableFuture<?> runForCaller(Operate request, HostCaller caller) {
+        if (request.operation() == Operation.RESTORE) {
+            uploads.requireOwn(request.id(), caller);
+        }
+        return run(request);
+    }
 
     /** Throws, or returns a failed future, if the request is rejected. */
     CompletableFuture<?> run(Operate request) {
@@ -134,6 +143,7 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
 
     private CompletableFuture<LocalMember> restore(Operate request, ClusterId cluster) {
         String group = request.group();
+        uploads.requireMayBecome(request.id(), group);
         return uploads.use(request.id(), "The backup of group '" + group + "'", source -> {
             MemberLauncher.checkAdvance(request.argument());
             Restoration backup = new Restoration(source, request.argument());

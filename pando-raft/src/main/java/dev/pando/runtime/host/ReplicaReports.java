@@ -23,6 +23,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -58,7 +59,7 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
     }
 
     /** @param names sorted; none for all */
-    ReplicaPage pageAfter(String group, List<String> names) {
+    ReplicaPage pageAfter(String group, List<String> names, Predicate<String> isVisible) {
         host.diskBudget.measureFreeSpace();
         List<HostPacket.Replica> page = new ArrayList<>();
         int rosterEntries = 0;
@@ -68,6 +69,7 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
                                 .filter(name -> name.compareTo(group) > 0)
                                 .map(replicas::view)
                                 .filter(Objects::nonNull))
+                .filter(view -> isVisible.test(view.group()))
                 .iterator();
         while (views.hasNext() && page.size() < ReplicaPage.MAX_REPLICAS && rosterEntries < MAX_PAGE_ROSTER_ENTRIES) {
             HostPacket.Replica report = report(views.next());
@@ -75,6 +77,10 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
             rosterEntries += report.roster().size();
         }
         return new ReplicaPage(host.address, otherHosts(Stream.empty()), page, !views.hasNext());
+    }
+
+    boolean isKnownHost(String address) {
+        return address.equals(host.address) || otherHosts(Stream.empty()).contains(address);
     }
 
     private List<String> otherHosts(Stream<String> first) {

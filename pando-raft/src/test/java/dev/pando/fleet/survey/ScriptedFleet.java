@@ -12,6 +12,7 @@ import dev.pando.fleet.metadata.Ledger;
 import dev.pando.fleet.metadata.Lineage;
 import dev.pando.fleet.metadata.Origin;
 import dev.pando.fleet.metadata.Succession;
+import dev.pando.fleet.protocol.CallerScope;
 import dev.pando.fleet.protocol.HostDetails;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Hosts;
@@ -120,7 +121,7 @@ final class ScriptedFleet implements Hosts {
         Optional<HostFence> fence = Optional.ofNullable(fences.get(host));
         int trashed = trash.containsKey(host) ? 1 : 0;
         HostDetails details =
-                new HostDetails(true, 1, false, Origin.NONE, fence, "", unknown.contains(host), true, trashed, AccessStatus.OFF);
+                new HostDetails(true, 1, false, Origin.NONE, fence, "", unknown.contains(host), true, trashed, AccessStatus.OFF, CallerScope.ADMINISTERS_FLEET);
         return new HostInfo(
                 host,
                 idOf(host),

@@ -3,6 +3,7 @@ package dev.pando.runtime.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.JoinException;
+import dev.pando.access.HostCaller;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.runtime.ManualLoop;
 import dev.pando.transport.HostPacket.Operate;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class OperationTableTest {
     private final ManualLoop loop = new ManualLoop();
     private final List<CompletableFuture<Boolean>> started = new ArrayList<>();
-    private final OperationTable table = new OperationTable(loop, "h:1", request -> {
+    private final OperationTable table = new OperationTable(loop, "h:1", (request, caller) -> {
         started.add(new CompletableFuture<>());
         return started.get(started.size() - 1).thenApply(result -> result);
     });
@@ -24,7 +25,7 @@ final class OperationTableTest {
     /** Returns the responses that this attempt receives, now and later. */
     private List<Operated> submit(long id) {
         List<Operated> responses = new ArrayList<>();
-        table.submit(new Operate(id, Operation.START, "g", ClusterId.UNKNOWN, null, List.of()), responses::add);
+        table.submit(new Operate(id, Operation.START, "g", ClusterId.UNKNOWN, null, List.of()), HostCaller.HOST, responses::add);
         return responses;
     }
 
