@@ -41,6 +41,7 @@ final class Catalogue {
                     JointQuorumMutants.ALL,
                     RemoteCallerMutants.ALL,
                     ConnectionMutants.ALL,
+                    AccessPolicyMutants.ALL,
                     LimitMutants.ALL,
                     BudgetMutants.ALL,
                     JournalMutants.ALL,

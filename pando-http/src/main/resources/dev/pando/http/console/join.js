@@ -50,7 +50,7 @@ function tlsPreparation(flags, host) {
     return ""; // the files are on this host already
   }
   if (has(/^--tls-dir/)) {
-    return `First run “pando certs ${shellWord(host)}” where you created the cluster's certificates, and copy their directory to the new host.`;
+    return `First run “pando certs ${shellWord(host)}” where you created the cluster's certificates, and copy the directory that it lists to the --tls-dir path on the new host.`;
   }
   const passwords = has(/^--tls-(key|trust)store/) ? " Set the passwords in PANDO_TLS_KEYSTORE_PASSWORD and PANDO_TLS_TRUSTSTORE_PASSWORD." : "";
   return has(/^--tls-/) ? `First put a member certificate for the new host, its key and the CA's certificate at the paths below.${passwords}` : "";

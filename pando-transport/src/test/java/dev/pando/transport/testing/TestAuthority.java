@@ -71,6 +71,30 @@ public final class TestAuthority {
         return issue(MEMBER);
     }
 
+    /** @param subject a distinguished name, such as {@code CN=a} */
+    public Issued memberNamed(String subject) {
+        return issueTo(new X500Name(subject), MEMBER);
+    }
+
+    /** @param subject a distinguished name, such as {@code CN=ann} */
+    public Issued clientNamed(String subject) {
+        return issueTo(new X500Name(subject));
+    }
+
+    private Issued issueTo(X500Name subject, String... alternatives) {
+        KeyPair owner = keys("EC", 256);
+        X509CertificateHolder leaf = certificate(owner, subject, Instant.now(), new BasicConstraints(false), alternatives);
+        return new Issued(pem(leaf), pem(owner.getPrivate()), owner);
+    }
+
+    /** Issues a member's chain through an intermediate authority, whose validity has its middle at that time. */
+    public Issued memberOfIntermediate(Instant midlife) {
+        TestAuthority intermediate = new TestAuthority("intermediate");
+        String link = pem(certificate(intermediate.keys, intermediate.name, midlife, new BasicConstraints(true)));
+        Issued leaf = intermediate.member();
+        return new Issued(leaf.certificate() + link, leaf.key(), leaf.keys());
+    }
+
     /** Issues a client certificate. */
     public Issued client() {
         return issue("DNS:client.example");
@@ -113,12 +137,17 @@ public final class TestAuthority {
 
     private X509CertificateHolder certificate(
             KeyPair owner, String subject, Instant now, BasicConstraints constraints, String... alternatives) {
+        return certificate(owner, new X500Name("CN=" + subject), now, constraints, alternatives);
+    }
+
+    private X509CertificateHolder certificate(
+            KeyPair owner, X500Name subject, Instant now, BasicConstraints constraints, String... alternatives) {
         X509v3CertificateBuilder builder = new X509v3CertificateBuilder(
                 new X500Name("CN=" + name),
                 new BigInteger(64, new SecureRandom()),
                 time(now.minus(Duration.ofDays(1))),
                 time(now.plus(Duration.ofDays(1))),
-                new X500Name("CN=" + subject),
+                subject,
                 SubjectPublicKeyInfo.getInstance(owner.getPublic().getEncoded()));
         try {
             builder.addExtension(Extension.basicConstraints, true, constraints);

@@ -1,0 +1,63 @@
+package dev.pando.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.testsupport.RealClock;
+import dev.pando.transport.Hello;
+import dev.pando.transport.Transport;
+import dev.pando.transport.Verdict;
+import dev.pando.transport.tcp.TcpOptions;
+import dev.pando.transport.tcp.TcpTransport;
+import dev.pando.transport.testing.RecordingAcceptor;
+import dev.pando.transport.testing.RecordingHandler;
+import dev.pando.transport.testing.RecordingHandler.Event;
+import dev.pando.transport.testing.TestAuthority;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Dials a server whose certificate is on the deny list. */
+@Tag("real-clock")
+final class DenyListTransportTest {
+    private static final TestAuthority CA = new TestAuthority("authority");
+
+    @TempDir
+    private Path dir;
+
+    static List<Verdict> verdicts() {
+        return List.of(
+                new Verdict.Welcome(1, new ClusterId(1, 1), new MemberId(2, 2), 1024, 1, 0),
+                new Verdict.Refusal(Verdict.Code.COPY, "Stop."));
+    }
+
+    private Transport transport(String name) {
+        return new TcpTransport(TcpOptions.builder().tls(CA.memberNamed("CN=" + name).in(dir, name, CA)).build());
+    }
+
+    @ParameterizedTest
+    @MethodSource("verdicts")
+    void verdictOfADeniedServerIsIgnored(Verdict verdict) throws Exception {
+        Path file = Files.writeString(dir.resolve("access"), "deny cert:b");
+        AccessControl access = AccessControl.byFile(AccessFile.open(file), AuditLog.discarding());
+        try (Transport denied = transport("b");
+                Transport self = DenyListTransport.around(transport("a"), access)) {
+            int port = denied.listen("127.0.0.1:0", new RecordingAcceptor(verdict)).port();
+            RecordingHandler handler = new RecordingHandler();
+
+            self.connect("127.0.0.1:" + port, Hello.client(ClusterId.UNKNOWN), handler);
+
+            Event first = handler.events().poll(RealClock.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            assertThat(first).isInstanceOfSatisfying(Event.Closed.class, closed -> {
+                assertThat(closed.reason().refusal()).isEqualTo(Verdict.Code.CERTIFICATE);
+                assertThat(closed.reason().detail()).contains("deny list");
+            });
+        }
+    }
+}
