@@ -371,16 +371,14 @@ final class ClientEngine implements FailoverConnection.Owner {
         if (closed != null) {
             return;
         }
-        if (FailureCause.is(why, FailureCause.Kind.CERTIFICATE_REJECTED)) {
-            failConnecting("No member accepted this client.");
-        }
         CompletableFuture<FailoverConnection.Peer> waiting = connecting;
         connecting = null;
         if (waiting != null) {
-            waiting.completeExceptionally(why);
+            boolean isRejected = FailureCause.is(why, FailureCause.Kind.CERTIFICATE_REJECTED);
+            waiting.completeExceptionally(isRejected ? new NoLeaderException(Failures.messageOf(why), why) : why);
         }
         appender.abandon(why);
-        List.copyOf(leaveRequests).forEach(request -> request.fail(Failures.messageOf(why)));
+        List.copyOf(leaveRequests).forEach(request -> request.abandon(why));
         requests.abandon(why);
         tails.forEach(tail -> tail.abandon(addresses.isOfGroup() ? "group" : "cluster", why));
         exports.forEach(export -> export.abandon(why));

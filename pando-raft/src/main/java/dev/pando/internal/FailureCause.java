@@ -1,6 +1,7 @@
 package dev.pando.internal;
 
 import dev.pando.InvalidDataException;
+import dev.pando.NotDoneException;
 
 /** A cause that tells apart failures of one public exception class. It is never sent to another process. */
 public final class FailureCause extends Exception {
@@ -38,6 +39,10 @@ public final class FailureCause extends Exception {
 
     public static InvalidDataException unusableData(String message) {
         return invalidData(Kind.UNUSABLE_DATA, message);
+    }
+
+    public static NotDoneException certificateRejected(String message) {
+        return new NotDoneException(message, new FailureCause(Kind.CERTIFICATE_REJECTED, message));
     }
 
     public static boolean is(Throwable failure, Kind kind) {

@@ -71,6 +71,6 @@ final class CredentialRejections {
         if (rejections.stream().anyMatch(reason -> reason.refusal() == Verdict.Code.DENIED)) {
             return new AccessDeniedException(details);
         }
-        return new NotDoneException(details, new FailureCause(FailureCause.Kind.CERTIFICATE_REJECTED, details));
+        return FailureCause.certificateRejected(details);
     }
 }

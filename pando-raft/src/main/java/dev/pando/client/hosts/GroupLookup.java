@@ -8,7 +8,9 @@ import dev.pando.client.connection.GroupLocator.Placement;
 import dev.pando.client.connection.GroupLocator.Request;
 import dev.pando.client.hosts.HostRequests.Located;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.protocol.NoResponseException;
 import dev.pando.fleet.protocol.Ownership;
+import dev.pando.internal.FailureCause;
 import dev.pando.internal.Failures;
 import dev.pando.internal.loop.EventLoop;
 import java.util.ArrayList;
@@ -63,6 +65,7 @@ final class GroupLookup {
     /** The first denial by a given host or a member's host. Any other address may now belong to an unrelated host. */
     private @Nullable AccessDeniedException denial;
 
+    private boolean isCertificateRejected;
     private boolean isAskingAll;
     private boolean isOverdue;
     private boolean isDone;
@@ -123,6 +126,9 @@ final class GroupLookup {
         }
         if (failure != null) {
             errors.put(address, " " + Failures.messageOf(failure));
+            isCertificateRejected |= hosts.given().contains(address)
+                    && failure.getCause() instanceof NoResponseException cause
+                    && cause.isCertificateRejected();
         } else {
             responses.put(address, located);
             hosts.learn(List.of(address));
@@ -292,6 +298,10 @@ final class GroupLookup {
     private Placement notFound() {
         if (denial != null) {
             return failed(denial);
+        }
+        // A client that knows the group's members learns this from its own connections to them.
+        if (isCertificateRejected && responses.isEmpty() && tried.isEmpty()) {
+            return failed(FailureCause.certificateRejected(String.join("", errors.values()).strip()));
         }
         List<String> stopped = hostsWith(located -> located.hasReplica() && located.cluster() == null);
         Map<ClusterId, List<String>> successors = successors();

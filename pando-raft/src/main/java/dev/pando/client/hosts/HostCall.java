@@ -157,8 +157,12 @@ final class HostCall<T> implements ConnectionHandler {
             release();
             result.completeExceptionally(new NoLeaderException(
                     address + " is a single-group member, not a host. Remove it from the addresses of hosts."));
+        } else if (reason.refusal() == Verdict.Code.DENIED && isOfClient()) {
+            release();
+            AccessDeniedException denial = new AccessDeniedException(reason.detail());
+            result.completeExceptionally(isOperation() && sentTo != null ? Hosts.deniedRetry(denial) : denial);
         } else if (sentTo == null || attempts == MAX_ATTEMPTS || exchange.kind == Kind.ONCE) {
-            fail(reason.detail().replaceFirst("\\.$", ""), reason.refusal() == Verdict.Code.OPTIONS);
+            fail(reason.detail().replaceFirst("\\.$", ""), reason.refusal());
         } else {
             release();
             loop.schedule(BACK_OFF_NANOS << (attempts - 1), this::connect);
@@ -166,18 +170,23 @@ final class HostCall<T> implements ConnectionHandler {
     }
 
     private void fail(String why) {
-        fail(why, /* isIncompatible= */ false);
+        fail(why, /* rejection= */ null);
     }
 
-    private void fail(String why, boolean isIncompatible) {
+    private void fail(String why, Verdict.@Nullable Code rejection) {
         release();
         String message = "Host " + address + " did not respond (" + why + ").";
-        NoResponseException cause = new NoResponseException(address + ": " + why, isIncompatible);
+        NoResponseException cause = new NoResponseException(address + ": " + why, rejection);
         result.completeExceptionally(
                 isOperation() && sentTo != null
                         ? new OutcomeUnknownException(
                                 message + " The request may have taken effect or still may.", cause)
                         : new NoLeaderException(message, cause));
+    }
+
+    /** A host marks its own calls. To a denied host, its peers are merely unreachable. */
+    private boolean isOfClient() {
+        return hello.cluster().equals(ClusterId.UNKNOWN);
     }
 
     private boolean isOperation() {

@@ -73,6 +73,10 @@ public final class CompactRequest implements ConnectionHandler {
 
     @Override
     public void closed(Connection closed, CloseReason reason) {
+        if (reason.refusal() == Verdict.Code.DENIED) {
+            loop.execute(() -> finish(new AccessDeniedException(reason.detail())));
+            return;
+        }
         loop.execute(() -> fail("The connection to member " + member + " failed (" + reason.detail() + ")."));
     }
 

@@ -7,6 +7,7 @@ import dev.pando.RaftException;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.internal.Failures;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
@@ -93,6 +94,15 @@ public final class LeaveRequest implements ConnectionHandler {
                         : new NotDoneException(why + " The leave request was not sent."));
     }
 
+    /** Like {@link #fail}, but reports a denial as such if the request was not sent. */
+    public void abandon(RaftException why) {
+        if (why instanceof AccessDeniedException && !wasSent) {
+            finish(why);
+        } else {
+            fail(Failures.messageOf(why));
+        }
+    }
+
     @Override
     public void opened(Connection opened, Verdict.Welcome welcome) {
         loop.execute(() -> send(opened));
@@ -157,6 +167,8 @@ public final class LeaveRequest implements ConnectionHandler {
         lastError = " Last connection error: " + reason.detail();
         if (wasSent) {
             checkRoster();
+        } else if (reason.refusal() == Verdict.Code.DENIED) {
+            finish(new AccessDeniedException(reason.detail()));
         } else if (reason.isRefusedForGood()) {
             fail("The member rejected this client: " + reason.detail());
         } else {

@@ -8,6 +8,7 @@ import dev.pando.RaftException;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.internal.Failures;
 import dev.pando.internal.call.BufferedListener;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Backoff;
@@ -94,15 +95,20 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
     }
 
     /**
-     * Ends the stream because its cluster is gone, unless a remaining member is sending its log up to the end.
+     * Ends the stream because its cluster is gone or rejects the client, unless a member is sending its log to the end.
      *
      * @param subject "cluster" or "group"
      */
     public void abandon(String subject, RaftException why) {
-        if (!isFinished && (follow || !isRunning)) {
-            failListener("its " + subject + " is unavailable. " + why.getMessage(), why);
-            finish();
+        if (isFinished || (!follow && isRunning)) {
+            return;
         }
+        if (why instanceof AccessDeniedException) {
+            listener.fail(() -> new AccessDeniedException(Failures.messageOf(why), why));
+        } else {
+            failListener("its " + subject + " is unavailable. " + why.getMessage(), why);
+        }
+        finish();
     }
 
     /** Fails the consumer's reads after the buffered entries. The reason completes a sentence. Thread-safe. */
