@@ -42,6 +42,7 @@ nav:
       - reference/cli.md
       - reference/configuration.md
       - reference/http.md
+      - reference/access.md
       - reference/storage-format.md
       - reference/wire-format.md
       - performance.md

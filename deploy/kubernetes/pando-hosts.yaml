@@ -76,12 +76,11 @@ spec:
       containers:
         - name: host
           image: pando:0.4.0
-          command: [pando, host]
+          command: [pando, host, --access-file, /etc/pando/access/access.policy]
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            # These pods form the fleet, and any other pod joins through them. Pando 0.2 ignores the variable, but would
-            # reject the flag --peers.
+            # These pods form the fleet, and any other pod joins through them.
             - {name: PANDO_PEERS, value: "pando-host-0.pando-host:10240,pando-host-1.pando-host:10240,pando-host-2.pando-host:10240"}
             - {name: PANDO_ADVERTISE, value: "$(POD).pando-host:10240"}
             - {name: PANDO_LISTEN, value: "0.0.0.0:10240"}
@@ -91,7 +90,6 @@ spec:
             - {name: PANDO_SHARDS, value: "12"}
             - {name: PANDO_TLS_DIR, value: /etc/pando/tls}
             - {name: PANDO_HTTP, value: "0.0.0.0:8080"}
-            - {name: PANDO_HTTP_TOKEN_FILE, value: /etc/pando/http/token}
             # For `kubectl exec`. Any one of these leads to all hosts of the fleet.
             - {name: PANDO_VIA, value: "pando-host-0.pando-host:10240,pando-host-1.pando-host:10240,pando-host-2.pando-host:10240"}
             - {name: PANDO_JVM, value: "-XX:MaxRAMPercentage=50"}
@@ -139,10 +137,11 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/pando}
             - {name: tmp, mountPath: /tmp}
-            - {name: http, mountPath: /etc/pando/http, readOnly: true}
+            # Without subPath, because Kubernetes never updates a file that is mounted with it.
+            - {name: access, mountPath: /etc/pando/access, readOnly: true}
             - {name: tls, mountPath: /etc/pando/tls, readOnly: true}
       volumes:
-        - {name: http, secret: {secretName: pando-host-http}}
+        - {name: access, configMap: {name: pando-host-access}}
         - {name: tls, secret: {secretName: pando-host-tls}}
         - {name: tmp, emptyDir: {}}
   # Keep the volume of a deleted pod, so that its replicas can resume.

@@ -1,4 +1,4 @@
-# A three-member cluster (docs/operations/deployment.md).
+# A three-member cluster with TLS and an access policy (docs/operations/deployment.md).
 apiVersion: v1
 kind: Service
 metadata:
@@ -37,7 +37,7 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: pando}
 ---
-# The Raft port is unauthenticated, so only members and labelled client pods may reach it. HTTP requires a token.
+# Only members and labelled client pods may reach the Raft port. Both ports require a credential.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -97,7 +97,7 @@ spec:
       containers:
         - name: member
           image: pando:0.4.0
-          command: [pando, run]
+          command: [pando, run, --access-file, /etc/pando/access/access.policy]
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -106,9 +106,8 @@ spec:
             - {name: PANDO_ADVERTISE, value: "$(POD).pando:10240"}
             - {name: PANDO_LISTEN, value: "0.0.0.0:10240"}
             - {name: PANDO_DATA, value: /var/lib/pando/member}
-            - {name: PANDO_INSECURE, value: "true"}
+            - {name: PANDO_TLS_DIR, value: /etc/pando/tls}
             - {name: PANDO_HTTP, value: "0.0.0.0:8080"}
-            - {name: PANDO_HTTP_TOKEN_FILE, value: /etc/pando/http/token}
             # For the preStop hook and `kubectl exec`.
             - {name: PANDO_VIA, value: "$(POD).pando:10240"}
             - {name: PANDO_JVM, value: "-XX:MaxRAMPercentage=50"}
@@ -129,12 +128,12 @@ spec:
                   - PANDO_JVM=-Xmx128m pando status --wait-to-stop "$PANDO_ADVERTISE" --timeout 30s && sleep 15
           # A new member serves no HTTP until it has found its peers and caught up. Allow 30 minutes for that.
           startupProbe:
-            httpGet: {path: /health/live, port: http}
+            httpGet: {path: /health/live, port: http, scheme: HTTPS}
             periodSeconds: 5
             failureThreshold: 360
             terminationGracePeriodSeconds: 90
           livenessProbe:
-            httpGet: {path: /health/live, port: http}
+            httpGet: {path: /health/live, port: http, scheme: HTTPS}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -142,7 +141,7 @@ spec:
           # Ready means restored, caught up and able to commit. A rolling update waits for that before it moves to the next
           # pod. Liveness depends on none of these, so a slow restore or a lost quorum causes no restart.
           readinessProbe:
-            httpGet: {path: /health/ready, port: http}
+            httpGet: {path: /health/ready, port: http, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
@@ -155,9 +154,12 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/pando}
             - {name: tmp, mountPath: /tmp}
-            - {name: http, mountPath: /etc/pando/http, readOnly: true}
+            # Without subPath, because Kubernetes never updates a file that is mounted with it.
+            - {name: access, mountPath: /etc/pando/access, readOnly: true}
+            - {name: tls, mountPath: /etc/pando/tls, readOnly: true}
       volumes:
-        - {name: http, secret: {secretName: pando-http}}
+        - {name: access, configMap: {name: pando-access}}
+        - {name: tls, secret: {secretName: pando-tls}}
         - {name: tmp, emptyDir: {}}
   # Keep the volume of a deleted pod, so that its member can resume.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}

@@ -51,6 +51,7 @@ final class ArchiveTest {
                             "lib/pando.jar",
                             "prometheus/alerts.yaml",
                             "prometheus/prometheus.yaml",
+                            "systemd/access.policy",
                             "systemd/pando.conf",
                             "systemd/pando.service",
                             "systemd/pando.sysusers");

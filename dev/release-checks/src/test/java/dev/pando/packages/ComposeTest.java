@@ -1,12 +1,10 @@
 package dev.pando.packages;
 
 import static dev.pando.packages.Installation.awaitLine;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.ServerSocket;
-import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +58,9 @@ final class ComposeTest {
         for (int i = 0; i < SERVICES.size(); i++) {
             assertThat(compose.at(path(i, "command"))).isEqualTo(compose.at(path(0, "command")));
             assertThat(compose.at(path(i, "environment"))).isEqualTo(compose.at(path(0, "environment")));
-            assertThat(compose.texts(path(i, "volumes"))).containsExactly(SERVICES.get(i) + ":/var/lib/pando");
+            assertThat(compose.texts(path(i, "volumes"))).containsExactly(SERVICES.get(i) + ":/var/lib/pando",
+                    "./private/pando-tls/holders/member-" + SERVICES.get(i) + ":/etc/pando/tls:ro",
+                    "./private/access:/etc/pando/access:ro");
             assertThat(compose.texts(path(i, "ports"))).containsExactly("127.0.0.1:" + (8081 + i) + ":8080");
         }
     }
@@ -70,28 +70,30 @@ final class ComposeTest {
     void theHealthCheckFailsWithoutAServerAndWhileTheMemberIsNotReady() throws Exception {
         assertThat(checkHealth().waitFor()).isNotZero();
 
-        try (ServerSocket server = containers.listenForHttp(0)) {
-            Process check = checkHealth();
-            try (Socket socket = server.accept()) {
-                socket.getOutputStream().write("HTTP/1.1 503 Service Unavailable\r\n\r\n".getBytes(US_ASCII));
-                assertThat(check.waitFor()).isNotZero();
-            }
-        }
+        Path openssl = Files.writeString(dir.resolve("bin/openssl"), "#!/bin/sh\necho 'HTTP/1.1 503 Unavailable'\n");
+        assertThat(openssl.toFile().setExecutable(true)).isTrue();
+        assertThat(checkHealth().waitFor()).isNotZero();
     }
 
     /** Runs one member as its only peer, because {@link PodsTest} already bootstraps three. */
     @Test
     @Tag("slow")
     void aMemberServesTheMapAndIsHealthy() throws Exception {
-        assertThat(compose.texts(path(0, "command"))).containsExactly("run", "--peers", String.join(",", SERVICES));
+        String policy = "/etc/pando/access/access.policy";
+        assertThat(compose.texts(path(0, "command")))
+                .containsExactly("run", "--peers", String.join(",", SERVICES), "--access-file", policy);
+        Path prepare = Project.root().folder().resolve("deploy/compose/prepare");
+        containers.output(0, List.of(prepare.toString(), "private"), Map.of());
+        containers.mount("private/pando-tls/holders/member-pando-1", "/etc/pando/tls");
+        containers.mount("private/access", "/etc/pando/access");
         Map<String, String> environment = new TreeMap<>();
         compose.at(path(0, "environment"))
                 .getAsJsonObject()
                 .asMap()
                 .forEach((name, value) -> environment.put(name, value.getAsString()));
 
-        String address = containers.address(0);
-        List<String> run = List.of("pando", "run", "--peers", address, "--listen", address); // not on all interfaces
+        String address = containers.address(0); // not all interfaces
+        List<String> run = List.of("pando", "run", "--peers", address, "--listen", address, "--access-file", policy);
         awaitLine(containers.start(0, run, environment), " listens on " + address);
         containers.output(0, List.of("pando", "put", "colour", "green"), environment);
 

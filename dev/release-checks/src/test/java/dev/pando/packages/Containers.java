@@ -36,7 +36,6 @@ final class Containers {
                 IntStream.range(0, names.size())
                         .mapToObj(number -> ip(number) + " " + names.get(number))
                         .toList());
-        Files.writeString(dir.resolve("token"), "0123456789abcdef0123456789abcdef\n");
     }
 
     private static String ip(int number) {
@@ -47,9 +46,23 @@ final class Containers {
         return names.get(number) + ":" + raftPort;
     }
 
-    /** Listens in place of a container's HTTP server. */
-    ServerSocket listenForHttp(int number) throws IOException {
-        return new ServerSocket(httpPort, 1, InetAddress.getByName(ip(number)));
+    /** Runs the documented commands that create a StatefulSet's certificates and access file, and mounts those. */
+    void prepareAsDocumented(String name) throws IOException, InterruptedException {
+        List<String> lines = Files.readAllLines(Project.root().folder().resolve("docs/operations/deployment.md"));
+        List<String> commands = lines.stream()
+                .dropWhile(line -> !line.startsWith("pando certs '*." + name + "'"))
+                .takeWhile(line -> !line.startsWith("kubectl"))
+                .toList();
+        output(0, List.of("sh", "-ec", String.join("\n", commands)), Map.of());
+        mount("pando-tls/holders/member-_." + name, "/etc/pando/tls");
+        mount("access.policy", "/etc/pando/access/access.policy");
+    }
+
+    /** Makes a path in the working directory appear under {@code /etc/pando} in every container. */
+    void mount(String source, String target) throws IOException {
+        Path link = Path.of(local(0, target));
+        Files.createDirectories(link.getParent());
+        Files.createSymbolicLink(link, dir.resolve(source));
     }
 
     Path volume(int number) {
@@ -87,12 +100,10 @@ final class Containers {
 
     private String local(int number, String text) {
         return text.replace("0.0.0.0", ip(number))
-                .replace("/127.0.0.1/8080", "/" + ip(number) + "/" + httpPort)
+                .replace("127.0.0.1:8080", ip(number) + ":" + httpPort)
                 .replaceAll(":8080\\b", ":" + httpPort)
                 .replaceAll(":10240\\b", ":" + raftPort)
                 .replace("/var/lib/pando", volume(number).toString())
-                .replace("/etc/pando/tls", dir.resolve("pando-tls").toString())
-                .replace("/etc/pando/http/token", dir.resolve("token").toString())
-                .replace("/run/secrets/token", dir.resolve("token").toString());
+                .replace("/etc/pando", dir.resolve("mounts").toString());
     }
 }

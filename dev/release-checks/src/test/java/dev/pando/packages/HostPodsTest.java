@@ -29,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class HostPodsTest {
     private static final String CONTAINER = "spec/template/spec/containers/0/";
     private static final String EXEC = "kubectl exec pando-host-0 -- ";
+    private static final String AS_PROMETHEUS = "--header \"Authorization: Bearer $(cat prometheus.token)\"";
+    private static final String AS_ADMIN = "--cert pando-tls/client-admin.crt --key pando-tls/client-admin.key";
     private static final Path ROOT = Project.root().folder();
 
     /** Enough for every shard to have some. */
@@ -65,7 +67,7 @@ final class HostPodsTest {
 
     @Test
     void theShardsSpreadOverAFourthPodSurviveALostVolumeAndReturnToThreePods() throws Exception {
-        pods.output(0, List.of("sh", "-c", documented("pando certs '*.pando-host'")), Map.of());
+        pods.prepareAsDocumented("pando-host");
         start(0); // its probes must pass without a fleet, or a rolling update from 0.2 would stall
         for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
             probe(probe);
@@ -84,8 +86,9 @@ final class HostPodsTest {
                         "9 replicas, 3 leaders",
                         "9 replicas, 3 leaders");
 
-        assertThat(get(3, "/map/key100")).isEqualTo("of-key100");
-        assertThat(get(3, "/metrics").lines())
+        assertThat(get(3, "/map/key100", AS_PROMETHEUS)).contains("access-denied");
+        assertThat(get(3, "/map/key100", AS_ADMIN)).isEqualTo("of-key100");
+        assertThat(get(3, "/metrics", AS_PROMETHEUS).lines())
                 .contains("pando_host_replicas{address=\"" + pods.address(3) + "\",state=\"running\"} 9.0");
 
         running.remove(1).destroyForcibly().waitFor();
@@ -151,10 +154,10 @@ final class HostPodsTest {
                 Map.of());
     }
 
-    private String get(int number, String path) throws IOException, InterruptedException {
+    private String get(int number, String path, String credential) throws IOException, InterruptedException {
         String curl =
-                "curl --fail --silent --show-error --cacert pando-tls/ca.crt --noproxy '*' --connect-to ::0.0.0.0:8080"
-                        + " --header \"Authorization: Bearer $(cat \"$PANDO_HTTP_TOKEN_FILE\")\" https://pando-host-"
+                "curl --silent --show-error --cacert pando-tls/ca.crt --noproxy '*' --connect-to ::0.0.0.0:8080"
+                        + " " + credential + " https://pando-host-"
                         + number + ".pando-host.default.svc";
         return pods.output(number, List.of("sh", "-c", curl + path), environment(number));
     }

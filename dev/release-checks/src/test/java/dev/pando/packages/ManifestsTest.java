@@ -95,7 +95,6 @@ final class ManifestsTest {
                 .isTrue();
     }
 
-    /** Pando 0.2 rejects {@code host --peers}, so the flag would prevent a rollback of the image. */
     @Test
     void theHostsPeersAreTheFirstPodsAndComeFromAVariable() {
         Manifest set = kind(hosts, "StatefulSet");
@@ -106,7 +105,7 @@ final class ManifestsTest {
         assertThat(set.environment().get("PANDO_PEERS").split(",", -1))
                 .hasSize(set.at("spec/replicas").getAsInt())
                 .containsExactly(address.formatted(0), address.formatted(1), address.formatted(2));
-        assertThat(set.texts(CONTAINER + "command")).containsExactly("pando", "host");
+        assertThat(set.texts(CONTAINER + "command")).startsWith("pando", "host").doesNotContain("--peers");
     }
 
     @Test
@@ -127,8 +126,18 @@ final class ManifestsTest {
                 .containsExactlyInAnyOrderElementsOf(mounts.keySet());
         assertThat(set.environment())
                 .containsEntry("PANDO_DATA", mounts.get("data") + "/host")
-                .containsEntry("PANDO_TLS_DIR", mounts.get("tls"))
-                .containsEntry("PANDO_HTTP_TOKEN_FILE", mounts.get("http") + "/token");
+                .containsEntry("PANDO_TLS_DIR", mounts.get("tls"));
+    }
+
+    @Test
+    void everyPodHasAPolicyThatReloadsAndNoTokenWithAllRights() {
+        for (Manifest set : List.of(kind(running, "StatefulSet"), kind(hosts, "StatefulSet"))) {
+            assertThat(set.texts(CONTAINER + "command")).endsWith("--access-file", "/etc/pando/access/access.policy");
+            assertThat(set.at(CONTAINER + "volumeMounts").toString())
+                    .contains("\"/etc/pando/access\"")
+                    .doesNotContain("subPath");
+            assertThat(set.environment()).doesNotContainKeys("PANDO_INSECURE", "PANDO_HTTP_TOKEN_FILE");
+        }
     }
 
     /** Without a grace period of its own, a failed probe would wait for the pod's. */

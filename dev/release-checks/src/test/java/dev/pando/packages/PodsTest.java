@@ -50,6 +50,7 @@ final class PodsTest {
         pods = new Containers(
                 dir,
                 IntStream.range(0, 4).mapToObj(i -> "pando-" + i + ".pando").toList());
+        pods.prepareAsDocumented("pando");
     }
 
     @AfterEach
