@@ -131,6 +131,7 @@ final class PandoHostMetricsTest {
                         appends=19 appended=20 written=21 commit=22,23 sync=24,25 elections=26 leader.changes=27
                         snapshots.taken=28 snapshots.received=29 scrubbed=30 repairs=31
                         fenced=1 replicas.fenced=40 replicas.pending=41 replicas.orphaned=42 trash.replicas=45 trash.size=46
+                        access.policy=47 access.enforced=1 access.file.unusable=1 access.denials=48
                         log.size=32 snapshot.size=33 disk.stalled=1 journal.commits=34 journal.written=35
                         journal.checkpoints=36 connections=37 sent=38 received=39 peers=2 state.size=0 worst.quota.used=0
                         store.size=0 store.memtables=0 store.compaction.pending=0 store.stalled=0""".split(

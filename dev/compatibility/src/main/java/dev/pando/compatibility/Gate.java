@@ -12,6 +12,7 @@ import dev.pando.compatibility.mistakes.MixedLogCheck;
 import dev.pando.compatibility.storage.FleetDataCheck;
 import dev.pando.compatibility.storage.StoredDataCheck;
 import dev.pando.compatibility.surface.SurfaceCheck;
+import dev.pando.compatibility.upgrade.AccessUpgradeCheck;
 import dev.pando.compatibility.upgrade.ApplicationUpgradeCheck;
 import dev.pando.compatibility.upgrade.LockUpgradeCheck;
 import dev.pando.compatibility.upgrade.LogWorkload;
@@ -95,6 +96,7 @@ public final class Gate implements Callable<Integer> {
         checks.put("upgrade-hosts", new HostUpgradeCheck());
         checks.put("upgrade-map", new UpgradeCheck(new MapWorkload()));
         checks.put("upgrade-log", new UpgradeCheck(new LogWorkload()));
+        checks.put("upgrade-access", new AccessUpgradeCheck());
         checks.put("upgrade-locks", new LockUpgradeCheck());
         checks.put("fleet-data", new FleetDataCheck());
         checks.put("surface", new SurfaceCheck());

@@ -46,6 +46,7 @@ final class Catalogue {
                     BudgetMutants.ALL,
                     JournalMutants.ALL,
                     QuiescenceMutants.ALL,
+                    AccessToolMutants.ALL,
                     HostMutants.ALL,
                     ControllerMutants.ALL,
                     MetadataMutants.ALL,

@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,18 @@ final class LogFormatsTest {
                 .extracting(line ->
                         line.path("level").asText() + " " + line.path("message").asText())
                 .containsExactly("INFO waiting for grün {}", "INFO ready");
+    }
+
+    @Test
+    void auditLineHasItsFieldsAtTheTopLevelInBothFormats() {
+        LoggingEvent event = event(null, "{\"principal\":\"cert:{}\\u000a\\\"\",\"count\":3}");
+        event.setLoggerName("dev.pando.audit");
+
+        for (String line : List.of(TextLines.of(event), JsonLines.of(event))) {
+            assertThat(line).hasLineCount(1);
+            assertThat(Json.parse(line).path("principal").textValue()).isEqualTo("cert:{}\n\"");
+            assertThat(Json.parse(line).path("count").intValue()).isEqualTo(3);
+        }
     }
 
     private static LoggingEvent event(@Nullable Throwable cause, String message, Object... arguments) {

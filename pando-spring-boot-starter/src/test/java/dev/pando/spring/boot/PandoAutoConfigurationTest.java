@@ -3,6 +3,8 @@ package dev.pando.spring.boot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.AccessStatus;
+import dev.pando.Authorizer;
 import dev.pando.InvalidDataException;
 import dev.pando.Member;
 import dev.pando.Raft;
@@ -12,6 +14,8 @@ import dev.pando.recipes.ReplicatedCounter;
 import dev.pando.recipes.ReplicatedLock;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ReplicatedQueue;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -57,6 +61,28 @@ final class PandoAutoConfigurationTest {
                     .bytes();
             assertThat(colour).asString(UTF_8).isEqualTo("green");
         });
+    }
+
+    @Test
+    void accessFilePropertySetsThePolicyAndExcludesAnAuthorizerBean(@TempDir Path policies) throws IOException {
+        Path file = Files.writeString(policies.resolve("access.policy"), "mode enforce");
+        ApplicationContextRunner guarded =
+                application().withPropertyValues("pando.found=true", "pando.access-file=" + file);
+
+        guarded.run(context -> assertThat(context.getBean(Member.class).status().access().mode())
+                .isEqualTo(AccessStatus.Mode.ENFORCE));
+        guarded.withBean(Authorizer.class, () -> (principal, role, group, machine) -> true)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("pando.access-file"));
+    }
+
+    @Test
+    void authorizerBeanAlsoAppliesToTheApplicationsOwnOptions() {
+        application()
+                .withPropertyValues("pando.found=true")
+                .withBean(RaftOptions.class, () -> Raft.options().ephemeral())
+                .withBean(Authorizer.class, () -> (principal, role, group, machine) -> false)
+                .run(context -> assertThat(context.getBean(Member.class).status().access().mode())
+                        .isEqualTo(AccessStatus.Mode.CUSTOM));
     }
 
     @Test

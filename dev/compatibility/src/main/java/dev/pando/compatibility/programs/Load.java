@@ -33,7 +33,7 @@ public final class Load {
     /** Between two batches. Leaves CPU time for the members that are starting. */
     private static final long DELAY_MS = 25;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Function<String, CompletableFuture<Long>> write;
     private long written;
@@ -45,14 +45,19 @@ public final class Load {
 
     public static void main(String[] args) throws IOException, InterruptedException {
         try (PandoClient client = PandoClient.connect(List.of(args).subList(2, args.length), TIMEOUT)) {
-            Load load = new Load(writer(args[0], client), Long.parseLong(args[1]));
+            run(writer(args[0], client), Long.parseLong(args[1]));
+        }
+    }
+
+    static void run(Function<String, CompletableFuture<Long>> write, long first)
+            throws IOException, InterruptedException {
+        Load load = new Load(write, first);
             ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
             timer.scheduleWithFixedDelay(load::writeBatch, 0, DELAY_MS, TimeUnit.MILLISECONDS);
             System.in.transferTo(OutputStream.nullOutputStream());
             timer.shutdown();
             if (!timer.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IllegalStateException("The last writes were not acknowledged within " + TIMEOUT + ".");
-            }
         }
     }
 
@@ -61,7 +66,7 @@ public final class Load {
         return "write-" + number;
     }
 
-    private static Function<String, CompletableFuture<Long>> writer(String target, PandoClient client) {
+    static Function<String, CompletableFuture<Long>> writer(String target, PandoClient client) {
         if (target.equals("shards")) {
             return Shards.writer(client);
         }

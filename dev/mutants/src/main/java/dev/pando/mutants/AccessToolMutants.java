@@ -1,0 +1,24 @@
+package dev.pando.mutants;
+
+import static dev.pando.mutants.SourceModule.CLI;
+
+import java.util.List;
+
+/** Mutants of the commands and options with which operators manage access. */
+final class AccessToolMutants {
+    private AccessToolMutants() {}
+
+    static final List<Mutant> ALL = List.of(
+            Mutant.of(
+                    "access-check-ignores-the-deny-list",
+                    "`pando access check` reports the roles of a withdrawn credential.",
+                    CLI.edit("access/Rights", "policy.denies(principal) || isUndefinedToken()", "isUndefinedToken()")),
+            Mutant.of(
+                    "access-status-hides-differing-policies",
+                    "The status shows one policy although the servers differ.",
+                    CLI.edit("output/AccessReport", "addressesByPolicy.size() == 1", "!addressesByPolicy.isEmpty()")),
+            Mutant.of(
+                    "access-variable-is-accepted",
+                    "A variable sets the access file, which an earlier release would ignore.",
+                    CLI.edit("settings/Settings", "SettingKeys.ACCESS_FILE.equals(key)", "false")));
+}

@@ -1,0 +1,122 @@
+package dev.pando.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.access.AccessFile;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.PandoFacade;
+import dev.pando.transport.Principal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class AccessCommandTest {
+    private final Cli cli = new Cli(PandoFacade.PANDO);
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path folder;
+
+    /** Runs a command line, in which {@code %NAME} is a file in the test's folder. */
+    private int run(String line) {
+        return cli.run(Stream.of(line.split(" "))
+                .map(word ->
+                        word.startsWith("%") ? folder.resolve(word.substring(1)).toString() : word)
+                .toArray(String[]::new));
+    }
+
+    private Path write(String name, String... lines) throws IOException {
+        return Files.write(folder.resolve(name), List.of(lines));
+    }
+
+    @Test
+    void checkExitsWithTwelveUnlessTheRoleIsGranted() throws IOException {
+        write("p", "mode audit", "grant cert:a write */a-*", "grant cert:b admin *", "deny cert:b");
+
+        assertThat(run("access check %p cert:a read */a-data")).isZero();
+        assertThat(cli.out()).contains("line 2: write */a-*", "cert:a has the role 'read' on */a-data");
+        assertThat(run("access check %p cert:a read */b-data --json")).isEqualTo(12);
+        assertThat(Json.parse(cli.out()).required("granted").asBoolean()).isFalse();
+        assertThat(run("access check %p cert:b read *")).isEqualTo(12);
+        assertThat(run("access check %p cert:a read")).isEqualTo(2);
+    }
+
+    @Test
+    void checkNamesTheLineOfAMistake() throws IOException {
+        write("p", "# teams", "grant cert:a wirte *");
+
+        assertThat(run("access check %p")).isEqualTo(1);
+        assertThat(cli.err()).contains("line 2");
+    }
+
+    @Test
+    void checkWarnsOfLikelyMistakes() throws IOException {
+        write(
+                "p",
+                "grant token:x admin *",
+                "grant cert:client-a read */m/key",
+                "grant anonymous write */a,b",
+                "deny cert:typo");
+
+        assertThat(run("access check %p")).isZero();
+        assertThat(cli.out())
+                .contains(
+                        "Line 1: No token line defines token:x",
+                        "Line 2: cert:client-a looks like a file",
+                        "Line 2: The second slash",
+                        "Line 3: Callers without a credential",
+                        "Line 3: A comma",
+                        "names cert:typo",
+                        "No client has 'admin'");
+    }
+
+    @Test
+    @Tag("slow")
+    void checkTakesTheNameSerialAndMemberMarkFromACertificate() throws IOException {
+        assertThat(run("certs localhost --out %tls")).isZero();
+        write("p", "grant cert:admin admin *");
+        assertThat(run("access check %p %tls/client-admin.crt admin * --json")).isZero();
+        String serial = Json.parse(cli.out()).required("serial").asText();
+
+        write("p", "grant cert:admin admin *", "deny serial:" + serial);
+
+        assertThat(run("access check %p %tls/client-admin.crt admin *")).isEqualTo(12);
+        assertThat(run("access check %p %tls/member-localhost.crt admin *")).isZero();
+    }
+
+    @Test
+    void tokenMatchesItsLineAndIsNeitherPrintedNorOverwritten() throws Exception {
+        assertThat(run("access token scrape --out %t")).isZero();
+        String token = Files.readString(folder.resolve("t")).strip();
+
+        assertThat(cli.out() + cli.err()).doesNotContain(token);
+        assertThat(AccessFile.open(write("p", cli.out())).policy().holderOf(token))
+                .isEqualTo(Principal.of("token:scrape"));
+        assertThat(run("access token scrape --out %t")).isEqualTo(1);
+        assertThat(folder.resolve("t")).hasContent(token);
+    }
+
+    @Test
+    void variableForTheAccessFilePreventsAStart() {
+        cli.variable("PANDO_ACCESS_FILE", "missing");
+
+        for (String command : List.of("resume", "host")) {
+            assertThat(run(command + " --listen 127.0.0.1:0 --data %data")).isEqualTo(2);
+            assertThat(cli.err()).contains("PANDO_ACCESS_FILE is not supported");
+        }
+    }
+
+    @Test
+    void accessFileFromTheConfigurationExcludesInsecure() throws IOException {
+        write("conf", "access-file = p");
+
+        assertThat(run("resume --listen 127.0.0.1:0 --data %data --config %conf --insecure"))
+                .isEqualTo(2);
+        assertThat(cli.err()).contains("--access-file cannot be combined with --insecure");
+    }
+}
