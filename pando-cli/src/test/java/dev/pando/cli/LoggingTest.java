@@ -93,6 +93,28 @@ final class LoggingTest {
     }
 
     @Test
+    @Tag("slow")
+    void memberWritesItsAuditLogWhenLoggingIsOff(@TempDir Path folder) throws Exception {
+        Files.writeString(folder.resolve("p"), "mode enforce");
+        String arguments = "start --listen 127.0.0.1:0 --data d --access-file p --exit-with-stdin --log-level off";
+        Process process = new ProcessBuilder(CliProcess.command(List.of(), arguments.split(" ")))
+                .directory(folder.toFile())
+                .redirectError(folder.resolve("err").toFile())
+                .start();
+        try {
+            assertThat(process.inputReader(UTF_8).lines().anyMatch(line -> line.contains(" listens on ")))
+                    .isTrue();
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+
+        assertThat(Files.readAllLines(folder.resolve("err")))
+                .filteredOn(line -> line.startsWith("{"))
+                .map(line -> Json.parse(line).path("outcome").asText())
+                .containsExactly("applied");
+    }
+
+    @Test
     void theFinalErrorIsOneRecordWithItsStackTraceAtAnyLevel() {
         cluster.opener = options -> {
             throw new StartException("The port is in use.");

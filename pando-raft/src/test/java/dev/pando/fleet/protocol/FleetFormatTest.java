@@ -55,7 +55,10 @@ final class FleetFormatTest {
         String name = raw.getName().replaceAll(".*\\.", "").replace('$', '.');
         if (raw.getName().startsWith("dev.pando") && found.putIfAbsent(name, name) == null) {
             if (raw.isEnum()) {
-                found.put(name, name + Arrays.toString(raw.getEnumConstants()));
+                List<String> constants = Arrays.stream(raw.getEnumConstants())
+                        .map(constant -> ((Enum<?>) constant).name())
+                        .toList();
+                found.put(name, name + constants);
             } else if (raw.isInterface()) {
                 Stream.of(raw.getPermittedSubclasses()).forEach(each -> describe(each, found));
             } else {
