@@ -18,13 +18,14 @@ final class StatusCommandTest {
         assertThat(cli.out()).isEqualTo("""
                         {"clusterId":"00000000000000c100000000000000c2","member":"1a2b3c4d000000000000000000000001",
                         "term":1,"leader":"1a2b3c4d000000000000000000000001","commitIndex":2,"appliedIndex":2,
-                        "lastIndex":2,"canCommit":true,"obstacle":"","spareVoters":0,"protocolLevel":1,"members":[
+                        "lastIndex":2,"canCommit":true,"obstacle":"","spareVoters":0,"protocolLevel":1,
+                        "access":{"mode":"off","hash":"","problem":"","denials":0},"members":[
                         {"id":"1a2b3c4d000000000000000000000001","address":"127.0.0.1:10240","role":"leader",
                         "state":"ok","matchIndex":2,"lag":0,"percent":100,"lastContactMs":0,"roundTripMicros":0,
-                        "protocolLevel":1},
+                        "protocolLevel":1,"access":{"mode":"off","hash":"","problem":"","denials":0}},
                         {"id":"5e6f7a8b000000000000000000000002","address":"127.0.0.1:10241","role":"voter",
                         "state":"unreachable","matchIndex":null,"lag":null,"percent":null,"lastContactMs":null,
-                        "roundTripMicros":null,"protocolLevel":null}],
+                        "roundTripMicros":null,"protocolLevel":null,"access":null}],
                         "vitals":{"uptimeMs":65000,
                         "storage":{"firstIndex":1,"durableIndex":2,"logBytes":4000,"snapshotIndex":0,
                         "snapshotBytes":0,"snapshotsTaken":0,"snapshotsReceived":0,
@@ -101,6 +102,7 @@ final class StatusCommandTest {
                         can commit  yes
                         can lose    no voter: no healthy voter is spare
                         protocol    level 1
+                        access      no policy: every client has all rights
 
                         member    address          role    state        match  lag  heard  round trip
                         1a2b3c4d  127.0.0.1:10240  leader  ok           2      0    0 ms   0.0 ms
