@@ -1,20 +1,32 @@
 package dev.pando.http;
 
+import dev.pando.AccessRole;
+import dev.pando.transport.Principal;
 import java.util.Locale;
 
-/** What an authenticated request may do. */
+/** What one of the two unnamed tokens may do, on all groups and with any policy. */
 enum Access {
-    /** Only GET and HEAD, so that a new route with any other method is denied without being listed anywhere. */
-    READ,
-    FULL;
+    READ(AccessRole.READ),
+    FULL(AccessRole.ADMIN);
 
     /** The response header that reports the request's access. */
     static final String HEADER = "Pando-Access";
 
     private final String headerValue = name().toLowerCase(Locale.ROOT);
 
-    boolean allows(String method) {
-        return this == FULL || method.equals("GET") || method.equals("HEAD");
+    private final AccessRole role;
+
+    Access(AccessRole role) {
+        this.role = role;
+    }
+
+    boolean includes(AccessRole needed) {
+        return role.includes(needed);
+    }
+
+    /** Returns the token's name in the audit log. No policy can spell it. */
+    Principal principal() {
+        return Principal.of("token-file:" + role);
     }
 
     String headerValue() {

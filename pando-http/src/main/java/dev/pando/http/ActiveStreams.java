@@ -60,15 +60,17 @@ final class ActiveStreams {
     }
 
     /**
-     * Ends the streams whose client certificate is no longer trusted. Called periodically, not just on reload, because
+     * Ends the streams whose credential or grant is no longer valid. Called periodically, not just on reload, because
      * a stream may be added long after its request was authorized.
      */
-    void recheck(Guard guard) {
-        all.forEach(stream -> {
-            if (!guard.isStillAuthorized(stream.request())) {
-                stream.end(new ProblemException(Problem.TOKEN_NEEDED, "The client certificate is no longer trusted."));
+    void recheck() {
+        for (LongRequest stream : all) {
+            try {
+                stream.admission().recheck();
+            } catch (RuntimeException e) {
+                stream.end(ProblemException.of(e));
             }
-        });
+        }
     }
 
     void endAll(ProblemException why) {

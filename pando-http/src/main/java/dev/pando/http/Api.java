@@ -1,15 +1,16 @@
 package dev.pando.http;
 
 import java.util.List;
+import java.util.Optional;
 
 /** What an {@link HttpServer} serves: a member or a host. Implementations are thread-safe. */
 interface Api {
     /** Returns the routes whose paths name no group. */
     List<Route> routes();
 
-    /** Returns whether {@link #routesAt} may be called only for an authorized request, because it reveals state. */
-    default boolean isGuarded(String path) {
-        return false;
+    /** Returns the group that a path names, if {@link #routesAt} would reveal that group's state. */
+    default Optional<String> guardedGroup(String path) {
+        return Optional.empty();
     }
 
     /**

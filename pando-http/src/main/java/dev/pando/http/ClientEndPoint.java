@@ -22,6 +22,7 @@ final class ClientEndPoint extends SocketChannelEndPoint {
 
     private final Connections connections;
     private final InetAddress network;
+    private final String address;
 
     // Guarded by the lock of Connections.
 
@@ -49,6 +50,7 @@ final class ClientEndPoint extends SocketChannelEndPoint {
             throws IOException {
         super(channel, selector, key, scheduler);
         this.connections = connections;
+        this.address = String.valueOf(channel.socket().getRemoteSocketAddress()).replaceFirst("^.*/", "");
         this.network = network(((InetSocketAddress) channel.getRemoteAddress()).getAddress());
     }
 
@@ -104,5 +106,10 @@ final class ClientEndPoint extends SocketChannelEndPoint {
     public void onClose(@Nullable Throwable cause) {
         super.onClose(cause);
         connections.closed(this);
+    }
+
+    /** Returns the client's address and port, for the audit log. */
+    String address() {
+        return address;
     }
 }

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -52,6 +53,9 @@ final class Exchange {
     private final Fields query;
     private final DisconnectProbe probe;
 
+    /** Set before the endpoint runs; null for an open route. */
+    private volatile @Nullable Admission admission;
+
     /**
      * @param executor the server's executor, which runs continuations of futures
      * @param responder runs the continuations that only send a small response
@@ -80,6 +84,18 @@ final class Exchange {
     /** See {@link DisconnectProbe#isDisconnected}. */
     boolean isDisconnected() {
         return probe.isDisconnected();
+    }
+
+    void admittedBy(Admission decision) {
+        admission = decision;
+    }
+
+    Admission admission() {
+        return Objects.requireNonNull(admission, "An open route has no admission.");
+    }
+
+    Rights rights() {
+        return admission().rights();
     }
 
     Request request() {
@@ -202,7 +218,13 @@ final class Exchange {
                 body.completeExceptionally(bodyProblem(cause, maxBytes));
             }
         });
-        return body;
+        if (body.isDone()) {
+            return body;
+        }
+        return body.thenApply(bytes -> {
+            admission().recheck(); // a slow body can outlast its sender's rights
+            return bytes;
+        });
     }
 
     private static ProblemException bodyProblem(Throwable cause, int maxBytes) {
@@ -228,6 +250,7 @@ final class Exchange {
                             + "' in the request body; allowed fields: " + String.join(", ", fields) + ".");
                 }
             });
+            admission().bodyParsed(object);
             return object;
         });
     }
@@ -345,6 +368,11 @@ final class Exchange {
             return;
         }
         ProblemException problem = isRead() ? ProblemException.ofRead(failure) : ProblemException.of(failure);
+        problem.challenge().ifPresent(challenge -> response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, challenge));
+        if (problem.problem() == Problem.TOKEN_NEEDED && request.isSecure()) {
+            // Close the connection, so that a client with a renewed certificate presents it on reconnecting.
+            response.getHeaders().put(HttpHeader.CONNECTION, "close");
+        }
         if (Resumption.needsEvent(this, problem)) {
             send(200, EVENTS, Resumption.event(problem));
         } else {

@@ -1,5 +1,7 @@
 package dev.pando.http;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.AccessRole;
 import dev.pando.Host;
 import dev.pando.http.ListingCache.Result;
 import java.util.Optional;
@@ -40,6 +42,12 @@ final class FleetEndpoint {
     private void fleet(Exchange exchange) {
         exchange.thenBegin(
                 listings.map(ListingCache::get).orElseGet(() -> CompletableFuture.completedFuture(WITHOUT_CLIENT)),
-                listed -> exchange.respond(FleetJson.of(host.fleet(), listed, nanoTime.getAsLong())));
+                listed -> exchange.respond(json(listed, exchange.rights())));
+    }
+
+    /** The cached listing was made with the host's own certificate, so it is filtered for each caller. */
+    private ObjectNode json(Result listed, Rights rights) {
+        boolean seesAll = rights.hasOnWholeGroup(AccessRole.MONITOR);
+        return FleetJson.of(host.fleet(), listed, nanoTime.getAsLong(), group -> seesAll || rights.seesGroup(group));
     }
 }

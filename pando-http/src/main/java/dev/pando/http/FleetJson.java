@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Combines a host's view of its fleet with a listing of all hosts' groups, as JSON. Stateless. */
 final class FleetJson {
@@ -25,7 +26,11 @@ final class FleetJson {
 
     private FleetJson() {}
 
-    static ObjectNode of(Optional<Fleet> fleet, ListingCache.Result listed, long nowNanos) {
+    /**
+     * @param isVisible tests a group's name. It must accept any other text only for a caller who sees all groups, because
+     *     a trouble or an operation of a host may name any group
+     */
+    static ObjectNode of(Optional<Fleet> fleet, ListingCache.Result listed, long nowNanos, Predicate<String> isVisible) {
         Optional<GroupListing> listing = Optional.ofNullable(listed.listing());
         ObjectNode node = Json.object()
                 .put("standalone", fleet.isEmpty())
@@ -34,10 +39,10 @@ final class FleetJson {
                 .put("problem", fleet.map(Fleet::problem).orElse(""));
         node.putArray("hosts").addAll(hosts(fleet, listing));
         ArrayNode operations = node.putArray("operations");
-        fleet.ifPresent(known -> known.operations().forEach(each -> operations.add(operation(each))));
+        fleet.ifPresent(known -> known.operations().stream().filter(each -> isVisible.test(each.subject())).forEach(each -> operations.add(operation(each))));
         node.set(
                 "listing",
-                listing.map(known -> groups(known, listed.ageMs(nowNanos))).orElse(null));
+                listing.map(known -> groups(known, listed.ageMs(nowNanos), isVisible)).orElse(null));
         return node.put("listingProblem", listed.problem());
     }
 
@@ -90,9 +95,9 @@ final class FleetJson {
                 .put("message", operation.message());
     }
 
-    private static ObjectNode groups(GroupListing listing, long ageMs) {
+    private static ObjectNode groups(GroupListing listing, long ageMs, Predicate<String> isVisible) {
         List<Group> groups =
-                listing.groups().stream().filter(group -> !group.isOrphan()).toList();
+                listing.groups().stream().filter(group -> !group.isOrphan() && isVisible.test(group.name())).toList();
         List<Group> unavailable =
                 groups.stream().filter(group -> !group.canServe()).toList();
         ObjectNode node =
@@ -102,7 +107,7 @@ final class FleetJson {
                 .put("name", group.name())
                 .put("leader", group.leader().orElse(null))
                 .put("trouble", group.trouble()));
-        addTroubles(node, listing.troubles());
+        addTroubles(node, listing.troubles().stream().filter(each -> isVisible.test(each.group())).toList());
         return node;
     }
 

@@ -21,7 +21,7 @@ final class GroupApis {
 
     private final Host host;
     private final ServerResources resources;
-    private final Optional<ServedMap> map;
+    private final List<ServedMap> maps;
     private final ServedRecipes recipes;
 
     /** Changed only through the atomic {@code compute} methods. */
@@ -42,10 +42,10 @@ final class GroupApis {
         }
     }
 
-    GroupApis(Host host, ServerResources resources, Optional<ServedMap> map, ServedRecipes recipes) {
+    GroupApis(Host host, ServerResources resources, List<ServedMap> maps, ServedRecipes recipes) {
         this.host = host;
         this.resources = resources;
-        this.map = map;
+        this.maps = maps;
         this.recipes = recipes;
     }
 
@@ -75,7 +75,7 @@ final class GroupApis {
         }
         if (current == null) {
             current = new Served(
-                    resources.contextOf(member, Optional.of(group), mapOf(member), recipes.registeredWith(member)),
+                    resources.contextOf(member, Optional.of(group), mapsOf(member), recipes.registeredWith(member)),
                     group);
         }
         current.usedNanos = resources.nanoTime().getAsLong();
@@ -83,8 +83,8 @@ final class GroupApis {
     }
 
     /** Only some of a host's groups may have the map. */
-    private Optional<ServedMap> mapOf(Member member) {
-        return map.filter(served -> ServedRecipes.isRegistered(() -> ReplicatedMap.of(member, served.name())));
+    private List<ServedMap> mapsOf(Member member) {
+        return maps.stream().filter(served -> ServedRecipes.isRegistered(() -> ReplicatedMap.of(member, served.name()))).toList();
     }
 
     /** @throws ProblemException if this host has no replica of the group */

@@ -1,7 +1,10 @@
 package dev.pando.http;
 
+import dev.pando.AccessRole;
+import dev.pando.access.Permission;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpField;
@@ -9,17 +12,13 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.PreEncodedHttpField;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates requests and enforces the same-origin policy. A request needs a configured bearer token or a trusted
- * client certificate. If neither a token nor TLS is configured, any process on this host is allowed. Requests by web
+ * Enforces the same-origin policy, and admits the senders that the {@link Authenticator} accepts. Requests by web
  * pages of other origins are always rejected, including through DNS rebinding, and those pages cannot embed the web
  * console in a frame.
  */
 final class Guard {
-    private static final String BEARER = "Bearer ";
-
     /** Restricts the console to its own scripts and styles, and forbids traffic to other hosts. */
     private static final String CONTENT_POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
@@ -41,37 +40,26 @@ final class Guard {
 
     private static final Pattern PORT = Pattern.compile(":[0-9]*$");
 
-    private static final String WITHOUT_TOKEN = "Present a client certificate. For a browser, import the file that"
-            + " `openssl pkcs12 -export -in client-admin.crt -inkey client-admin.key -out admin.p12` creates in the"
-            + " --tls-dir. Or restart this server with --http-token-file (in Java, HttpOptions.token).";
-
-    private final BearerTokens tokens;
-    private final @Nullable ReloadingTlsContext certificates;
+    private final Authenticator authenticator;
+    private final String ownGroup;
     private final String ownHost;
-    private final InvalidTokenTracker wrongTokens;
 
     /** Saves matching the same Host header again for each request. */
     private volatile String lastAcceptedHost = "";
 
     /**
-     * @param certificates null without TLS
+     * @param ownGroup the group that a path addresses unless it names one
      * @param ownHost the host name in the listen address; empty if there is none
      */
-    Guard(
-            BearerTokens tokens,
-            @Nullable ReloadingTlsContext certificates,
-            String ownHost,
-            InvalidTokenTracker wrongTokens) {
-        this.tokens = tokens;
-        this.certificates = certificates;
+    Guard(Authenticator authenticator, String ownGroup, String ownHost) {
+        this.authenticator = authenticator;
+        this.ownGroup = ownGroup;
         this.ownHost = ownHost.toLowerCase(Locale.ROOT);
-        this.wrongTokens = wrongTokens;
     }
 
     /** @throws ProblemException if the request comes, or may come, from a page of another origin */
     void checkOrigin(Request request) {
-        String host = request.getHeaders().get(HttpHeader.HOST);
-        String named = host == null ? "" : host.toLowerCase(Locale.ROOT);
+        String named = hostOf(request);
         String origin = request.getHeaders().get(HttpHeader.ORIGIN);
         if (origin != null
                 && !origin.equalsIgnoreCase("http://" + named)
@@ -86,22 +74,30 @@ final class Guard {
                     Problem.FOREIGN_PAGE,
                     "Requests from pages of other sites are not allowed (Sec-Fetch-Site: " + site + ").");
         }
-        if (isAuthenticationOff() && !named.equals(lastAcceptedHost)) {
+        if (authenticator.isOff()) {
             checkHost(named);
-            lastAcceptedHost = named;
         }
     }
 
+    private static String hostOf(Request request) {
+        String host = request.getHeaders().get(HttpHeader.HOST);
+        return host == null ? "" : host.toLowerCase(Locale.ROOT);
+    }
+
     private void checkHost(String named) {
+        if (named.equals(lastAcceptedHost)) {
+            return;
+        }
         String name = PORT.matcher(named).replaceFirst("");
         // An HTTP/1.0 probe may send no Host, whereas a browser always does.
         if (!name.isEmpty() && !isLiteralHost(name) && !name.equals(ownHost)) {
             throw new ProblemException(
                     Problem.FOREIGN_PAGE,
                     "The Host header '" + Exchange.brief(name) + "' is rejected to prevent DNS rebinding, because this"
-                            + " server has no authentication. Connect to localhost or an IP address, or set a token"
+                            + " request has no authentication. Connect to localhost or an IP address, or set a token"
                             + " with --http-token-file (in Java, HttpOptions.token).");
         }
+        lastAcceptedHost = named;
     }
 
     /** Returns whether a host without a port is an IP address or localhost. */
@@ -115,88 +111,21 @@ final class Guard {
                 && "document".equals(request.getHeaders().get("Sec-Fetch-Dest"));
     }
 
-    private boolean isAuthenticationOff() {
-        return tokens.isEmpty() && certificates == null;
-    }
-
     /**
-     * Returns whether a streaming request is still authorized. Its certificate may have expired, or the trusted CAs may
-     * have changed.
-     */
-    boolean isStillAuthorized(Request request) {
-        return certificates == null || accessOf(request) != null;
-    }
-
-    /**
-     * Authenticates a request, and checks that it may use its method. A correct token is always accepted, however many
-     * invalid tokens came from its address.
+     * Authenticates a request.
      *
-     * @param path names the resource in an error message
-     * @throws ProblemException if either check fails; the caller delays a {@link Problem#TOO_MANY_REQUESTS} response
+     * @param group the group that the path names, if any
+     * @throws ProblemException if that fails
      */
-    void checkSender(Request request, Response response, String path) {
-        Access access = accessOf(request);
-        if (access == null) {
-            throw unauthenticated(request, response);
+    Rights checkSender(Request request, Response response, Optional<String> group) {
+        Authenticator.Presented presented = Authenticator.Presented.by(request);
+        Rights rights = new Rights(authenticator, presented, group.orElse(ownGroup));
+        if (rights.isAnonymous() && presented.tls() == null && rights.allows(Permission.onAnything(AccessRole.MONITOR))) {
+            checkHost(hostOf(request));
         }
+        Access access = rights.allows(rights.onAnyMachine(AccessRole.WRITE)) ? Access.FULL : Access.READ;
         response.getHeaders().put(Access.HEADER, access.headerValue());
-        if (!access.allows(request.getMethod())) {
-            response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer error=\"insufficient_scope\"");
-            throw new ProblemException(
-                    Problem.READ_ONLY,
-                    "The read-only token allows only GET and HEAD, not " + request.getMethod() + " " + path + "."
-                            + (tokens.hasFullToken() || certificates != null
-                                    ? ""
-                                    : " This server has no full token; set one with --http-token-file (in Java,"
-                                            + " HttpOptions.token)."));
-        }
-    }
-
-    /**
-     * Returns null if the request is not authenticated. A token takes precedence over a certificate, so that a proxy's
-     * or a browser's certificate does not widen the access of a caller who sends the read-only token.
-     */
-    private @Nullable Access accessOf(Request request) {
-        if (isAuthenticationOff()) {
-            return Access.FULL;
-        }
-        Access ofToken = tokens.accessOf(bearerToken(request));
-        return ofToken == null && certificates != null && certificates.trusts(request) ? Access.FULL : ofToken;
-    }
-
-    private ProblemException unauthenticated(Request request, Response response) {
-        if (certificates != null) {
-            // Close the connection, so that a client with a renewed certificate presents it on reconnecting.
-            response.getHeaders().put(HttpHeader.CONNECTION, "close");
-        }
-        if (tokens.isEmpty()) {
-            return new ProblemException(
-                            Problem.TOKEN_NEEDED,
-                            "A trusted client certificate is required; this server does not accept tokens.")
-                    .with("whatToDo", WITHOUT_TOKEN)
-                    .with("credential", "certificate");
-        }
-        if (bearerToken(request) == null) {
-            response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer");
-            return new ProblemException(Problem.TOKEN_NEEDED, "The request has no bearer token.");
-        }
-        String sender = ClientEndPoint.of(request).network().getHostAddress();
-        response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer error=\"invalid_token\"");
-        if (wrongTokens.areTooMany(sender)) {
-            return new ProblemException(
-                    Problem.TOO_MANY_REQUESTS,
-                    "The bearer token is invalid, and too many invalid tokens have come from " + sender + ".");
-        }
-        wrongTokens.add(sender);
-        return new ProblemException(Problem.TOKEN_NEEDED, "The bearer token is invalid.");
-    }
-
-    /** Returns the request's bearer token, or null if it has none. */
-    private static @Nullable String bearerToken(Request request) {
-        String header = request.getHeaders().get(HttpHeader.AUTHORIZATION);
-        return header != null && header.regionMatches(true, 0, BEARER, 0, BEARER.length())
-                ? header.substring(BEARER.length()).strip()
-                : null;
+        return rights;
     }
 
     /** Rejects a POST of a form or plain text, because any web page can send those to any address. */

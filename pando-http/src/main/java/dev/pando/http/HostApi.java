@@ -2,7 +2,9 @@ package dev.pando.http;
 
 import dev.pando.Host;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,16 +24,20 @@ final class HostApi implements Api {
 
     /** @throws IllegalArgumentException if the options do not suit a host */
     HostApi(Host host, ServerResources resources, HttpOptions options) {
-        options.map().ifPresent(ServedMap::checkServesGroups);
+        options.maps().forEach(ServedMap::checkServesGroups);
         this.hosts = options.client().map(HostsClient::new);
-        Optional<ShardClients> clients = hosts.filter(client -> options.shards() > 0)
-                .map(client -> {
-                    ServedMap map = options.map()
-                            .orElseThrow(() -> new IllegalArgumentException(
-                                    "HttpOptions.shards needs the name of the sharded map. Set HttpOptions.map too."));
-                    return new ShardClients(map.name(), options.shards(), client, resources.limits());
-                });
-        this.groups = new GroupApis(host, resources, options.map(), options.recipes());
+        Map<String, ShardClients> clients = new HashMap<>();
+        if (options.shards() > 0) {
+            if (options.maps().isEmpty()) {
+                throw new IllegalArgumentException(
+                        "HttpOptions.shards needs the name of the sharded map. Set HttpOptions.map too.");
+            }
+            for (ServedMap map : options.maps()) {
+                String name = map.name();
+                clients.put(name, new ShardClients(name, options.shards(), hosts.orElseThrow(), resources.limits()));
+            }
+        }
+        this.groups = new GroupApis(host, resources, options.maps(), options.recipes());
         List<Route> all = new ArrayList<>();
         all.addAll(new HostEndpoints(host, groups).routes());
         all.add(new FleetEndpoint(host, hosts, resources.nanoTime()).route());
@@ -48,9 +54,9 @@ final class HostApi implements Api {
 
     /** A group's console is public like the other static files, and is served whether or not the group exists. */
     @Override
-    public boolean isGuarded(String path) {
+    public Optional<String> guardedGroup(String path) {
         Matcher inGroup = IN_GROUP.matcher(path);
-        return inGroup.matches() && !inGroup.group(2).isEmpty();
+        return inGroup.matches() && !inGroup.group(2).isEmpty() ? Optional.of(inGroup.group(1)) : Optional.empty();
     }
 
     @Override

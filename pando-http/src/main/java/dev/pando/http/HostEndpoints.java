@@ -83,6 +83,7 @@ final class HostEndpoints {
 
     private void status(Exchange exchange) {
         List<GroupSummary> all = host.groups().stream()
+                .filter(group -> exchange.rights().seesGroup(group.name()))
                 .map(group -> GroupSummary.of(host, group))
                 .toList();
         ObjectNode node = Json.object().put("address", host.address());
@@ -102,6 +103,7 @@ final class HostEndpoints {
                 .put("replicas", share.replicas)
                 .put("leaders", share.leaders)
                 .put("unreachable", share.unreachable));
+        StatusJson.addAccess(node, exchange.rights());
         exchange.respond(node);
     }
 
@@ -127,6 +129,7 @@ final class HostEndpoints {
         List<GroupSummary> found = host.groups().stream()
                 .dropWhile(group -> GroupNames.ORDER.compare(group.name(), after) <= 0)
                 .filter(group -> group.name().toLowerCase(Locale.ROOT).contains(part))
+                .filter(group -> exchange.rights().seesGroup(group.name()))
                 .map(group -> GroupSummary.of(host, group))
                 .filter(group -> trouble.isEmpty() || trouble.get() == group.isInTrouble())
                 .limit(limit + 1)

@@ -1,12 +1,17 @@
 package dev.pando.http;
 
+import dev.pando.Authorizer;
 import dev.pando.Host;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.StartException;
+import dev.pando.access.AccessControl;
+import dev.pando.access.AccessControlled;
+import dev.pando.access.ControlledServers;
 import dev.pando.internal.limit.HeapLimit;
 import dev.pando.recipes.ShardedMap;
 import dev.pando.transport.TlsOptions;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +34,7 @@ public final class HttpOptions {
     static final HttpOptions DEFAULT = new HttpOptions(
             BearerTokens.NONE,
             null,
-            null,
+            List.of(),
             ServedRecipes.NONE,
             0,
             null,
@@ -40,7 +45,7 @@ public final class HttpOptions {
 
     private final BearerTokens tokens;
     private final @Nullable TlsOptions tls;
-    private final @Nullable ServedMap map;
+    private final List<ServedMap> maps;
     private final ServedRecipes recipes;
 
     /** 0 unless a sharded map is served. */
@@ -68,7 +73,7 @@ public final class HttpOptions {
     private HttpOptions(
             BearerTokens tokens,
             @Nullable TlsOptions tls,
-            @Nullable ServedMap map,
+            List<ServedMap> maps,
             ServedRecipes recipes,
             int shards,
             @Nullable Supplier<PandoClient> client,
@@ -78,7 +83,7 @@ public final class HttpOptions {
             Tuning tuning) {
         this.tokens = tokens;
         this.tls = tls;
-        this.map = map;
+        this.maps = maps;
         this.recipes = recipes;
         this.shards = shards;
         this.client = client;
@@ -101,10 +106,13 @@ public final class HttpOptions {
             throw new IllegalArgumentException(
                     "Only a host can serve a sharded map. Start the server for a Host, or leave out shards().");
         }
+        AccessControlled controlled = ControlledServers.find(member, member.closed());
         return new HttpServer(
                 resources -> new MemberApi(
-                        resources.contextOf(member, Optional.empty(), map(), recipes),
+                        resources.contextOf(member, Optional.empty(), maps, recipes),
                         PlainEndpoints.ofMember(metrics())),
+                controlled.accessControl(),
+                controlled.accessGroup(),
                 member.closed(),
                 listen,
                 this);
@@ -116,7 +124,8 @@ public final class HttpOptions {
      */
     public HttpServer start(Host host, String listen) {
         Objects.requireNonNull(host, "host");
-        return new HttpServer(resources -> new HostApi(host, resources, this), host.closed(), listen, this);
+        AccessControl access = ControlledServers.find(host, host.closed()).accessControl();
+        return new HttpServer(resources -> new HostApi(host, resources, this), access, Authorizer.ANY, host.closed(), listen, this);
     }
 
     /**
@@ -141,8 +150,28 @@ public final class HttpOptions {
         return withTokens(tokens.with(Access.READ, token));
     }
 
+    /**
+     * Like {@link #token}, for the first line of a file. The server applies a change of the file within 10 s, also to
+     * open streams. While the file is missing or invalid, the server accepts no such token.
+     *
+     * @throws IllegalArgumentException if the file has no valid token now
+     * @since 0.4
+     */
+    public HttpOptions tokenFile(Path file) {
+        return withTokens(tokens.withFile(Access.FULL, Objects.requireNonNull(file, "file")));
+    }
+
+    /**
+     * Like {@link #tokenFile}, for the {@link #readToken}.
+     *
+     * @since 0.4
+     */
+    public HttpOptions readTokenFile(Path file) {
+        return withTokens(tokens.withFile(Access.READ, Objects.requireNonNull(file, "file")));
+    }
+
     private HttpOptions withTokens(BearerTokens accepted) {
-        return new HttpOptions(accepted, tls, map, recipes, shards, client, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(accepted, tls, maps, recipes, shards, client, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
@@ -154,7 +183,7 @@ public final class HttpOptions {
      */
     public HttpOptions tls(TlsOptions files) {
         Objects.requireNonNull(files, "files");
-        return new HttpOptions(tokens, files, map, recipes, shards, client, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, files, maps, recipes, shards, client, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
@@ -163,7 +192,20 @@ public final class HttpOptions {
      */
     public HttpOptions map(ServedMap served) {
         Objects.requireNonNull(served, "served");
-        return new HttpOptions(tokens, tls, served, recipes, shards, client, metrics, maxFollowers, timeout, tuning);
+        return maps(List.of(served));
+    }
+
+    /**
+     * Like {@link #map}, for several maps. A request uses the first, unless it has the query parameter {@code map}.
+     *
+     * @since 0.4
+     */
+    public HttpOptions maps(List<ServedMap> served) {
+        List<ServedMap> all = List.copyOf(Objects.requireNonNull(served, "served"));
+        if (all.stream().map(ServedMap::name).distinct().count() < all.size()) {
+            throw new IllegalArgumentException("Two of the served maps have the same name. List each map once.");
+        }
+        return new HttpOptions(tokens, tls, all, recipes, shards, client, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
@@ -174,7 +216,17 @@ public final class HttpOptions {
      */
     public HttpOptions locks(String name) {
         Objects.requireNonNull(name, "name");
-        return with(new ServedRecipes(Optional.of(name), recipes.queues(), recipes.counters()));
+        return lockTables(List.of(name));
+    }
+
+    /**
+     * Like {@link #locks}, for several tables. A request uses the first, unless it has the query parameter {@code locks}.
+     *
+     * @since 0.4
+     */
+    public HttpOptions lockTables(List<String> names) {
+        Objects.requireNonNull(names, "names");
+        return with(new ServedRecipes(names, recipes.queues(), recipes.counters()));
     }
 
     /**
@@ -198,12 +250,12 @@ public final class HttpOptions {
     }
 
     private HttpOptions with(ServedRecipes served) {
-        return new HttpOptions(tokens, tls, map, served, shards, client, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, tls, maps, served, shards, client, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
      * Makes a host serve the keys of a {@link ShardedMap} at {@code /map/KEY}, including those whose shards are on other
-     * hosts. The sharded map has the name of the {@link #map}.
+     * hosts. The sharded map has the name of the {@link #map}. Several {@link #maps} have the same number of shards.
      *
      * @param count the number of shards, 1 to 10,000
      * @param connect sets the {@link #client}
@@ -211,7 +263,7 @@ public final class HttpOptions {
     public HttpOptions shards(int count, Supplier<PandoClient> connect) {
         Objects.requireNonNull(connect, "connect");
         String unused = ShardedMap.groupOf("map", count, ""); // checks the count
-        return new HttpOptions(tokens, tls, map, recipes, count, connect, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, tls, maps, recipes, count, connect, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
@@ -224,13 +276,13 @@ public final class HttpOptions {
      */
     public HttpOptions client(Supplier<PandoClient> connect) {
         Objects.requireNonNull(connect, "connect");
-        return new HttpOptions(tokens, tls, map, recipes, shards, connect, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, tls, maps, recipes, shards, connect, metrics, maxFollowers, timeout, tuning);
     }
 
     /** Serves metrics at {@code /metrics}. The supplier is called per request and returns Prometheus text format. */
     public HttpOptions metrics(Supplier<String> scrape) {
         Objects.requireNonNull(scrape, "scrape");
-        return new HttpOptions(tokens, tls, map, recipes, shards, client, scrape, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, tls, maps, recipes, shards, client, scrape, maxFollowers, timeout, tuning);
     }
 
     /** Sets the maximum number of clients that stream, or wait for a lock or an item, at once. Default: 20,000. */
@@ -238,7 +290,7 @@ public final class HttpOptions {
         if (count < 1) {
             throw new IllegalArgumentException("maxFollowers must be at least 1, not " + count + ".");
         }
-        return new HttpOptions(tokens, tls, map, recipes, shards, client, metrics, count, timeout, tuning);
+        return new HttpOptions(tokens, tls, maps, recipes, shards, client, metrics, count, timeout, tuning);
     }
 
     /**
@@ -251,11 +303,11 @@ public final class HttpOptions {
             throw new IllegalArgumentException("The HTTP request timeout must be at least 1 ms, not " + ms + " ms.");
         }
         Duration bounded = Duration.ofMillis(Math.min(ms, MAX_TIMEOUT_MS));
-        return new HttpOptions(tokens, tls, map, recipes, shards, client, metrics, maxFollowers, bounded, tuning);
+        return new HttpOptions(tokens, tls, maps, recipes, shards, client, metrics, maxFollowers, bounded, tuning);
     }
 
     HttpOptions tuning(Tuning changed) {
-        return new HttpOptions(tokens, tls, map, recipes, shards, client, metrics, maxFollowers, timeout, changed);
+        return new HttpOptions(tokens, tls, maps, recipes, shards, client, metrics, maxFollowers, timeout, changed);
     }
 
     HttpOptions keepAlive(Duration longest) {
@@ -282,8 +334,8 @@ public final class HttpOptions {
         return tls;
     }
 
-    Optional<ServedMap> map() {
-        return Optional.ofNullable(map);
+    List<ServedMap> maps() {
+        return maps;
     }
 
     ServedRecipes recipes() {

@@ -4,6 +4,7 @@ import dev.pando.Host;
 import dev.pando.InterruptedOperationException;
 import dev.pando.Member;
 import dev.pando.StartException;
+import dev.pando.access.AccessControl;
 import dev.pando.transport.Address;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -70,20 +71,29 @@ public final class HttpServer implements AutoCloseable {
     private final @Nullable ReloadingTlsContext certificates;
 
     private final Connections connections;
-    private final Guard guard;
+    private final TokenFiles tokens;
     private final ServerResources resources;
     private final Api api;
 
     /** Guarded by this. */
     private boolean isClosed;
 
-    /** @param stopped completes when the member or host has stopped */
+    /**
+     * @param group the member's group as grants name it; {@link dev.pando.Authorizer#ANY} for a host
+     * @param stopped completes when the member or host has stopped
+     */
     HttpServer(
             Function<ServerResources, Api> served,
+            AccessControl access,
+            String group,
             CompletableFuture<Void> stopped,
             String listen,
             HttpOptions options) {
-        Address wanted = checked(Objects.requireNonNull(listen, "listen"), options);
+        Address wanted = Address.parse(Objects.requireNonNull(listen, "listen"));
+        boolean isLoopback = isLoopback(wanted);
+        if (!isLoopback && options.tls() == null) {
+            checkPlaintext(listen, wanted, options, access);
+        }
         if (Thread.currentThread().isInterrupted()) {
             throw interrupted(new InterruptedException());
         }
@@ -101,13 +111,11 @@ public final class HttpServer implements AutoCloseable {
                 options.tuning().nanoTime());
         this.resources = ServerResources.of(threads, scheduler, options);
         this.api = served.apply(resources);
-        this.guard = new Guard(
-                options.tokens(),
-                trusted,
-                wanted.host(),
-                new InvalidTokenTracker(options.tuning().nanoTime()));
+        this.tokens = new TokenFiles(options.tokens(), access.audit());
+        InvalidTokenTracker wrongTokens = new InvalidTokenTracker(options.tuning().nanoTime());
+        Guard guard = new Guard(new Authenticator(access, tokens, trusted, isLoopback, wrongTokens), group, wanted.host());
         this.requests = new GracefulHandler(
-                new Router(api, guard, connections, options.tuning().nanoTime()));
+                new Router(api, guard, new RouteAuthorizer(options), connections, options.tuning().nanoTime()));
         server.setHandler(requests);
         server.setErrorHandler(Router::reject);
         server.setStopTimeout(options.tuning().stopTimeout().toMillis());
@@ -152,13 +160,16 @@ public final class HttpServer implements AutoCloseable {
         return api.routes();
     }
 
-    private static Address checked(String listen, HttpOptions options) {
-        Address address = Address.parse(listen);
+    private static boolean isLoopback(Address address) {
         try {
-            if (address.isLoopback() || options.tls() != null) {
-                return address;
-            }
-            if (options.tokens().isEmpty()) {
+            return address.isLoopback();
+        } catch (UnknownHostException e) {
+            throw new StartException(Failures.messageOf(e), e);
+        }
+    }
+
+    private static void checkPlaintext(String listen, Address address, HttpOptions options, AccessControl access) {
+        if (options.tokens().isEmpty() && !Authenticator.hasNamedTokens(access)) {
                 throw new StartException("Serving HTTP on the non-loopback address '" + listen
                         + "' requires a token or TLS. Set --http-token-file or --tls-cert (in Java, HttpOptions.token"
                         + " or HttpOptions.tls), or listen on loopback only with ':" + address.port() + "'.");
@@ -167,11 +178,7 @@ public final class HttpServer implements AutoCloseable {
                     "The HTTP server at {} does not use TLS: anyone who can see the traffic can steal the bearer"
                             + " token and {} the cluster.",
                     listen,
-                    options.tokens().hasFullToken() ? "control" : "read");
-        } catch (UnknownHostException e) {
-            throw new StartException(Failures.messageOf(e), e);
-        }
-        return address;
+                    options.tokens().hasFullToken() || Authenticator.hasNamedTokens(access) ? "control" : "read");
     }
 
     private ClientConnector connector(Address wanted) {
@@ -229,7 +236,8 @@ public final class HttpServer implements AutoCloseable {
 
     private void keepAlive() {
         resources.followers().keepAlive();
-        resources.followers().recheck(guard);
+        resources.followers().recheck();
+        tokens.reloadInBackground();
         resources.limits().failExpired();
         api.tick();
         connections.closeIdle();

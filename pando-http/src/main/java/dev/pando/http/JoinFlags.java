@@ -21,14 +21,15 @@ final class JoinFlags {
 
     private JoinFlags() {}
 
-    /** Returns the arguments, unquoted; empty if the member uses a transport or an SSLContext that flags cannot name. */
+    /** Returns the arguments, unquoted; empty if the member uses its own transport, authorizer or SSLContext. */
     static Optional<List<String>> of(RaftOptions options) {
         TlsOptions tls = options.tls();
-        if (options.transport() != null || (tls != null && tls.context() != null)) {
+        if (options.transport() != null || options.authorizer() != null || (tls != null && tls.context() != null)) {
             return Optional.empty();
         }
         JoinFlags flags = new JoinFlags();
         flags.addClusterOptions(options);
+        flags.add("--access-file", options.accessFile());
         if (tls != null) {
             flags.addTls(tls);
         } else if (options.isInsecure()) {

@@ -32,6 +32,7 @@ final class LineAppends {
     private static final int CHUNKS_IN_A_ROW = 32;
 
     private final Request request;
+    private final Admission admission;
     private final Log log;
     private final Scheduler scheduler;
     private final Executor executor;
@@ -79,8 +80,9 @@ final class LineAppends {
     private record Pending(CompletableFuture<Appended> where, int bytes, long line) {}
 
     /** @throws ProblemException if the budget for request bodies is exhausted */
-    LineAppends(Request request, ServerContext service, int maxLineBytes) {
-        this.request = request;
+    LineAppends(Exchange exchange, ServerContext service, int maxLineBytes) {
+        this.request = exchange.request();
+        this.admission = exchange.admission();
         this.log = service.member().log();
         this.scheduler = service.scheduler();
         this.executor = service.executor();
@@ -193,6 +195,7 @@ final class LineAppends {
             return false;
         }
         try {
+            admission.recheck();
             minimumRate.received(next.remaining());
             lines.add(next.getByteBuffer(), next.isLast());
             reservation.resize(lines.capacity());

@@ -6,7 +6,9 @@ import dev.pando.recipes.LockStatus;
 import dev.pando.recipes.ReplicatedLock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +22,11 @@ final class LockEndpoints {
     private static final long MIN_AWAITED_LEASE_MS = 100;
 
     private final ServerContext service;
-    private final Optional<ReplicatedLock> table;
+    private final Map<String, ReplicatedLock> tables = new HashMap<>();
 
     LockEndpoints(ServerContext service) {
         this.service = service;
-        this.table = service.recipes().locks().map(name -> ReplicatedLock.of(service.member(), name));
+        service.recipes().locks().forEach(name -> tables.put(name, ReplicatedLock.of(service.member(), name)));
     }
 
     List<Route> routes() {
@@ -42,24 +44,32 @@ final class LockEndpoints {
                 RequestFields.post(path + release, this::release, "token"));
     }
 
-    private ReplicatedLock locks() {
-        return table.orElseThrow(() -> new ProblemException(
+    private ReplicatedLock locks(Exchange exchange) {
+        String name = exchange.admission().machine();
+        ReplicatedLock table = tables.get(name);
+        if (table != null) {
+            return table;
+        }
+        if (!tables.isEmpty()) {
+            throw ServedRecipes.notServed("lock table", "locks", name);
+        }
+        throw new ProblemException(
                 Problem.NOT_SERVED,
                 "Locks and elections are not served here. Start every member or host with --locks NAME"
-                        + " (in Java, HttpOptions.locks)."));
+                        + " (in Java, HttpOptions.locks).");
     }
 
     /** Returns a handle for one write with the request's {@code Idempotency-Key}. */
     private ReplicatedLock writer(Exchange exchange) {
-        ReplicatedLock plain = locks();
+        ReplicatedLock plain = locks(exchange);
         return SessionEndpoints.numbered(exchange, service.member())
-                .flatMap(key -> service.recipes().locks().map(key.request()::locks))
+                .map(key -> key.request().locks(exchange.admission().machine()))
                 .orElse(plain);
     }
 
     private CompletableFuture<List<LockStatus>> page(
             Exchange exchange, String prefix, @Nullable String after, int limit) {
-        return service.read(exchange, locks().listAsync(prefix, after, limit, KeyRequests.consistency(exchange)));
+        return service.read(exchange, locks(exchange).listAsync(prefix, after, limit, KeyRequests.consistency(exchange)));
     }
 
     private void list(Exchange exchange) {
@@ -81,7 +91,7 @@ final class LockEndpoints {
     }
 
     private void acquire(Exchange exchange, RequestFields fields) {
-        ReplicatedLock locks = locks();
+        ReplicatedLock locks = locks(exchange);
         String name = exchange.parameter();
         String owner = fields.text("owner");
         Duration wait = fields.durationOrZero("waitMs");

@@ -42,7 +42,7 @@ final class LogEndpoints {
     }
 
     private void append(Exchange exchange) {
-        if (service.map().isPresent()) {
+        if (!service.maps().isEmpty()) {
             throw new ProblemException(
                     Problem.NOT_SERVED,
                     "This cluster runs a replicated key-value map, so clients cannot append to the Raft log directly."
@@ -59,7 +59,7 @@ final class LogEndpoints {
         if (numbered.isPresent()) {
             appendNumbered(exchange, numbered.get(), isMany);
         } else if (isMany) {
-            LineAppends appends = new LineAppends(exchange.request(), service, maxJsonBytes);
+            LineAppends appends = new LineAppends(exchange, service, maxJsonBytes);
             exchange.then(appends.begin(), runs -> exchange.respond(runs.json()));
         } else {
             exchange.thenInline(

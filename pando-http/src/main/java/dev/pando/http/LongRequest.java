@@ -1,10 +1,8 @@
 package dev.pando.http;
 
-import org.eclipse.jetty.server.Request;
-
 /** A request that may stay open indefinitely: a stream, or a wait for a lock or an item. Thread-safe. */
 interface LongRequest {
-    Request request();
+    Admission admission();
 
     /** Checks that the client is still connected. Called every second. */
     void keepAlive(long nowNanos, long keepAliveNanos);

@@ -12,6 +12,8 @@ import dev.pando.recipes.MapWrite;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ShardedMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -23,17 +25,17 @@ final class MapEndpoints {
     static final long MAX_TTL_MS = 100L * 365 * 24 * 60 * 60 * 1_000;
 
     private final ServerContext service;
-    private final Optional<MapChanges> changes;
+    private final Map<ServedMap, MapChanges> changes;
     private final LogEventIds ids;
 
-    MapEndpoints(ServerContext service, Optional<MapChanges> changes, LogEventIds ids) {
+    MapEndpoints(ServerContext service, Map<ServedMap, MapChanges> changes, LogEventIds ids) {
         this.service = service;
         this.changes = changes;
         this.ids = ids;
     }
 
     List<Route> routes() {
-        QuotaEndpoints quota = new QuotaEndpoints(service, () -> map().quota());
+        QuotaEndpoints quota = new QuotaEndpoints(service, exchange -> map(exchange).quota());
         return List.of(
                 Route.guarded("GET", "/map", this::all, "prefix"),
                 Route.guarded("GET", KEY_PATH, this::get, "consistency"),
@@ -46,9 +48,17 @@ final class MapEndpoints {
                 Route.guarded("DELETE", "/quota", quota::reset));
     }
 
-    private ServedMap served() {
-        return service.map()
-                .orElseThrow(() -> new ProblemException(
+    private ServedMap served(Exchange exchange) {
+        String name = exchange.admission().machine();
+        for (ServedMap map : service.maps()) {
+            if (map.name().equals(name)) {
+                return map;
+            }
+        }
+        if (!service.maps().isEmpty()) {
+            throw ServedRecipes.notServed("map", "map", name);
+        }
+        throw new ProblemException(
                         Problem.NOT_SERVED,
                         service.group()
                                 .map(group -> "This server does not serve a replicated key-value map for group '"
@@ -56,15 +66,19 @@ final class MapEndpoints {
                                         + " NAME (in Java, HttpOptions.map).")
                                 .orElse("This server does not serve a replicated key-value map. Use /log, or start"
                                         + " every member of a new cluster with --map NAME (in Java,"
-                                        + " HttpOptions.map).")));
+                                        + " HttpOptions.map)."));
     }
 
-    private ReplicatedMap map() {
-        return ReplicatedMap.of(service.member(), served().name());
+    private MapChanges changes(Exchange exchange) {
+        return Objects.requireNonNull(changes.get(served(exchange)));
+    }
+
+    private ReplicatedMap map(Exchange exchange) {
+        return ReplicatedMap.of(service.member(), served(exchange).name());
     }
 
     private void all(Exchange exchange) {
-        ReplicatedMap map = map();
+        ReplicatedMap map = map(exchange);
         if (exchange.wantsEvents()) {
             // A read first, so that a watch of a map that cannot be read fails instead of staying silent.
             exchange.then(service.read(exchange, map.sizeAsync(Consistency.LOCAL)), size -> watchPrefix(exchange));
@@ -74,7 +88,7 @@ final class MapEndpoints {
             throw ProblemException.invalid(
                     "'prefix' applies only to watch requests, which need Accept: " + Exchange.EVENTS + ".");
         }
-        String name = served().name();
+        String name = served(exchange).name();
         exchange.then(
                 service.read(exchange, map.sizeAsync(Consistency.LINEARIZABLE)),
                 size -> exchange.respond(Json.object().put("name", name).put("size", size)));
@@ -82,7 +96,7 @@ final class MapEndpoints {
 
     private void watchPrefix(Exchange exchange) {
         MapWatcher watcher = MapWatcher.ofPrefix(
-                changes.orElseThrow(), exchange.query("prefix").orElse(""));
+                changes(exchange), exchange.query("prefix").orElse(""));
         watcher.begin(
                 exchange.stream(Format.EVENTS, watcher, service.followers()),
                 Resumption.lastEventId(exchange).orElse(null));
@@ -96,12 +110,12 @@ final class MapEndpoints {
                 .filter(LogEventIds.Position::isOwn) // another cluster may have the same version with another value
                 .map(LogEventIds.Position::index)
                 .orElse(MapWatcher.UNKNOWN);
-        MapWatcher watcher = MapWatcher.ofKey(changes.orElseThrow(), key, known, ids);
+        MapWatcher watcher = MapWatcher.ofKey(changes(exchange), key, known, ids);
         watcher.begin(exchange.stream(Format.EVENTS, watcher, service.followers()), null);
     }
 
     private void get(Exchange exchange) {
-        ReplicatedMap map = map();
+        ReplicatedMap map = map(exchange);
         String key = exchange.parameter();
         if (exchange.wantsEvents()) {
             // A linearizable read first, so that the watch starts no earlier than the last acknowledged write.
@@ -115,7 +129,7 @@ final class MapEndpoints {
 
     /** Responds with a page of keys. The map limits the page's size in bytes. */
     private void list(Exchange exchange) {
-        CompletableFuture<MapPage<MapValue>> listed = map().listAfterAsync(
+        CompletableFuture<MapPage<MapValue>> listed = map(exchange).listAfterAsync(
                         exchange.query("prefix").orElse(""),
                         exchange.pageLimit(),
                         exchange.query("after").orElse(""),
@@ -129,8 +143,8 @@ final class MapEndpoints {
     }
 
     /** Rejects a key that the sharded map would look for in another group. */
-    private void checkShard(String key) {
-        service.group().ifPresent(group -> ShardedMap.redirect(served().name(), group, key)
+    private void checkShard(Exchange exchange, String key) {
+        service.group().ifPresent(group -> ShardedMap.redirect(served(exchange).name(), group, key)
                 .ifPresent(right -> {
                     throw ProblemException.invalid("The key '" + Exchange.brief(key) + "' belongs to shard '" + right
                             + "', not to '" + group + "', so nothing was changed. Write it under /groups/" + right
@@ -139,7 +153,7 @@ final class MapEndpoints {
     }
 
     private void put(Exchange exchange) {
-        checkShard(exchange.parameter());
+        checkShard(exchange, exchange.parameter());
         KeyRequests.put(exchange, service.member().log().maxEntryBytes(), service.bodies(), writer(exchange));
     }
 
@@ -148,12 +162,12 @@ final class MapEndpoints {
     }
 
     private void transact(Exchange exchange) {
-        MapTransaction<byte[]> transaction = map().transaction();
+        MapTransaction<byte[]> transaction = map(exchange).transaction();
         SessionEndpoints.Numbered numbered =
                 SessionEndpoints.numbered(exchange, service.member()).orElse(null);
         int maxBytes = Json.maxBodyBytes(service.member().log().maxEntryBytes());
         CompletableFuture<MapTransaction.Result> committed = exchange.withBody(maxBytes, service.bodies(), body -> {
-            TransactionJson.parse(body, transaction, this::checkShard);
+            TransactionJson.parse(body, transaction, key -> checkShard(exchange, key));
             return numbered == null
                     ? service.within(transaction.commitAsync())
                     : service.within(transaction.commitAsync(numbered.session(), numbered.number()))
@@ -174,7 +188,7 @@ final class MapEndpoints {
     /** Returns the function that submits a write with the request's {@code Idempotency-Key}. */
     private Function<MapWrite, CompletableFuture<MapUpdate>> writer(Exchange exchange) {
         Member member = service.member();
-        String name = served().name();
+        String name = served(exchange).name();
         SessionEndpoints.Numbered numbered =
                 SessionEndpoints.numbered(exchange, member).orElse(null);
         if (numbered == null) {

@@ -3,14 +3,15 @@ package dev.pando.http;
 import dev.pando.Member;
 import dev.pando.recipes.ReplicatedMap;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 
 /** The routes of one member, and the state that they keep. The member may be a host's replica. Thread-safe. */
 final class MemberApi implements Api {
     private final ServerContext service;
     private final Timeline timeline;
-    private final Optional<MapChanges> mapChanges;
+    private final Map<ServedMap, MapChanges> mapChanges = new HashMap<>();
     private final List<Route> routes;
 
     /** @param others further routes to serve */
@@ -21,10 +22,11 @@ final class MemberApi implements Api {
         List<Route> all = new ArrayList<>(new LockEndpoints(service).routes());
         all.addAll(new QueueEndpoints(service).routes());
         all.addAll(new CounterEndpoints(service).routes());
-        this.mapChanges =
-                service.map().map(map -> new MapChanges(ReplicatedMap.of(member, map.name()), service.executor()));
+        for (ServedMap map : service.maps()) {
+            mapChanges.put(map, new MapChanges(ReplicatedMap.of(member, map.name()), service.executor()));
+        }
         this.timeline = new Timeline(member, service.executor());
-        service.map().ifPresent(map -> map.addListener(service.group(), mapChanges.orElseThrow()));
+        mapChanges.forEach((map, changes) -> map.addListener(service.group(), changes));
         LogEventIds ids = new LogEventIds(member);
         all.addAll(new LogEndpoints(service, ids).routes());
         all.addAll(new SessionEndpoints(service).routes());
@@ -44,13 +46,13 @@ final class MemberApi implements Api {
 
     @Override
     public void tick() {
-        service.map().ifPresent(map -> mapChanges.orElseThrow().endIfStopped(service.member(), map.name()));
+        mapChanges.forEach((map, changes) -> changes.endIfStopped(service.member(), map.name()));
     }
 
     @Override
     public void close() {
         timeline.close();
-        service.map().ifPresent(map -> map.removeListener(service.group(), mapChanges.orElseThrow()));
-        mapChanges.ifPresent(MapChanges::close);
+        mapChanges.forEach((map, changes) -> map.removeListener(service.group(), changes));
+        mapChanges.values().forEach(MapChanges::close);
     }
 }

@@ -45,12 +45,12 @@ final class MemberEndpoints {
         if (exchange.wantsEvents()) {
             long everyMs =
                     exchange.queryNumber("everyMs", MIN_EVERY_MS, MAX_EVERY_MS).orElse(1_000L);
-            StatusCache.Watch watch = statuses.new Watch(everyMs);
+            StatusCache.Watch watch = statuses.new Watch(everyMs, exchange.rights());
             watch.begin(exchange.stream(Format.EVENTS, watch, service.followers()));
         } else if (exchange.queryFlag("local")) {
-            exchange.respond(StatusJson.status(member.status(), service));
+            exchange.respond(StatusJson.status(member.status(), service, exchange.rights()));
         } else {
-            exchange.then(statuses.fetchJson(), status -> exchange.respond(200, Exchange.JSON, status));
+            exchange.then(member.clusterStatus(), status -> exchange.respond(StatusJson.status(status, service, exchange.rights())));
         }
     }
 
@@ -65,7 +65,7 @@ final class MemberEndpoints {
     private void streamEvents(Exchange exchange) {
         Format format = Format.of(exchange);
         Timeline.Reading reading =
-                timeline.new Reading(format, Resumption.lastEventId(exchange).orElse("0"));
+                timeline.new Reading(format, Resumption.lastEventId(exchange).orElse("0"), exchange.rights());
         reading.begin(exchange.stream(format, reading, service.followers()));
     }
 

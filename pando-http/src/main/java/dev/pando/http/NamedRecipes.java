@@ -2,6 +2,7 @@ package dev.pando.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.AccessRole;
 import dev.pando.Consistency;
 import dev.pando.Member;
 import dev.pando.recipes.NumberedRequest;
@@ -43,15 +44,22 @@ final class NamedRecipes<T> {
     T of(Exchange exchange) {
         T handle = handles.get(exchange.parameter());
         if (handle == null) {
+            Map<String, T> readable = readable(exchange);
             throw new ProblemException(
                     Problem.NOT_SERVED,
                     "The " + noun + " '" + Exchange.brief(exchange.parameter())
                             + "' is not served here. Served " + noun + "s: "
-                            + (handles.isEmpty() ? "none" : String.join(", ", handles.keySet()))
+                            + (readable.isEmpty() ? "none" : String.join(", ", readable.keySet()))
                             + ". To add one, start every member or host with --" + noun
                             + " NAME (in Java, HttpOptions." + noun + "s).");
         }
         return handle;
+    }
+
+    private Map<String, T> readable(Exchange exchange) {
+        Map<String, T> readable = new TreeMap<>(handles);
+        readable.keySet().removeIf(name -> !exchange.rights().hasOnMachine(AccessRole.READ, name));
+        return readable;
     }
 
     /** Makes one write, with the server's timeout and the request's {@code Idempotency-Key}. */
@@ -68,11 +76,11 @@ final class NamedRecipes<T> {
                 exchange::respond);
     }
 
-    /** Responds with all recipes. One that is halted, pending or retired is reported apart, and does not hide the others. */
+    /** Responds with the readable recipes. One that is halted, pending or retired is reported apart, and does not hide the others. */
     void list(Exchange exchange, Reader<T> reader) {
         Consistency consistency = KeyRequests.consistency(exchange);
         List<CompletableFuture<ObjectNode>> reads = new ArrayList<>();
-        handles.forEach((name, handle) -> reads.add(
+        readable(exchange).forEach((name, handle) -> reads.add(
                 reader.read(exchange, name, handle, consistency).exceptionally(failure -> unavailable(name, failure))));
         exchange.then(CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new)), done -> {
             ObjectNode json = Json.object();

@@ -66,7 +66,8 @@ final class PlainEndpoints {
                         Problem.NOT_SERVED,
                         "This server was started without metrics. Enable them with HttpOptions.metrics."))
                 .get();
-        exchange.respond(200, "text/plain; version=0.0.4; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
+        String visible = MetricsFilter.visible(text, exchange.rights());
+        exchange.respond(200, "text/plain; version=0.0.4; charset=utf-8", visible.getBytes(StandardCharsets.UTF_8));
     }
 
     private static void problem(Exchange exchange) {

@@ -3,6 +3,7 @@ package dev.pando.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.AccessDeniedException;
 import dev.pando.ClosedException;
 import dev.pando.CommandRejectedException;
 import dev.pando.CompactedException;
@@ -17,6 +18,7 @@ import dev.pando.RaftException;
 import dev.pando.RemovedException;
 import dev.pando.StaleRosterException;
 import dev.pando.StorageFailedException;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +34,9 @@ final class ProblemException extends RuntimeException {
 
     /** Additional fields of the response. */
     private final transient ObjectNode more = Json.object();
+
+    /** The error code for the challenge (RFC 6750, section 3.1); empty if there is none. */
+    private String bearerError = "";
 
     ProblemException(Problem problem, String detail) {
         this(problem, detail, false, null);
@@ -73,6 +78,8 @@ final class ProblemException extends RuntimeException {
     private static Problem kindOf(RaftException failure) {
         if (failure instanceof StaleRosterException) {
             return Problem.STALE_ROSTER;
+        } else if (failure instanceof AccessDeniedException) {
+            return Problem.ACCESS_DENIED;
         } else if (failure instanceof NotDoneException) {
             return Problem.NOT_DONE;
         } else if (failure instanceof NoLeaderException) {
@@ -110,6 +117,19 @@ final class ProblemException extends RuntimeException {
         return this;
     }
 
+    ProblemException withBearerError(String code) {
+        bearerError = code;
+        return this;
+    }
+
+    /** Returns the value of {@code WWW-Authenticate}, which every 401 needs (RFC 9110, section 15.5.2). */
+    Optional<String> challenge() {
+        if (!bearerError.isEmpty()) {
+            return Optional.of("Bearer error=\"" + bearerError + "\"");
+        }
+        return problem.status() == 401 ? Optional.of("Bearer") : Optional.empty();
+    }
+
     /** Returns a copy that is marked as possibly having taken effect. */
     ProblemException withPossibleEffect() {
         ProblemException changed = new ProblemException(problem, String.valueOf(getMessage()), true, this);
@@ -131,6 +151,7 @@ final class ProblemException extends RuntimeException {
             changed = new ProblemException(problem.problem, detail, false, problem);
         }
         changed.more.setAll(problem.more);
+        changed.bearerError = problem.bearerError;
         return changed;
     }
 

@@ -4,33 +4,33 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.Usage;
 import dev.pando.recipes.Quota;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** The endpoints that read and change the map's quota. Each responds with the map's usage. */
 final class QuotaEndpoints {
     private static final String LIMIT = "quotaBytes";
 
     private final ServerContext service;
-    private final Supplier<Quota> quota;
+    private final Function<Exchange, Quota> quota;
 
-    QuotaEndpoints(ServerContext service, Supplier<Quota> quota) {
+    QuotaEndpoints(ServerContext service, Function<Exchange, Quota> quota) {
         this.service = service;
         this.quota = quota;
     }
 
     void get(Exchange exchange) {
-        respond(exchange, service.read(exchange, quota.get().usageAsync(KeyRequests.consistency(exchange))));
+        respond(exchange, service.read(exchange, quota.apply(exchange).usageAsync(KeyRequests.consistency(exchange))));
     }
 
     void set(Exchange exchange) {
-        Quota ofMap = quota.get();
+        Quota ofMap = quota.apply(exchange);
         respond(
                 exchange,
                 exchange.jsonBody(LIMIT).thenCompose(body -> service.within(ofMap.setAsync(bytes(body.path(LIMIT))))));
     }
 
     void reset(Exchange exchange) {
-        respond(exchange, service.within(quota.get().resetAsync()));
+        respond(exchange, service.within(quota.apply(exchange).resetAsync()));
     }
 
     private static long bytes(JsonNode limit) {

@@ -1,6 +1,7 @@
 package dev.pando.http;
 
 import dev.pando.StartException;
+import dev.pando.transport.Principal;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.tls.CredentialFiles;
 import dev.pando.transport.tls.Credentials;
@@ -14,17 +15,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import org.eclipse.jetty.io.EndPoint;
-import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.Scheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP server's TLS context. Uses the same kind of credentials as the member's own port, and reloads their files
  * when they change. A client without an admitted certificate may connect, but then needs the bearer token. Thread-safe.
  */
 final class ReloadingTlsContext extends SslContextFactory.Server {
-    /** TLS session attribute that caches the credentials against which the client's certificate was verified. */
+    /** TLS session attribute that caches the {@link ClientCertificate}. */
     private static final String TRUSTED_BY = "dev.pando.trusted-by";
+
+    /** How long a verification is reused. A certificate of the chain may expire meanwhile. */
+    private static final long VERIFIED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final CredentialFiles files;
     private final AtomicBoolean isReloading = new AtomicBoolean();
@@ -77,23 +81,32 @@ final class ReloadingTlsContext extends SslContextFactory.Server {
         return newSSLEngine();
     }
 
-    /** Returns whether the request's sender presented a client or member certificate that is currently trusted. */
-    boolean trusts(Request request) {
-        EndPoint.SslSessionData tls =
-                request.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData();
-        X509Certificate[] chain = tls == null ? null : tls.peerCertificates();
+    /** @param isAdmitted whether the certificate is a client's or a member's, and not another one of the same CA */
+    record ClientCertificate(Principal principal, boolean isTrusted, boolean isAdmitted) {}
+
+    private record Verified(ClientCertificate certificate, Credentials by, long atNanos) {}
+
+    /** Verifies a connection's certificate against the current files. Returns null if the client presented none. */
+    @Nullable ClientCertificate verify(EndPoint.SslSessionData tls) {
+        X509Certificate[] chain = tls.peerCertificates();
         if (chain == null || chain.length == 0) {
-            return false;
+            return null;
         }
         Credentials now = files.current();
         SSLSession session = tls.sslSession();
-        if (!now.equals(session.getValue(TRUSTED_BY))) {
-            if (!now.trusts(new TlsPeer(chain, false)) || !now.roles().admits(chain[0])) {
-                return false;
-            }
-            session.putValue(TRUSTED_BY, now);
+        boolean isValid = isValid(chain[0]);
+        if (isValid
+                && session.getValue(TRUSTED_BY) instanceof Verified known
+                && known.by().equals(now)
+                && System.nanoTime() - known.atNanos() < VERIFIED_NANOS) {
+            return known.certificate();
         }
-        return isValid(chain[0]);
+        ClientCertificate certificate = new ClientCertificate(
+                now.roles().principalOf(chain[0]),
+                isValid && now.trusts(new TlsPeer(chain, false)),
+                now.roles().admits(chain[0]));
+        session.putValue(TRUSTED_BY, new Verified(certificate, now, System.nanoTime()));
+        return certificate;
     }
 
     private static boolean isValid(X509Certificate certificate) {

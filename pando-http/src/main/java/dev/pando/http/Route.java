@@ -1,13 +1,15 @@
 package dev.pando.http;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maps an HTTP method and path to an endpoint.
  *
  * @param path an OpenAPI-style path; at most one parameter in braces, which matches any text, including slashes
- * @param isOpen whether the route needs no authentication
+ * @param rule what a caller needs; null if the route needs no authentication
  * @param query the allowed query parameters
  * @param prefix the path up to its parameter, or the whole path if it has none
  * @param suffix the path after its parameter; empty if it has none
@@ -15,16 +17,16 @@ import java.util.concurrent.CompletableFuture;
 record Route(
         String method,
         String path,
-        boolean isOpen,
+        @Nullable Rule rule,
         List<String> query,
         Endpoint endpoint,
         String prefix,
         String suffix) {
-    Route(String method, String path, boolean isOpen, List<String> query, Endpoint endpoint) {
+    Route(String method, String path, @Nullable Rule rule, List<String> query, Endpoint endpoint) {
         this(
                 method,
                 path,
-                isOpen,
+                rule,
                 query,
                 endpoint,
                 hasParameter(path) ? path.substring(0, path.indexOf('{')) : path,
@@ -38,27 +40,34 @@ record Route(
     }
 
     static Route guarded(String method, String path, Endpoint endpoint, String... query) {
-        return new Route(method, path, false, List.of(query), endpoint);
+        Rule rule = RouteRules.of(method, path);
+        List<String> allowed = new ArrayList<>(List.of(query));
+        rule.selector().ifPresent(allowed::add);
+        return new Route(method, path, rule, List.copyOf(allowed), endpoint);
     }
 
     static Route open(String method, String path, Endpoint endpoint) {
-        return new Route(method, path, true, List.of(), endpoint);
+        return new Route(method, path, null, List.of(), endpoint);
     }
 
     /** Returns this route with a prefix before its path. */
     Route under(String prefix) {
-        return new Route(method, prefix + path, isOpen, query, endpoint);
+        return new Route(method, prefix + path, rule, query, endpoint);
     }
 
     /** Returns this route for an endpoint that takes too long for the thread that selects all connections. */
     Route onExecutor() {
         Endpoint later = exchange -> exchange.thenBegin(CompletableFuture.completedFuture(exchange), endpoint::handle);
-        return new Route(method, path, isOpen, query, later);
+        return new Route(method, path, rule, query, later);
     }
 
     /** Returns the methods that the route serves. HEAD is served like GET, without the body. */
     List<String> methods() {
         return method.equals("GET") ? List.of("GET", "HEAD") : List.of(method);
+    }
+
+    boolean isOpen() {
+        return rule == null;
     }
 
     boolean hasParameter() {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -22,14 +23,16 @@ final class Router extends Handler.Abstract.NonBlocking {
 
     private final Api api;
     private final Guard guard;
+    private final RouteAuthorizer authorizer;
     private final Connections connections;
     private final LongSupplier nanoTime;
     private final BatchingExecutor responder =
             new BatchingExecutor(task -> getServer().getThreadPool().execute(task));
 
-    Router(Api api, Guard guard, Connections connections, LongSupplier nanoTime) {
+    Router(Api api, Guard guard, RouteAuthorizer authorizer, Connections connections, LongSupplier nanoTime) {
         this.api = api;
         this.guard = guard;
+        this.authorizer = authorizer;
         this.connections = connections;
         this.nanoTime = nanoTime;
     }
@@ -46,16 +49,22 @@ final class Router extends Handler.Abstract.NonBlocking {
         try {
             guard.checkOrigin(request);
             String path = Objects.requireNonNullElse(request.getHttpURI().getPath(), "/");
-            boolean isGuarded = api.isGuarded(path);
-            if (isGuarded) {
-                authorize(request, response, Exchange.brief(path));
+            Optional<String> group = api.guardedGroup(path);
+            Rights rights = null;
+            if (group.isPresent()) {
+                rights = guard.checkSender(request, response, group);
+                authorizer.checkGroup(rights, request.getMethod(), path);
             }
             Route route = find(api.routesAt(path), request.getMethod(), path, response);
-            if (!isGuarded && !route.isOpen()) {
-                authorize(request, response, route.path());
+            if (rights == null && !route.isOpen()) {
+                rights = guard.checkSender(request, response, group);
+            }
+            exchange = exchange(request, response, callback, route);
+            if (rights != null) {
+                exchange.admittedBy(authorizer.admit(rights, route, exchange));
+                countAuthorized(request);
             }
             guard.checkContentType(request, route);
-            exchange = exchange(request, response, callback, route);
             if (!exchange.isRead()) {
                 checkWrite(exchange, route);
             }
@@ -68,8 +77,7 @@ final class Router extends Handler.Abstract.NonBlocking {
         return true;
     }
 
-    private void authorize(Request request, Response response, String path) {
-        guard.checkSender(request, response, path);
+    private void countAuthorized(Request request) {
         ClientEndPoint client = ClientEndPoint.of(request);
         connections.requestAuthorized(client);
         Request.addCompletionListener(request, failure -> connections.ended(client));

@@ -5,13 +5,13 @@ import dev.pando.recipes.ReplicatedCounter;
 import dev.pando.recipes.ReplicatedLock;
 import dev.pando.recipes.ReplicatedQueue;
 import java.util.List;
-import java.util.Optional;
 
-/** The names of the lock table, queues and counters that a server exposes. */
-record ServedRecipes(Optional<String> locks, List<String> queues, List<String> counters) {
-    static final ServedRecipes NONE = new ServedRecipes(Optional.empty(), List.of(), List.of());
+/** The names of the lock tables, queues and counters that a server exposes. */
+record ServedRecipes(List<String> locks, List<String> queues, List<String> counters) {
+    static final ServedRecipes NONE = new ServedRecipes(List.of(), List.of(), List.of());
 
     ServedRecipes {
+        locks = List.copyOf(locks);
         queues = List.copyOf(queues);
         counters = List.copyOf(counters);
     }
@@ -19,7 +19,9 @@ record ServedRecipes(Optional<String> locks, List<String> queues, List<String> c
     /** Returns the recipes that a host's replica has. */
     ServedRecipes registeredWith(Member member) {
         return new ServedRecipes(
-                locks.filter(name -> isRegistered(() -> ReplicatedLock.of(member, name))),
+                locks.stream()
+                        .filter(name -> isRegistered(() -> ReplicatedLock.of(member, name)))
+                        .toList(),
                 queues.stream()
                         .filter(name -> isRegistered(() -> ReplicatedQueue.of(member, name)))
                         .toList(),
@@ -35,5 +37,13 @@ record ServedRecipes(Optional<String> locks, List<String> queues, List<String> c
         } catch (IllegalArgumentException e) {
             return false;
         }
+    }
+
+    /** Returns the error for a request that selects a map or lock table that is not among the served ones. */
+    static ProblemException notServed(String noun, String selector, String name) {
+        return new ProblemException(
+                Problem.NOT_SERVED,
+                "The " + noun + " '" + Exchange.brief(name) + "' is not served here. Select another with ?" + selector
+                        + "=NAME, or start every member or host with --" + selector + " NAME.");
     }
 }

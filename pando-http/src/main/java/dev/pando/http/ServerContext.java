@@ -1,6 +1,7 @@
 package dev.pando.http;
 
 import dev.pando.Member;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -14,7 +15,7 @@ import org.eclipse.jetty.util.thread.Scheduler;
  * @param executor the server's thread pool; its tasks must not block
  * @param bodies the memory budget for request bodies
  * @param reading the memory budget for reading older entries
- * @param map the replicated key-value map; empty if none is served
+ * @param maps the replicated key-value maps that are served
  * @param recipes the other recipes that are served
  * @param nanoTime the clock for client timeouts
  * @param limits the timeouts for calls to the member
@@ -27,7 +28,7 @@ record ServerContext(
         MemberStreams followers,
         BodyBudget bodies,
         ReadBudget reading,
-        Optional<ServedMap> map,
+        List<ServedMap> maps,
         ServedRecipes recipes,
         LongSupplier nanoTime,
         RequestTimeouts limits) {

@@ -2,6 +2,7 @@ package dev.pando.http;
 
 import dev.pando.Member;
 import dev.pando.transport.tcp.DescriptorBudget;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -33,7 +34,7 @@ record ServerResources(
     }
 
     /** @param group empty unless the member is a host's replica */
-    ServerContext contextOf(Member member, Optional<String> group, Optional<ServedMap> map, ServedRecipes recipes) {
+    ServerContext contextOf(Member member, Optional<String> group, List<ServedMap> maps, ServedRecipes recipes) {
         return new ServerContext(
                 member,
                 group,
@@ -42,7 +43,7 @@ record ServerResources(
                 new MemberStreams(followers),
                 bodies,
                 reading,
-                map,
+                maps,
                 recipes,
                 nanoTime,
                 limits);

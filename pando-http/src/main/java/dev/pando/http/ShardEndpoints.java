@@ -7,6 +7,7 @@ import dev.pando.recipes.MapValue;
 import dev.pando.recipes.MapWrite;
 import dev.pando.recipes.ReplicatedMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -20,9 +21,9 @@ final class ShardEndpoints {
     private static final String GROUP_HEADER = "Pando-Group";
 
     private final ServerResources resources;
-    private final Optional<ShardClients> shards;
+    private final Map<String, ShardClients> shards;
 
-    ShardEndpoints(ServerResources resources, Optional<ShardClients> shards) {
+    ShardEndpoints(ServerResources resources, Map<String, ShardClients> shards) {
         this.resources = resources;
         this.shards = shards;
     }
@@ -42,32 +43,40 @@ final class ShardEndpoints {
     }
 
     private CompletableFuture<Optional<MapValue>> read(Exchange exchange, PandoClient client, Consistency consistency) {
-        ReplicatedMap map = ReplicatedMap.of(client, served().map());
+        ReplicatedMap map = ReplicatedMap.of(client, served(exchange).map());
         return resources.limits().read(exchange, map.getAsync(exchange.parameter(), consistency));
     }
 
     private void put(Exchange exchange) {
         withShard(
-                exchange, shard -> KeyRequests.put(exchange, shard.maxEntryBytes(), resources.bodies(), writer(shard)));
+                exchange, shard -> KeyRequests.put(exchange, shard.maxEntryBytes(), resources.bodies(), writer(exchange, shard)));
     }
 
     private void delete(Exchange exchange) {
-        withShard(exchange, shard -> KeyRequests.delete(exchange, writer(shard)));
+        withShard(exchange, shard -> KeyRequests.delete(exchange, writer(exchange, shard)));
     }
 
-    private Function<MapWrite, CompletableFuture<MapUpdate>> writer(ShardClients.Shard shard) {
-        return write -> shard.call(client -> write.submit(client, served().map()));
+    private Function<MapWrite, CompletableFuture<MapUpdate>> writer(Exchange exchange, ShardClients.Shard shard) {
+        return write -> shard.call(client -> write.submit(client, served(exchange).map()));
     }
 
-    private ShardClients served() {
-        return shards.orElseThrow(() -> new ProblemException(
+    private ShardClients served(Exchange exchange) {
+        String name = exchange.admission().machine();
+        ShardClients clients = shards.get(name);
+        if (clients != null) {
+            return clients;
+        }
+        if (!shards.isEmpty()) {
+            throw ServedRecipes.notServed("sharded map", "map", name);
+        }
+        throw new ProblemException(
                 Problem.NOT_SERVED,
                 "This host does not serve a sharded map. Use /groups/NAME/map/KEY, or start the host with --map NAME"
-                        + " --shards N (in Java, HttpOptions.shards)."));
+                        + " --shards N (in Java, HttpOptions.shards).");
     }
 
     private void withShard(Exchange exchange, Consumer<ShardClients.Shard> next) {
-        String group = served().groupOf(exchange.parameter());
+        String group = served(exchange).groupOf(exchange.parameter());
         exchange.header(GROUP_HEADER, group);
         if (exchange.isRead()
                 ? exchange.wantsEvents()
@@ -77,6 +86,6 @@ final class ShardEndpoints {
                     "Watches and sessions belong to the key's group. Send the request to /groups/" + group
                             + "/map/KEY, on a host that has that group.");
         }
-        exchange.thenBegin(served().connect(group), next);
+        exchange.thenBegin(served(exchange).connect(group), next);
     }
 }

@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import dev.pando.Status;
 import java.io.ByteArrayOutputStream;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -13,29 +14,26 @@ final class StatusCache {
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ServerContext service;
-    private final CoalescedRequest<byte[]> recentJson;
+    private final CoalescedRequest<Status> recent;
 
     StatusCache(ServerContext service) {
         this.service = service;
-        this.recentJson = new CoalescedRequest<>(this::fetchJson, FRESH_NANOS, service.nanoTime());
-    }
-
-    /** Fetches the status as JSON, bypassing the cache. */
-    CompletableFuture<byte[]> fetchJson() {
-        return service.member().clusterStatus().thenApply(status -> Json.bytes(StatusJson.status(status, service)));
+        this.recent = new CoalescedRequest<>(service.member()::clusterStatus, FRESH_NANOS, service.nanoTime());
     }
 
     /** Streams the cluster status to one client at a fixed interval. A slow client receives only the latest status. */
     final class Watch implements StreamingResponse.Source {
         private final long everyMs;
+        private final Rights rights;
         private @Nullable StreamingResponse outflow;
 
         // Guarded by this.
-        private byte @Nullable [] ready;
+        private @Nullable Status ready;
         private Scheduler.@Nullable Task timer;
         private boolean isEnded;
 
-        Watch(long everyMs) {
+        Watch(long everyMs, Rights rights) {
+            this.rights = rights;
             this.everyMs = everyMs;
         }
 
@@ -46,7 +44,7 @@ final class StatusCache {
         }
 
         private void poll() {
-            CompletableFuture<?> unused = recentJson.get().whenComplete((status, failure) -> {
+            CompletableFuture<?> unused = recent.get().whenCompleteAsync((status, failure) -> {
                 synchronized (this) {
                     if (isEnded) {
                         return;
@@ -55,18 +53,18 @@ final class StatusCache {
                     timer = service.scheduler().schedule(this::poll, everyMs, TimeUnit.MILLISECONDS);
                 }
                 Objects.requireNonNull(outflow).iterate();
-            });
+            }, service.executor());
         }
 
         @Override
         public synchronized StreamingResponse.@Nullable Chunk next() {
-            byte[] status = ready;
+            Status status = ready;
             if (status == null) {
                 return null;
             }
             ready = null;
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            Format.EVENTS.write(out, 0, status);
+            Format.EVENTS.write(out, 0, Json.bytes(StatusJson.status(status, service, rights)));
             return StreamingResponse.Chunk.of(out.toByteArray());
         }
 

@@ -2,6 +2,7 @@ package dev.pando.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.AccessRole;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MachinesStatus.Versions;
 import dev.pando.Member;
@@ -9,16 +10,21 @@ import dev.pando.Peer;
 import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.Status.MemberStatus;
+import dev.pando.access.AccessState;
 import dev.pando.core.membership.MemberId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Encodes a cluster's status and membership as JSON. */
 final class StatusJson {
+    /** Replaces the text of a failure, which may quote a command. */
+    static final String WITHHELD = "The details need the role 'read'.";
+
     private StatusJson() {}
 
     /** Encodes a status, which may be the leader's, together with the details of the member that serves it. */
-    static ObjectNode status(Status status, ServerContext service) {
+    static ObjectNode status(Status status, ServerContext service, Rights rights) {
         Member member = service.member();
         ObjectNode node = Json.object();
         node.put("clusterId", status.cluster().toString());
@@ -41,14 +47,14 @@ final class StatusJson {
             ObjectNode each = node.putObject("machines");
             each.put("appliedIndex", machines.appliedIndex());
             each.put("haltedIndex", machines.haltedIndex());
-            each.put("trouble", machines.trouble());
+            each.put("trouble", shown(machines.trouble(), rights.hasOnWholeGroup(AccessRole.READ)));
             ArrayNode details = each.putArray("details");
-            machines.details().forEach(machine -> details.add(machine(status, member.group(), machine)));
+            machines.details().stream()
+                    .filter(machine -> rights.hasOnMachine(AccessRole.MONITOR, machine.name()))
+                    .forEach(machine -> details.add(machine(status, member.group(), machine, rights)));
         });
-        node.put("map", service.map().map(ServedMap::name).orElse(null));
-        node.put("locks", service.recipes().locks().orElse(null));
-        service.recipes().queues().forEach(node.putArray("queues")::add);
-        service.recipes().counters().forEach(node.putArray("counters")::add);
+        addRecipes(node, service, rights);
+        addAccess(node, rights);
         ArrayNode peers = node.putArray("peers");
         member.options().ifPresent(options -> options.peers().forEach(peers::add));
         node.putNull("joinFlags");
@@ -59,13 +65,45 @@ final class StatusJson {
         return node;
     }
 
-    private static ObjectNode machine(Status status, Optional<String> group, MachineStatus machine) {
+    private static String shown(String trouble, boolean mayRead) {
+        return mayRead || trouble.isEmpty() ? trouble : WITHHELD;
+    }
+
+    /** Adds the served recipes that the caller may read. */
+    private static void addRecipes(ObjectNode node, ServerContext service, Rights rights) {
+        Predicate<String> isReadable = name -> rights.hasOnMachine(AccessRole.READ, name);
+        List<String> maps = service.maps().stream().map(ServedMap::name).toList();
+        ServedRecipes recipes = service.recipes();
+        node.put("map", maps.stream().findFirst().filter(isReadable).orElse(null));
+        node.put("locks", recipes.locks().stream().findFirst().filter(isReadable).orElse(null));
+        maps.stream().filter(isReadable).forEach(node.putArray("maps")::add);
+        recipes.locks().stream().filter(isReadable).forEach(node.putArray("lockTables")::add);
+        recipes.queues().stream().filter(isReadable).forEach(node.putArray("queues")::add);
+        recipes.counters().stream().filter(isReadable).forEach(node.putArray("counters")::add);
+    }
+
+    /** Adds the policy of the server that responds, and the caller's roles on the whole group or host. */
+    static void addAccess(ObjectNode node, Rights rights) {
+        AccessState policy = rights.policyState();
+        node.putObject("access")
+                .put("mode", policy.mode().toString())
+                .put("hash", policy.hash())
+                .put("problem", policy.problem());
+        ArrayNode roles = node.putObject("caller").put("principal", rights.principal()).putArray("roles");
+        for (AccessRole role : AccessRole.values()) {
+            if (rights.hasOnWholeGroup(role)) {
+                roles.add(role.toString());
+            }
+        }
+    }
+
+    private static ObjectNode machine(Status status, Optional<String> group, MachineStatus machine, Rights rights) {
         ObjectNode node = Json.object()
                 .put("name", machine.name())
                 .put("kind", machine.kind())
                 .put("state", machine.state())
                 .put("haltedIndex", machine.haltedIndex())
-                .put("trouble", machine.trouble())
+                .put("trouble", shown(machine.trouble(), rights.hasOnMachine(AccessRole.READ, machine.name())))
                 .put("remedy", machine.remedy())
                 .put(
                         "skipCommand",

@@ -1,7 +1,6 @@
 package dev.pando.http;
 
 import java.nio.ByteBuffer;
-import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.IteratingCallback;
@@ -64,8 +63,8 @@ final class StreamingResponse extends IteratingCallback implements LongRequest {
     }
 
     @Override
-    public Request request() {
-        return exchange.request();
+    public Admission admission() {
+        return exchange.admission();
     }
 
     /** Starts the stream, or sends an error if it may not begin. */

@@ -1,6 +1,7 @@
 package dev.pando.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.AccessRole;
 import dev.pando.Member;
 import dev.pando.MemberEvent;
 import dev.pando.Peer;
@@ -13,6 +14,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,9 @@ final class Timeline implements AutoCloseable {
     /** Keeps ids below 2^53, which JavaScript represents exactly. */
     private static final long MAX_BASE_ID = 1L << 52;
 
+    /** The types of the events whose detail may name a state machine or quote a command. */
+    private static final Set<String> REVEALING = Set.of("failure", "diverged");
+
     private static final byte[] NO_TRAILER = {};
 
     /** Ids count up from here. It is random, so that an id from another member or an earlier start is recognized. */
@@ -51,6 +56,10 @@ final class Timeline implements AutoCloseable {
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
     private final Member member;
     private final RecentLines events;
+
+    /** The same events for callers who may not read the whole group. */
+    private final RecentLines redacted;
+
     private final Member.Subscription notes;
     private final Member.Subscription terms;
     private final Member.Subscription rosters;
@@ -62,6 +71,8 @@ final class Timeline implements AutoCloseable {
         this.member = member;
         events = new RecentLines(executor, MAX_EVENTS, MAX_BYTES);
         events.restart(baseId + 1);
+        redacted = new RecentLines(executor, MAX_EVENTS, MAX_BYTES);
+        redacted.restart(baseId + 1);
         notes = member.onEvent(this::happened);
         rosters = member.onRoster(this::rosterChanged);
         terms = member.onTerm(this::termChanged);
@@ -126,6 +137,10 @@ final class Timeline implements AutoCloseable {
                 Instant.now().minusMillis(agoMs).truncatedTo(ChronoUnit.MILLIS).toString());
         event.setAll(what);
         events.add(Json.bytes(event), NO_TRAILER);
+        if (REVEALING.contains(event.path("type").asText())) {
+            event.put("detail", StatusJson.WITHHELD);
+        }
+        redacted.add(Json.bytes(event), NO_TRAILER);
     }
 
     private synchronized long lastId() {
@@ -143,6 +158,7 @@ final class Timeline implements AutoCloseable {
     final class Reading implements StreamingResponse.Source {
         private final Format format;
         private final long until;
+        private final Rights rights;
         private long next;
         private boolean hasStarted;
         private @Nullable StreamingResponse outflow;
@@ -154,12 +170,13 @@ final class Timeline implements AutoCloseable {
          * @param lastEventId the id of the last event that the client has seen, or "0" for none
          * @throws ProblemException if this timeline has no such event
          */
-        Reading(Format format, String lastEventId) {
+        Reading(Format format, String lastEventId, Rights rights) {
             long after = Resumption.number(lastEventId);
             if (after != 0 && (after <= baseId || after > lastId())) {
                 throw Resumption.impossible(lastEventId, "it belongs to another member, or this member has restarted");
             }
             this.format = format;
+            this.rights = rights;
             this.until = format == Format.EVENTS ? Long.MAX_VALUE : lastId();
             this.next = after + 1;
             this.isPositioned = after != 0;
@@ -179,11 +196,12 @@ final class Timeline implements AutoCloseable {
             if (next > until) {
                 return StreamingResponse.Chunk.END;
             }
-            if (isPositioned && next < events.first()) {
+            RecentLines visible = rights.hasOnWholeGroup(AccessRole.READ) ? events : redacted;
+            if (isPositioned && next < visible.first()) {
                 throw Resumption.impossible(Long.toString(next - 1), "the events after it are no longer kept");
             }
-            next = isPositioned ? next : events.first();
-            List<Line> lines = events.from(next, until - next + 1, CHUNK_BYTES, outflow());
+            next = isPositioned ? next : visible.first();
+            List<Line> lines = visible.from(next, until - next + 1, CHUNK_BYTES, outflow());
             if (lines == null) {
                 return next(); // the events were evicted in the meantime
             }
@@ -201,6 +219,7 @@ final class Timeline implements AutoCloseable {
         @Override
         public void ended() {
             events.forget(outflow());
+            redacted.forget(outflow());
         }
     }
 }

@@ -4,7 +4,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.eclipse.jetty.server.Request;
 
 /**
  * A request that waits for a lock or an item, without a thread. It counts as a stream, so waiters cannot crowd out the
@@ -79,8 +78,8 @@ final class WaitingRequest<T> implements LongRequest {
     }
 
     @Override
-    public Request request() {
-        return exchange.request();
+    public Admission admission() {
+        return exchange.admission();
     }
 
     @Override

@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -222,7 +221,7 @@ class HostRoutesTest {
                     Runnable::run,
                     new ScheduledExecutorScheduler(),
                     HttpServer.options().clock(now::get));
-            GroupApis groups = new GroupApis(host, resources, Optional.empty(), ServedRecipes.NONE);
+            GroupApis groups = new GroupApis(host, resources, List.of(), ServedRecipes.NONE);
             List<Route> first = groups.routesOf("g");
 
             now.addAndGet(GroupApis.UNUSED_NANOS - 1);

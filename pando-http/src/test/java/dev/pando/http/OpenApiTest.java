@@ -56,8 +56,8 @@ class OpenApiTest {
             for (Route route : server.routes()) {
                 if (!route.path().matches("/(metrics|openapi.json|problems/.*|\\{file})")) {
                     String path = "/groups/{group}" + route.path();
-                    routes.add(
-                            new Route(route.method(), path, route.path().equals("/"), route.query(), route.endpoint()));
+                    Rule rule = route.path().equals("/") ? null : RouteRules.of("GET", "/status");
+                    routes.add(new Route(route.method(), path, rule, route.query(), route.endpoint()));
                 }
             }
             OpenApi described = OpenApi.of(new Client(ofHost));

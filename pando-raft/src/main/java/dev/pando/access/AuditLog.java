@@ -45,7 +45,7 @@ public final class AuditLog {
         write(request(caller, action, needed), "allowed");
     }
 
-    void denied(Caller caller, String action, Permission needed, boolean isEnforced) {
+    public void denied(Caller caller, String action, Permission needed, boolean isEnforced) {
         String request = needed.role() + " " + AuditLine.escape(needed.resource()) + " " + AuditLine.escape(action);
         boolean isRecorded = countDenial(caller, request);
         if (isRecorded) {
@@ -72,6 +72,11 @@ public final class AuditLog {
         } else {
             write(line.with("reason", state.problem()), "rejected");
         }
+    }
+
+    /** Records that the tokens in an HTTP server's token files have changed. */
+    public void tokensLoaded(String files) {
+        write(line().with("action", "load tokens").with("resource", files), "applied");
     }
 
     /** Records how many denials were omitted, at most once a minute. */

@@ -68,7 +68,7 @@ public final class HostProcessOptions {
     @Option(
             names = "--shards",
             paramLabel = "N",
-            description = "With --http and --map, serve the keys of the sharded map that has N shards at /map/KEY.")
+            description = "With --http and --map, serve the keys of each map, which has N shards, at /map/KEY.")
     private @Nullable Integer shards;
 
     @Option(
@@ -112,10 +112,10 @@ public final class HostProcessOptions {
         Placement inFleet = fleet.applyTo(placement);
         RaftOptions ofHost =
                 network.withAccess(inFleet.applyTo(network.withAddress(maintenance.applyTo(common))), inFleet);
-        String map = content.map();
-        ServedMap served = map == null || http.listen() == null ? null : new ServedMap(map);
+        List<ServedMap> served =
+                http.listen() == null ? List.of() : content.maps().stream().map(ServedMap::new).toList();
         Optional<HttpOptions> serving = http.options(served, ofHost.tls()).map(content::serve);
-        checkShards(map);
+        checkShards(content.maps());
         if (!groupMetrics.isEmpty() && serving.isEmpty()) {
             throw new IllegalArgumentException("--group-metrics requires --http");
         }
@@ -129,23 +129,26 @@ public final class HostProcessOptions {
         }
     }
 
-    private void checkShards(@Nullable String map) {
+    private void checkShards(List<String> maps) {
         if (shards == null) {
             return;
         }
-        if (map == null || http.listen() == null) {
+        if (maps.isEmpty() || http.listen() == null) {
             throw new IllegalArgumentException("--shards requires --http, and --map with the sharded map's name");
         }
-        List<String> unused = ShardedMap.groups(map, shards);
+        for (String map : maps) {
+            List<String> unused = ShardedMap.groups(map, shards);
+        }
     }
 
-    private Function<String, RaftOptions> ofGroups(RaftOptions common, @Nullable ServedMap served) {
+    private Function<String, RaftOptions> ofGroups(RaftOptions common, List<ServedMap> served) {
         RaftOptions base = maintenance.applyTo(joinTimeout == null ? common : common.joinTimeout(joinTimeout));
         RaftOptions shared =
                 content.applyTo(base, ReplicatedMap::register); // rejects bad values before any group starts
-        return served == null
+        List<String> names = content.maps();
+        return served.isEmpty()
                 ? group -> shared
-                : group -> content.applyTo(base, (options, name) -> served.registerForGroup(options, group));
+                : group -> content.applyTo(base, (options, name) -> served.get(names.indexOf(name)).registerForGroup(options, group));
     }
 
     private HostOptions limits() {

@@ -20,18 +20,26 @@ import picocli.CommandLine.Option;
 
 /** Options that say what the log of a member, or of each of a host's groups, holds and how much of it is kept. */
 final class LogContentOptions {
+    /** A comma without a backslash before it. */
+    private static final String SEPARATOR = "(?<!\\\\),";
+
     @Option(
             names = "--map",
             paramLabel = "NAME",
+            split = SEPARATOR,
+            splitSynopsisLabel = ",",
             description = "Run a replicated map with this name on the log. Must be the same on all members,"
-                    + " including those that join. Rules out `pando append`.")
-    private @Nullable String map;
+                    + " including those that join. Rules out `pando append`. May be repeated; HTTP requests use the"
+                    + " first map unless they name another.")
+    private List<String> maps = List.of();
 
     @Option(
             names = "--locks",
             paramLabel = "NAME",
-            description = "Like --map, for a lock table, which holds any number of locks and elections.")
-    private @Nullable String locks;
+            split = SEPARATOR,
+            splitSynopsisLabel = ",",
+            description = "Like --map, for a lock table, which holds any number of locks and elections. May be repeated.")
+    private List<String> locks = List.of();
 
     @Option(
             names = "--queue",
@@ -74,22 +82,26 @@ final class LogContentOptions {
                     + " this much. Default: 32MiB, or a quarter of --retain-size if that is less.")
     private @Nullable Integer segment;
 
-    @Nullable String map() {
-        return map;
+    List<String> maps() {
+        return unescaped(maps);
+    }
+
+    private static List<String> unescaped(List<String> names) {
+        return names.stream().map(name -> name.replace("\\,", ",")).toList();
     }
 
     /** Returns the state machines to run, by name. */
     private Map<String, Recipe> recipes() {
         Map<String, Recipe> recipes = new LinkedHashMap<>();
-        add(recipes, Recipe.MAP, map);
-        add(recipes, Recipe.LOCKS, locks);
+        maps().forEach(name -> add(recipes, Recipe.MAP, name));
+        unescaped(locks).forEach(name -> add(recipes, Recipe.LOCKS, name));
         queues.forEach(name -> add(recipes, Recipe.QUEUE, name));
         counters.forEach(name -> add(recipes, Recipe.COUNTER, name));
         return recipes;
     }
 
-    private static void add(Map<String, Recipe> recipes, Recipe recipe, @Nullable String name) {
-        Recipe earlier = name == null ? null : recipes.put(name, recipe);
+    private static void add(Map<String, Recipe> recipes, Recipe recipe, String name) {
+        Recipe earlier = recipes.put(name, recipe);
         if (earlier != null) {
             throw new IllegalArgumentException(
                     earlier.flag + " and " + recipe.flag + " both name '" + name + "'; give each its own name");
@@ -97,12 +109,12 @@ final class LogContentOptions {
     }
 
     private boolean hasQuotas() {
-        return map != null || locks != null || !queues.isEmpty();
+        return !maps.isEmpty() || !locks.isEmpty() || !queues.isEmpty();
     }
 
     /** Adds the locks, queues and counters to what an HTTP server serves. */
     HttpOptions serve(HttpOptions options) {
-        return (locks == null ? options : options.locks(locks)).queues(queues).counters(counters);
+        return options.lockTables(unescaped(locks)).queues(queues).counters(counters);
     }
 
     /** Starts to set default quotas, unless no state machine has one. */

@@ -8,6 +8,8 @@ import dev.pando.http.ServedMap;
 import dev.pando.transport.TlsOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -70,8 +72,8 @@ public final class MemberOptions {
     @Mixin
     private HttpServerOptions http = new HttpServerOptions();
 
-    /** Set by {@link #raftOptions}; null before that call, and without {@code --map}. */
-    private @Nullable ServedMap served;
+    /** Set by {@link #raftOptions}; empty before that call, and without {@code --map}. */
+    private final List<ServedMap> served = new ArrayList<>();
 
     public MemberOptions(Placement placement) {
         this.placement = placement;
@@ -125,11 +127,12 @@ public final class MemberOptions {
 
     private RaftOptions serveMap(RaftOptions options, String name) {
         ServedMap registered = new ServedMap(name);
-        served = registered;
+        served.add(registered);
         return registered.register(options);
     }
 
     private RaftOptions withStore(RaftOptions given) {
+        served.clear();
         RaftOptions options = content.applyTo(acceptMixedLog ? given.acceptMixedLog() : given, this::serveMap);
         return maintenance.applyTo(options);
     }

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * A value from a variable or a configuration file. No shell has processed it, so this class removes quotes and expands
@@ -38,7 +39,10 @@ record Setting(String text, String origin, @Nullable Path directory) {
             };
         }
         if (argument.isMultiValue()) {
-            return items().collect(Collectors.joining(","));
+            // The name of a map or lock table may contain spaces, so only commas separate those names.
+            boolean allowsSpaces = argument instanceof OptionSpec option
+                    && List.of("--map", "--locks").contains(option.longestName());
+            return (allowsSpaces ? items("[\\h\\v]*(?<!\\\\),[\\h\\v]*|\\v+") : items()).collect(Collectors.joining(","));
         }
         return argument.type() == Path.class ? path() : plain();
     }
@@ -64,13 +68,17 @@ record Setting(String text, String origin, @Nullable Path directory) {
 
     /** Splits a list at commas and spaces. The list may be in brackets, as in YAML and TOML. */
     Stream<String> items() {
+        return items("[,\\h\\v]+");
+    }
+
+    private Stream<String> items(String separator) {
         String list = plain();
         if (list.startsWith("[")
                 && list.endsWith("]")
                 && !STARTS_WITH_IPV6.matcher(list).matches()) {
             list = list.substring(1, list.length() - 1);
         }
-        return Stream.of(list.split("[,\\h\\v]+")).map(Setting::unquoted).filter(item -> !item.isEmpty());
+        return Stream.of(list.strip().split(separator)).map(Setting::unquoted).filter(item -> !item.isEmpty());
     }
 
     private static String unquoted(String text) {

@@ -13,6 +13,7 @@ import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.access.AccessControl;
 import dev.pando.access.AccessControlled;
+import dev.pando.access.ControlledServers;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
@@ -56,6 +57,7 @@ public final class LocalHost implements Host, AccessControlled {
         this.guard = guard(runtime.resources);
         this.closed = ReadOnlyFuture.of(runtime.closed(), guard);
         this.calls = PendingCalls.until(closed);
+        ControlledServers.add(this, closed);
     }
 
     /** Implements {@link RaftOptions#host}. */

@@ -21,6 +21,7 @@ import dev.pando.Term;
 import dev.pando.Usage;
 import dev.pando.access.AccessControl;
 import dev.pando.access.AccessControlled;
+import dev.pando.access.ControlledServers;
 import dev.pando.access.Permission;
 import dev.pando.admin.AdminOperation;
 import dev.pando.core.membership.ClusterId;
@@ -94,6 +95,7 @@ public final class LocalMember implements Member, AccessControlled {
         if (components.machines != null) {
             components.machines.reader().submitThrough(this);
         }
+        ControlledServers.add(this, closed);
     }
 
     /** Fails pending and future appends and barriers. Called on the node's event loop when the node has stopped. */

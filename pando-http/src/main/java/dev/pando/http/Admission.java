@@ -1,0 +1,26 @@
+package dev.pando.http;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.AccessRole;
+import dev.pando.access.Permission;
+
+/**
+ * The decision that admitted a request.
+ *
+ * @param action the route, for the audit log
+ * @param machine the state machine that was authorized, and that the endpoint must therefore use; empty if none
+ */
+record Admission(Rights rights, String action, Permission needed, String machine) {
+    /** @throws ProblemException if a credential or the grant has been withdrawn */
+    void recheck() {
+        rights.authenticateAgain();
+        rights.requireQuietly(action, needed);
+    }
+
+    /** Audits an admin request with its body, which names the target and holds no data. */
+    void bodyParsed(ObjectNode body) {
+        if (needed.role() == AccessRole.ADMIN) {
+            rights.require(action + " " + body, needed);
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package dev.pando.http;
+
+import dev.pando.access.AccessControl;
+import dev.pando.access.Caller;
+import dev.pando.access.Policy;
+import dev.pando.http.ReloadingTlsContext.ClientCertificate;
+import dev.pando.transport.Principal;
+import java.util.List;
+import java.util.Optional;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Request;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the sender of a request. Every credential that is presented must be valid. A token takes precedence over a
+ * certificate, so that a proxy's or a browser's certificate does not widen the rights of the token's holder. Thread-safe.
+ */
+final class Authenticator {
+    private static final String BEARER = "Bearer ";
+    private static final String ACTION = "authenticate over HTTP";
+    private static final String WITHOUT_TOKEN = "Present a client certificate. For a browser, import the file that"
+            + " `openssl pkcs12 -export -in client-admin.crt -inkey client-admin.key -out admin.p12` creates in the"
+            + " --tls-dir. Or restart this server with --http-token-file (in Java, HttpOptions.token).";
+
+    private final AccessControl control;
+    private final TokenFiles tokens;
+    private final @Nullable ReloadingTlsContext certificates;
+    private final boolean isLoopback;
+    private final InvalidTokenTracker wrongTokens;
+
+    /** What a request presented. Unlike the request, it can be read while the response ends. */
+    record Presented(List<String> authorizations, EndPoint.@Nullable SslSessionData tls, ClientEndPoint client) {
+        static Presented by(Request request) {
+            return new Presented(
+                    request.getHeaders().getValuesList(HttpHeader.AUTHORIZATION),
+                    request.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData(),
+                    ClientEndPoint.of(request));
+        }
+
+        Caller as(Principal principal) {
+            return new Caller(principal, client.address());
+        }
+
+        /** Returns the bearer token; empty if the header has another scheme, or is repeated. */
+        private String token() {
+            String header = authorizations.get(0);
+            boolean isBearer = authorizations.size() == 1 && header.regionMatches(true, 0, BEARER, 0, BEARER.length());
+            return isBearer ? header.substring(BEARER.length()).strip() : "";
+        }
+    }
+
+    /** @param fixed the access of an unnamed token; null if the policy decides */
+    record Sender(Caller caller, @Nullable Access fixed) {
+        boolean isAnonymous() {
+            return caller.principal().equals(Principal.ANONYMOUS);
+        }
+    }
+
+    /** @param certificates null without TLS */
+    Authenticator(
+            AccessControl control,
+            TokenFiles tokens,
+            @Nullable ReloadingTlsContext certificates,
+            boolean isLoopback,
+            InvalidTokenTracker wrongTokens) {
+        this.control = control;
+        this.tokens = tokens;
+        this.certificates = certificates;
+        this.isLoopback = isLoopback;
+        this.wrongTokens = wrongTokens;
+    }
+
+    AccessControl control() {
+        return control;
+    }
+
+    /** Returns whether a caller without credentials needs an explicit grant, even in {@code mode audit}. */
+    boolean expectsCredentials() {
+        return certificates != null || tokens.isConfigured() || !isLoopback;
+    }
+
+    /** Returns whether the server has no means to check a credential. */
+    boolean isOff() {
+        return !expectsCredentials() && control.policy() == null;
+    }
+
+    /** Returns whether any credential can allow a write. */
+    boolean acceptsWriters() {
+        return tokens.current().hasFullToken() || certificates != null || hasNamedTokens(control);
+    }
+
+    static boolean hasNamedTokens(AccessControl control) {
+        Policy policy = control.policy();
+        return policy != null && policy.hasTokens();
+    }
+
+    /**
+     * Authenticates a new request. A correct token is always accepted, however many invalid tokens came from its address.
+     *
+     * @throws ProblemException if that fails; the caller delays a {@link Problem#TOO_MANY_REQUESTS} response
+     */
+    Sender authenticate(Presented presented) {
+        Sender sender = identify(presented).orElseThrow(() -> invalidToken(presented));
+        Policy policy = control.policy();
+        boolean grantsAnonymous = policy != null && !policy.grantsOf(Principal.ANONYMOUS).isEmpty();
+        if (sender.isAnonymous() && expectsCredentials() && !grantsAnonymous) {
+            throw rejected(sender.caller(), missingCredential(""));
+        }
+        return sender;
+    }
+
+    /** Like {@link #authenticate}, for a request that is still open. */
+    Sender authenticateAgain(Presented presented, Sender earlier) {
+        return identify(presented).orElseThrow(() -> rejected(earlier.caller(), "The bearer token was withdrawn."));
+    }
+
+    /** Returns empty if the token is invalid. */
+    private Optional<Sender> identify(Presented presented) {
+        Principal ofCertificate = checkCertificate(presented);
+        if (presented.authorizations().isEmpty() || isOff()) {
+            return Optional.of(new Sender(presented.as(ofCertificate), null));
+        }
+        // The policy comes first, so that naming a file's token there limits that token.
+        Policy policy = control.policy();
+        Principal holder = policy == null ? null : policy.holderOf(presented.token());
+        if (holder != null) {
+            checkNotWithdrawn(presented.as(holder));
+            return Optional.of(new Sender(presented.as(holder), null));
+        }
+        return Optional.ofNullable(tokens.current().accessOf(presented.token()))
+                .map(access -> new Sender(presented.as(access.principal()), access));
+    }
+
+    private Principal checkCertificate(Presented presented) {
+        EndPoint.SslSessionData tls = presented.tls();
+        ClientCertificate certificate = certificates == null || tls == null ? null : certificates.verify(tls);
+        if (certificate == null) {
+            return Principal.ANONYMOUS;
+        }
+        Caller caller = presented.as(certificate.principal());
+        if (!certificate.isTrusted()) {
+            throw rejected(caller, "The client certificate has expired or is no longer trusted.")
+                    .with("credential", "certificate");
+        }
+        checkNotWithdrawn(caller);
+        return certificate.isAdmitted() ? certificate.principal() : Principal.ANONYMOUS;
+    }
+
+    private void checkNotWithdrawn(Caller caller) {
+        if (control.isWithdrawn(caller.principal())) {
+            throw new ProblemException(Problem.TOKEN_NEEDED, control.rejectWithdrawn(caller, ACTION))
+                    .with("whatToDo", "Ask an administrator for a new credential.");
+        }
+    }
+
+    private boolean acceptsOnlyCertificates() {
+        return certificates != null && !tokens.isConfigured() && !hasNamedTokens(control);
+    }
+
+    /** @param more a further sentence; may be empty */
+    ProblemException missingCredential(String more) {
+        if (!acceptsOnlyCertificates()) {
+            return new ProblemException(Problem.TOKEN_NEEDED, ("The request has no bearer token. " + more).strip());
+        }
+        String detail = "A trusted client certificate is required; this server does not accept tokens. " + more;
+        return new ProblemException(Problem.TOKEN_NEEDED, detail.strip())
+                .with("whatToDo", WITHOUT_TOKEN)
+                .with("credential", "certificate");
+    }
+
+    private ProblemException invalidToken(Presented presented) {
+        Caller caller = presented.as(checkCertificate(presented));
+        if (acceptsOnlyCertificates()) {
+            return rejected(caller, missingCredential("Omit the Authorization header."));
+        }
+        if (presented.token().isEmpty()) {
+            return rejected(caller, missingCredential("Send one Authorization header, with the scheme Bearer."));
+        }
+        String network = presented.client().network().getHostAddress();
+        ProblemException why = wrongTokens.areTooMany(network)
+                ? new ProblemException(
+                        Problem.TOO_MANY_REQUESTS,
+                        "The bearer token is invalid, and too many invalid tokens have come from " + network + ".")
+                : new ProblemException(Problem.TOKEN_NEEDED, "The bearer token is invalid.");
+        wrongTokens.add(network);
+        return rejected(caller, why.withBearerError("invalid_token"));
+    }
+
+    private ProblemException rejected(Caller caller, String reason) {
+        return rejected(caller, new ProblemException(Problem.TOKEN_NEEDED, reason));
+    }
+
+    private ProblemException rejected(Caller caller, ProblemException why) {
+        control.audit().rejected(caller, ACTION, Failures.messageOf(why));
+        return why;
+    }
+}

@@ -1,0 +1,143 @@
+package dev.pando.http;
+
+import dev.pando.AccessRole;
+import dev.pando.Authorizer;
+import dev.pando.access.AccessControl;
+import dev.pando.access.AccessState;
+import dev.pando.access.Permission;
+import dev.pando.access.Policy;
+import dev.pando.http.Authenticator.Presented;
+import dev.pando.http.Authenticator.Sender;
+import dev.pando.transport.Principal;
+
+/** What the sender of one request may do. Each method uses the current policy. Thread-safe. */
+final class Rights {
+    private final Authenticator authenticator;
+    private final AccessControl control;
+    private final Presented presented;
+    private final String group;
+    private volatile Sender sender;
+
+    /**
+     * @param group the group that the request addresses; {@link Authorizer#ANY} for a host's own routes
+     * @throws ProblemException if the request is not authenticated
+     */
+    Rights(Authenticator authenticator, Presented presented, String group) {
+        this.authenticator = authenticator;
+        this.control = authenticator.control();
+        this.presented = presented;
+        this.group = group;
+        this.sender = authenticator.authenticate(presented);
+    }
+
+    String group() {
+        return group;
+    }
+
+    boolean isAnonymous() {
+        return sender.isAnonymous();
+    }
+
+    String principal() {
+        return sender.caller().principal().name();
+    }
+
+    AccessState policyState() {
+        return control.state();
+    }
+
+    /** Returns whether the request addresses a host, and not one of its groups. */
+    boolean isForHost() {
+        return group.equals(Authorizer.ANY);
+    }
+
+    Permission onAnyMachine(AccessRole role) {
+        return isForHost() ? Permission.onAnything(role) : Permission.onAnyMachine(role, group);
+    }
+
+    boolean hasOnMachine(AccessRole role, String machine) {
+        return allows(Permission.onMachine(role, group, machine));
+    }
+
+    /** For a host's own routes, this asks about all groups. */
+    boolean hasOnWholeGroup(AccessRole role) {
+        return allows(Permission.onWholeGroup(role, group));
+    }
+
+    boolean seesGroup(String name) {
+        return allows(Permission.onAnyMachine(AccessRole.MONITOR, name));
+    }
+
+    /** Decides without an audit line. */
+    boolean allows(Permission needed) {
+        Sender now = sender;
+        Access fixed = now.fixed();
+        if (fixed != null) {
+            return fixed.includes(needed.role());
+        }
+        return !lacksCredential(needed) && control.allows(now.caller().principal(), needed);
+    }
+
+    /** Neither {@code mode audit} nor a lenient authorizer may open a server that asks for credentials. */
+    private boolean lacksCredential(Permission needed) {
+        if (!isAnonymous() || !authenticator.expectsCredentials()) {
+            return false;
+        }
+        Policy policy = control.policy();
+        return policy == null || !policy.allows(Principal.ANONYMOUS, needed.role(), needed.group(), needed.machine());
+    }
+
+    /**
+     * Decides and audits.
+     *
+     * @throws ProblemException if the request is denied
+     */
+    void require(String action, Permission needed) {
+        Sender now = sender;
+        Access fixed = now.fixed();
+        if (fixed != null && fixed.includes(needed.role())) {
+            control.auditAllowed(now.caller(), action, needed);
+            return;
+        }
+        if (fixed != null || lacksCredential(needed)) {
+            String reason = "The request needs the role '" + needed.role() + "'.";
+            control.audit().denied(now.caller(), action, needed, true);
+            throw naming(needed, fixed == null ? authenticator.missingCredential(reason) : readOnly(action));
+        }
+        String denial = control.check(now.caller(), action, needed);
+        if (denial != null) {
+            throw naming(needed, denied(denial));
+        }
+    }
+
+    /** Like {@link #require}, but audits only a denial. */
+    void requireQuietly(String action, Permission needed) {
+        if (!allows(needed)) {
+            require(action, needed);
+        }
+    }
+
+    /** @throws ProblemException if a credential of the request is no longer valid */
+    void authenticateAgain() {
+        sender = authenticator.authenticateAgain(presented, sender);
+    }
+
+    private ProblemException denied(String denial) {
+        if (isAnonymous() && Authenticator.hasNamedTokens(control)) {
+            return authenticator.missingCredential(denial);
+        }
+        return new ProblemException(Problem.ACCESS_DENIED, denial).withBearerError("insufficient_scope");
+    }
+
+    private ProblemException readOnly(String action) {
+        String detail = "The read-only token allows only GET and HEAD, not " + action + ".";
+        if (!authenticator.acceptsWriters()) {
+            detail += " This server has no full token; set one with --http-token-file (in Java, HttpOptions.token).";
+        }
+        return new ProblemException(Problem.READ_ONLY, detail).withBearerError("insufficient_scope");
+    }
+
+    private static ProblemException naming(Permission needed, ProblemException why) {
+        return why.with("role", needed.role().toString()).with("resource", needed.resource());
+    }
+}
