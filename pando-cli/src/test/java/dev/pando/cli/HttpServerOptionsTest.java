@@ -48,6 +48,20 @@ final class HttpServerOptionsTest {
     }
 
     @Test
+    void severalMapsAndLockTablesAreServed() throws Exception {
+        Path config = Files.writeString(folder.resolve("config"), "locks = x, with space, with\\,comma\n");
+        try (MemberInProcess seed = MemberInProcess.run(
+                "start", folder.resolve("1"), "--map=a", "--map=b,c", "--http", ":0", "--config=" + config)) {
+            send(seed, "PUT", "map/k", "1", TOKEN);
+
+            assertThat(send(seed, "GET", "map/k?map=a", "", TOKEN).body()).isEqualTo("1");
+            assertThat(send(seed, "GET", "map/k?map=c", "", TOKEN).statusCode()).isEqualTo(404);
+            assertThat(send(seed, "GET", "status", "", TOKEN).body())
+                    .contains("\"lockTables\":[\"x\",\"with space\",\"with,comma\"]");
+        }
+    }
+
+    @Test
     void theReadTokenAloneAllowsReadsAndNoWrites() throws Exception {
         Path file = Files.writeString(folder.resolve("read"), "\uFEFF" + TOKEN + " \r\n");
         try (MemberInProcess seed = MemberInProcess.run(

@@ -2,6 +2,7 @@ package dev.pando.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Authorizer;
 import dev.pando.Fleet;
 import dev.pando.Fleet.HostState;
 import dev.pando.GroupListing;
@@ -28,7 +29,7 @@ final class FleetJson {
 
     /**
      * @param isVisible tests a group's name. It must accept any other text only for a caller who sees all groups, because
-     *     a trouble or an operation of a host may name any group
+     *     an operation or a host's trouble may name any group
      */
     static ObjectNode of(Optional<Fleet> fleet, ListingCache.Result listed, long nowNanos, Predicate<String> isVisible) {
         Optional<GroupListing> listing = Optional.ofNullable(listed.listing());
@@ -39,7 +40,9 @@ final class FleetJson {
                 .put("problem", fleet.map(Fleet::problem).orElse(""));
         node.putArray("hosts").addAll(hosts(fleet, listing));
         ArrayNode operations = node.putArray("operations");
-        fleet.ifPresent(known -> known.operations().stream().filter(each -> isVisible.test(each.subject())).forEach(each -> operations.add(operation(each))));
+        if (isVisible.test(Authorizer.ALL)) {
+            fleet.ifPresent(known -> known.operations().forEach(each -> operations.add(operation(each))));
+        }
         node.set(
                 "listing",
                 listing.map(known -> groups(known, listed.ageMs(nowNanos), isVisible)).orElse(null));
@@ -53,7 +56,8 @@ final class FleetJson {
             hosts.computeIfAbsent(load.address(), FleetJson::host)
                     .put("condition", load.isReachable() ? "ok" : "unreachable")
                     .put("replicas", load.replicas())
-                    .put("leaders", load.leaders());
+                    .put("leaders", load.leaders())
+                    .set("access", load.access().map(StatusJson::access).orElse(null));
         }
         listing.flatMap(GroupListing::fleet).ifPresent(listed -> addStates(hosts, listed));
         fleet.ifPresent(local -> addStates(hosts, local));
@@ -81,7 +85,8 @@ final class FleetJson {
                 .put("voter", false)
                 .put("condition", UNKNOWN)
                 .putNull("replicas")
-                .putNull("leaders");
+                .putNull("leaders")
+                .putNull("access");
     }
 
     private static ObjectNode operation(Fleet.Operation operation) {

@@ -3,16 +3,17 @@ package dev.pando.http;
 import dev.pando.StartException;
 import dev.pando.transport.Principal;
 import dev.pando.transport.TlsOptions;
+import dev.pando.transport.tls.ChainExpiry;
 import dev.pando.transport.tls.CredentialFiles;
 import dev.pando.transport.tls.Credentials;
 import dev.pando.transport.tls.TlsPeer;
 import dev.pando.transport.tls.UnusableFileException;
 import java.net.InetSocketAddress;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
@@ -26,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class ReloadingTlsContext extends SslContextFactory.Server {
     /** TLS session attribute that caches the {@link ClientCertificate}. */
     private static final String TRUSTED_BY = "dev.pando.trusted-by";
-
-    /** How long a verification is reused. A certificate of the chain may expire meanwhile. */
-    private static final long VERIFIED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final CredentialFiles files;
     private final AtomicBoolean isReloading = new AtomicBoolean();
@@ -84,7 +82,7 @@ final class ReloadingTlsContext extends SslContextFactory.Server {
     /** @param isAdmitted whether the certificate is a client's or a member's, and not another one of the same CA */
     record ClientCertificate(Principal principal, boolean isTrusted, boolean isAdmitted) {}
 
-    private record Verified(ClientCertificate certificate, Credentials by, long atNanos) {}
+    private record Verified(ClientCertificate certificate, Credentials by, ChainExpiry expiry) {}
 
     /** Verifies a connection's certificate against the current files. Returns null if the client presented none. */
     @Nullable ClientCertificate verify(EndPoint.SslSessionData tls) {
@@ -94,27 +92,22 @@ final class ReloadingTlsContext extends SslContextFactory.Server {
         }
         Credentials now = files.current();
         SSLSession session = tls.sslSession();
-        boolean isValid = isValid(chain[0]);
-        if (isValid
-                && session.getValue(TRUSTED_BY) instanceof Verified known
+        if (session.getValue(TRUSTED_BY) instanceof Verified known
                 && known.by().equals(now)
-                && System.nanoTime() - known.atNanos() < VERIFIED_NANOS) {
+                && !known.expiry().hasPassed()) {
             return known.certificate();
+        }
+        ChainExpiry expiry;
+        try {
+            expiry = ChainExpiry.of(session);
+        } catch (SSLPeerUnverifiedException e) {
+            return new ClientCertificate(now.roles().principalOf(chain[0]), false, false);
         }
         ClientCertificate certificate = new ClientCertificate(
                 now.roles().principalOf(chain[0]),
-                isValid && now.trusts(new TlsPeer(chain, false)),
+                !expiry.hasPassed() && now.trusts(new TlsPeer(chain, false)),
                 now.roles().admits(chain[0]));
-        session.putValue(TRUSTED_BY, new Verified(certificate, now, System.nanoTime()));
+        session.putValue(TRUSTED_BY, new Verified(certificate, now, expiry));
         return certificate;
-    }
-
-    private static boolean isValid(X509Certificate certificate) {
-        try {
-            certificate.checkValidity();
-            return true;
-        } catch (CertificateException e) {
-            return false;
-        }
     }
 }

@@ -1,9 +1,9 @@
 package dev.pando.http;
 
 import dev.pando.AccessRole;
+import dev.pando.AccessStatus;
 import dev.pando.Authorizer;
 import dev.pando.access.AccessControl;
-import dev.pando.access.AccessState;
 import dev.pando.access.Permission;
 import dev.pando.access.Policy;
 import dev.pando.http.Authenticator.Presented;
@@ -42,8 +42,8 @@ final class Rights {
         return sender.caller().principal().name();
     }
 
-    AccessState policyState() {
-        return control.state();
+    AccessStatus policy() {
+        return control.status();
     }
 
     /** Returns whether the request addresses a host, and not one of its groups. */

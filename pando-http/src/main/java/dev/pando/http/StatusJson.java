@@ -3,6 +3,7 @@ package dev.pando.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.AccessRole;
+import dev.pando.AccessStatus;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MachinesStatus.Versions;
 import dev.pando.Member;
@@ -10,7 +11,6 @@ import dev.pando.Peer;
 import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.Status.MemberStatus;
-import dev.pando.access.AccessState;
 import dev.pando.core.membership.MemberId;
 import java.util.List;
 import java.util.Optional;
@@ -82,13 +82,17 @@ final class StatusJson {
         recipes.counters().stream().filter(isReadable).forEach(node.putArray("counters")::add);
     }
 
-    /** Adds the policy of the server that responds, and the caller's roles on the whole group or host. */
-    static void addAccess(ObjectNode node, Rights rights) {
-        AccessState policy = rights.policyState();
-        node.putObject("access")
+    static ObjectNode access(AccessStatus policy) {
+        return Json.object()
                 .put("mode", policy.mode().toString())
                 .put("hash", policy.hash())
-                .put("problem", policy.problem());
+                .put("problem", policy.problem())
+                .put("denials", policy.denials());
+    }
+
+    /** Adds the policy of the server that responds, and the caller's roles on the whole group or host. */
+    static void addAccess(ObjectNode node, Rights rights) {
+        node.set("access", access(rights.policy()));
         ArrayNode roles = node.putObject("caller").put("principal", rights.principal()).putArray("roles");
         for (AccessRole role : AccessRole.values()) {
             if (rights.hasOnWholeGroup(role)) {
@@ -143,7 +147,14 @@ final class StatusJson {
 
     private static void members(ObjectNode node, Status status) {
         ArrayNode array = node.putArray("members");
-        status.members().forEach(member -> array.add(member(member)));
+        for (MemberStatus member : status.members()) {
+            ObjectNode each = member(member);
+            AccessStatus policy = member.id().equals(status.self()) ? status.access() : status.peerAccess().get(member.id());
+            if (policy != null && !status.peerAccess().isEmpty()) {
+                each.set("access", access(policy));
+            }
+            array.add(each);
+        }
     }
 
     static ObjectNode member(MemberStatus member) {

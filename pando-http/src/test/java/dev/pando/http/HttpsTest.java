@@ -280,7 +280,7 @@ class HttpsTest {
     }
 
     /** @param own the client's certificate, or null to present none */
-    private static HttpClient trusting(TestAuthority authority, TestAuthority.@Nullable Issued own)
+    static HttpClient trusting(TestAuthority authority, TestAuthority.@Nullable Issued own)
             throws IOException, GeneralSecurityException {
         KeyStore trusted = emptyStore();
         trusted.setCertificateEntry("authority", certificate(authority.certificate()));

@@ -11,11 +11,24 @@ final class HttpMutants {
     static final List<Mutant> ALL = List.of(
             Mutant.of(
                     "http-read-token-may-delete",
-                    "The read-only token allows DELETE.",
-                    HTTP.edit(
-                            "Access",
-                            "method.equals(\"GET\") || method.equals(\"HEAD\")",
-                            "!(method.equals(\"POST\") || method.equals(\"PUT\"))")),
+                    "The read-only token allows DELETE and other writes.",
+                    HTTP.edit("Access", "READ(AccessRole.READ)", "READ(AccessRole.WRITE)")),
+            Mutant.of(
+                    "access-http-selected-map-is-not-checked",
+                    "A grant on any state machine opens every map.",
+                    HTTP.edit("RouteAuthorizer", "Permission.onMachine(role, groupOfKey(rights, machine, parameter), machine)", "rights.onAnyMachine(role)")),
+            Mutant.of(
+                    "access-http-stream-outlasts-its-grant",
+                    "A stream or wait continues after its grant is withdrawn.",
+                    HTTP.edit("Admission", "rights.requireQuietly(action, needed);", "")),
+            Mutant.of(
+                    "access-http-invalid-token-is-ignored",
+                    "A request with an invalid token gets the rights of its certificate.",
+                    HTTP.edit("Authenticator", "orElseThrow(() -> invalidToken(presented))", "orElse(new Sender(presented.as(checkCertificate(presented)), null))")),
+            Mutant.of(
+                    "access-http-audit-mode-admits-anonymous",
+                    "Audit mode opens an HTTPS server to callers without credentials.",
+                    HTTP.edit("Rights", "!isAnonymous() || !authenticator.expectsCredentials()", "true")),
             Mutant.of(
                     "http-origin-is-compared-by-prefix",
                     "A page whose origin only starts with the server's own may send requests.",

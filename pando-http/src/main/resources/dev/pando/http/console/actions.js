@@ -4,9 +4,12 @@ import { answers, votes } from "./member.js";
 import { majority, votersAfter } from "./quorum.js";
 
 /** Returns why no member can be changed at all. */
-export function whyNoActions(status, { readOnly, responding }) {
+export function whyNoActions(status, { lacksAdmin, readOnly, responding }) {
   if (!responding) {
     return "Actions are unavailable until this member responds.";
+  }
+  if (lacksAdmin) {
+    return "Actions need the role admin on all state machines.";
   }
   if (readOnly) {
     return "Actions are unavailable with a read-only token.";

@@ -37,7 +37,7 @@ export const ownStatus = () => json("GET", "status?local=true");
 export const eventsAfter = async (id) => (await all(await send("GET", "events", null, { "Last-Event-ID": id }), 4 << 20)).found;
 
 /** Fetches a page of the map's entries: those with the prefix that follow the key `after`, if one is given. */
-export const keys = (prefix, after, limit) => json("GET", `keys?${new URLSearchParams({ prefix, limit, ...(after === undefined ? {} : { after }) })}`);
+export const keys = (map, prefix, after, limit) => json("GET", `keys?${new URLSearchParams({ map, prefix, limit, ...(after === undefined ? {} : { after }) })}`);
 
 /** Fetches a listing, and returns it with its array `field` as `rows`. Undefined parameters are left out. */
 export async function listing(path, field, query = {}) {

@@ -1,5 +1,6 @@
 // The entry point of a host's overview: polls the host every two seconds and updates the page.
 
+import { hideIfDenied, policyTroubles, showCaller } from "./access.js";
 import { UNAUTHORIZED, access, fleetStatus, hostStatus } from "./api.js";
 import { inWords } from "./dialogs.js";
 import { say, set } from "./dom.js";
@@ -34,12 +35,15 @@ const refresh = every(PERIOD_MS, async () => {
     const status = await hostStatus();
     await groups.refresh();
     answeredAt = Date.now();
-    found = troubles(status, fleet);
+    found = [...troubles(status, fleet), ...policyTroubles(status, fleet.hosts)];
+    hideIfDenied(null);
+    showCaller(status);
     show(status, found);
     showFleet(status, fleet);
     set(document.body, "data-silent", false);
   } catch (problem) {
     found = [unanswered(problem)];
+    hideIfDenied(problem);
     verdict.show(found, "");
     set(document.body, "data-silent", true);
   }

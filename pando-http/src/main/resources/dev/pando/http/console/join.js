@@ -5,7 +5,6 @@ import { answers, inOrder } from "./member.js";
 import { printable } from "./payload.js";
 
 const RECIPE_FLAGS = new Map([["pando/map", "--map"], ["pando/lock", "--locks"], ["pando/queue", "--queue"], ["pando/counter", "--counter"]]);
-const REPEATABLE = ["pando/queue", "pando/counter"];
 const NEW_HOST = "NEW-HOST";
 const LOOPBACK = /^(localhost|127(\.\d+){3}|\[(::1|(0:){7}1)\])$/i;
 const ADDRESS = /^(\[[^\]]+\]|[^:]*)(?::(\d{1,5}))?$/;
@@ -40,7 +39,7 @@ function obstacle(own, others) {
   if (others.length > 0) {
     return `The cluster will reject this command, because the CLI cannot run these state machines: ${others.join(", ")}. Join with your application instead.`;
   }
-  return own.joinFlags ? "" : "This member uses a transport or TLS setup that the CLI cannot reproduce. Join with your application instead.";
+  return own.joinFlags ? "" : "This member uses an authorizer, a transport or TLS setup that the CLI cannot reproduce. Join with your application instead.";
 }
 
 /** Returns what the new host needs before the command can work, or an empty string. */
@@ -61,11 +60,9 @@ function requiredMachines(machines) {
   const details = machines?.details ?? [];
   const required = details.filter((machine) => machine.state === "running" || machine.state === "halted");
   // Even if all its state machines are retired, a cluster admits no member that has none.
-  const runnable = (required.length ? required : details).filter(
-    ({ kind }, i, all) => RECIPE_FLAGS.has(kind) && (REPEATABLE.includes(kind) || all.findIndex((each) => each.kind === kind) === i),
-  );
+  const runnable = (required.length ? required : details).filter(({ kind }) => RECIPE_FLAGS.has(kind));
   return {
-    recipes: runnable.flatMap(({ kind, name }) => flag(RECIPE_FLAGS.get(kind), name)),
+    recipes: runnable.flatMap(({ kind, name }) => flag(RECIPE_FLAGS.get(kind), name.replaceAll(",", "\\,"))),
     others: required.filter((machine) => !runnable.includes(machine)).map((machine) => printable(machine.name)),
   };
 }

@@ -5,6 +5,7 @@ import { inWords } from "./dialogs.js";
 import { el, keep, say, set } from "./dom.js";
 import { bytes, count } from "./format.js";
 import { printable } from "./payload.js";
+import { mapsOf, pick } from "./picker.js";
 import { Value } from "./value.js";
 import { valueView } from "./viewer.js";
 
@@ -19,6 +20,7 @@ export class KeyBrowser {
   #note;
   #previous;
   #next;
+  #map = null;
   #prefix = "";
   #earlier = []; // for each earlier page, its last key and the number of keys up to there
   #page = { entries: [], more: false };
@@ -33,6 +35,7 @@ export class KeyBrowser {
     this.#table = section.querySelector("table");
     this.#note = section.querySelector("#keys-note");
     [this.#previous, this.#next] = section.querySelectorAll(".pager button");
+    section.querySelector("select").addEventListener("change", () => this.advance(this.#status));
     const form = section.querySelector("form");
     form.addEventListener("submit", (event) => event.preventDefault());
     form.addEventListener("input", () => {
@@ -52,14 +55,21 @@ export class KeyBrowser {
     });
   }
 
-  /** Reloads the page if it may have changed. Hides the section if the member serves no map. */
+  /** Reloads the page if it may have changed. Hides the section if the user may read no map. */
   async advance(status) {
     this.#status = status;
-    set(this.#section, "hidden", !status.map);
-    if (!status.map) {
+    const map = pick(this.#section.querySelector("select"), mapsOf(status));
+    const hasChanged = map !== this.#map;
+    this.#map = map;
+    set(this.#section, "hidden", map === null);
+    if (map === null) {
       return;
     }
-    say(this.#section.querySelector("h2 span"), printable(status.map));
+    say(this.#section.querySelector("h2 span"), printable(map));
+    if (hasChanged) {
+      this.#show({ entries: [], more: false });
+      this.#move([]);
+    }
     const isStale = status.commitIndex !== this.#loadedIndex && performance.now() >= this.#reloadAt;
     if (this.#request === null && (isStale || !status.canCommit)) {
       await this.#load();
@@ -77,7 +87,7 @@ export class KeyBrowser {
     const request = {};
     this.#request = request;
     const outcome = canCommit
-      ? await keys(this.#prefix, this.#earlier.at(-1)?.key, PAGE).catch((problem) => ({ failure: inWords(problem) }))
+      ? await keys(this.#map, this.#prefix, this.#earlier.at(-1)?.key, PAGE).catch((problem) => ({ failure: inWords(problem) }))
       : { failure: "The cluster has no leader with a quorum." };
     if (this.#request !== request) {
       return;

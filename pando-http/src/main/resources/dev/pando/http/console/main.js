@@ -1,5 +1,6 @@
 // The console's entry point: polls the member every second and updates the page.
 
+import { hasPolicy, hasRole, hideIfDenied, policyTroubles, showCaller } from "./access.js";
 import { UNAUTHORIZED, access, group } from "./api.js";
 import { inWords } from "./dialogs.js";
 import { summary, troubles } from "./diagnosis.js";
@@ -45,7 +46,6 @@ const log = new LogView({
 if (group !== null) {
   say($("group").querySelector("b"), group);
   set($("group"), "hidden", false);
-  set($("add-member"), "hidden", true); // `pando groups` places a group's replicas
 }
 
 const askMember = every(PERIOD_MS, async () => {
@@ -70,7 +70,7 @@ const askLeader = every(PERIOD_MS, async () => {
 });
 
 every(PERIOD_MS, async () => {
-  if (watch.own !== null && watch.problem === null) {
+  if (watch.own !== null && watch.problem === null && hasRole(watch.own, "read")) {
     await log.advance(watch.own.vitals?.storage.firstIndex ?? 1, watch.own.commitIndex);
   }
 });
@@ -86,6 +86,10 @@ function show() {
   const called = names(status?.members ?? []);
   const found = watch.problem === null ? troubles(status, watch.own ?? status, called, watch.events) : [unanswered(watch.problem)];
   set(document.body, "data-silent", watch.problem !== null);
+  hideIfDenied(watch.problem);
+  if (watch.problem === null) {
+    found.push(...policyTroubles(watch.own ?? status, status.members));
+  }
   verdict.show(found, status === null ? "" : summary(status, called));
   if (status !== null) {
     showCluster(status, called);
@@ -96,7 +100,12 @@ function show() {
 function showCluster(status, called) {
   const own = status.members.find((member) => member.id === watch.own?.self);
   grove.show(status, called, figures.perSecond > 0);
-  members.show(status, called, watch.own ?? status, { readOnly: access.readOnly, responding: watch.problem === null });
+  const lacksAdmin = hasPolicy(status) && !hasRole(watch.own ?? status, "admin");
+  showCaller(watch.own ?? status);
+  set($("log"), "hidden", !hasRole(watch.own ?? status, "read"));
+  set($("add-member"), "hidden", lacksAdmin || group !== null); // `pando groups` places a group's replicas
+  set($("members"), "data-no-actions", lacksAdmin);
+  members.show(status, called, watch.own ?? status, { lacksAdmin, readOnly: access.readOnly, responding: watch.problem === null });
   log.collapsible(servesRecipes(status));
   set($("read-only"), "hidden", !access.readOnly);
   showMachines($("machines"), (watch.own ?? status).machines);

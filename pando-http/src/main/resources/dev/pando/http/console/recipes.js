@@ -5,6 +5,7 @@ import { say, set } from "./dom.js";
 import { count } from "./format.js";
 import { Listing } from "./listing.js";
 import { printable } from "./payload.js";
+import { lockTablesOf, mapsOf, pick } from "./picker.js";
 import { Value } from "./value.js";
 
 const PAGE = 20;
@@ -18,13 +19,14 @@ const number = (title, text) => ({ title, text, isNumber: true });
 const NAME = words("Name", (row) => row.name);
 
 let status = null;
+let lockTable = null;
 let selectedQueue = null;
 
 const locks = new Listing($("locks"), {
   noun: "locks",
   key: "name",
   empty: "No held lock was found.",
-  load: (after) => listing("locks", "locks", { prefix: $("lock-prefix").value, after, limit: PAGE }),
+  load: (after) => listing("locks", "locks", { locks: lockTable, prefix: $("lock-prefix").value, after, limit: PAGE }),
   columns: [
     NAME,
     words("Holder", (lock) => lock.holder.owner),
@@ -34,6 +36,7 @@ const locks = new Listing($("locks"), {
   ],
 });
 $("lock-prefix").addEventListener("input", () => locks.restart(status));
+$("lock-table").addEventListener("change", () => showRecipes(status));
 
 const queues = new Listing($("queues"), {
   noun: "queues",
@@ -79,19 +82,26 @@ function toggleDeadLetters(queue) {
   }
 }
 
-export const servesRecipes = (own) => Boolean(own.map || own.locks || own.queues?.length || own.counters?.length);
+export const servesRecipes = (own) => Boolean(mapsOf(own).length || lockTablesOf(own).length || own.queues?.length || own.counters?.length);
+
+const readableNames = () => JSON.stringify([lockTable, status?.queues, status?.counters]);
 
 /** Updates the views of the recipes that the member serves, and hides the others. */
 export function showRecipes(own) {
+  const earlier = readableNames();
   status = own;
+  lockTable = pick($("lock-table"), lockTablesOf(own));
+  const hasChanged = readableNames() !== earlier; // rights can change while the log does not grow
   for (const [id, view, isServed] of [
-    ["locks", locks, own.locks],
+    ["locks", locks, lockTable !== null],
     ["queues", queues, own.queues?.length],
     ["dead-letters", deadLetters, own.queues?.includes(selectedQueue)],
     ["counters", counters, own.counters?.length],
   ]) {
     set($(id), "hidden", !isServed);
-    if (isServed) {
+    if (isServed && hasChanged) {
+      view.restart(own);
+    } else if (isServed) {
       view.advance(own);
     }
   }

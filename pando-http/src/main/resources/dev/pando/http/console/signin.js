@@ -11,7 +11,7 @@ import { askToken, inWords } from "./dialogs.js";
 export function signIn(button, server, reload) {
   let asked = false;
   const ask = () =>
-    askToken(`The token is the first line of the ${server}'s --http-token-file or --http-read-token-file. It is kept until you close this tab.`, (given) => {
+    askToken(`Enter your token from the access policy, or the first line of the ${server}'s --http-token-file or --http-read-token-file. It is kept until you close this tab.`, (given) => {
       token.set(given);
       asked = false;
       reload();
