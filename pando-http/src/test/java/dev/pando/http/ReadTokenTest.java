@@ -84,7 +84,7 @@ class ReadTokenTest {
                 {"type": "/problems/read-only", "title": "The token is read-only", "status": 403,
                  "detail": "The read-only token allows only GET and HEAD, not PUT /map/{key}.",
                  "whatToDo": "Send the full token or, with TLS, only a client certificate.",
-                 "mayHaveTakenEffect": false}"""));
+                 "mayHaveTakenEffect": false, "role": "write", "resource": "*/settings"}"""));
         assertThat(denied.header("WWW-Authenticate")).isEqualTo("Bearer error=\"insufficient_scope\"");
         assertThat(outcome(client.get("/map/denied", AS_READER))).isEqualTo("404 read");
     }

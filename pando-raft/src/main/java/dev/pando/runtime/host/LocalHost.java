@@ -57,7 +57,7 @@ public final class LocalHost implements Host, AccessControlled {
         this.guard = guard(runtime.resources);
         this.closed = ReadOnlyFuture.of(runtime.closed(), guard);
         this.calls = PendingCalls.until(closed);
-        ControlledServers.add(this, closed);
+        ControlledServers.add(this, this.closed);
     }
 
     /** Implements {@link RaftOptions#host}. */

@@ -95,7 +95,7 @@ public final class LocalMember implements Member, AccessControlled {
         if (components.machines != null) {
             components.machines.reader().submitThrough(this);
         }
-        ControlledServers.add(this, closed);
+        ControlledServers.add(this, this.closed);
     }
 
     /** Fails pending and future appends and barriers. Called on the node's event loop when the node has stopped. */
