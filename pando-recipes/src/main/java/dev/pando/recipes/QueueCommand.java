@@ -133,6 +133,7 @@ sealed interface QueueCommand {
         public AccessRole requiredRole(byte[] encoded, AccessRole usual) {
             return switch (typeOf(encoded)) {
                 case QuotaChange.TYPE, 'm' -> AccessRole.ADMIN; // 'm' is LimitDeliveries
+                case 'a' -> AccessRole.WRITE; // only a take waits for Available, and must end with its role
                 default -> usual;
             };
         }

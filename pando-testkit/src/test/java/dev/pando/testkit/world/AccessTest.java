@@ -1,0 +1,279 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.JournalMachine.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.AccessDeniedException;
+import dev.pando.AccessRole;
+import dev.pando.Authorizer;
+import dev.pando.Codec;
+import dev.pando.Consistency;
+import dev.pando.MachineType;
+import dev.pando.NotDoneException;
+import dev.pando.OutcomeUnknownException;
+import dev.pando.client.ThreadlessClient;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.format.OperatorEntries;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.testsupport.Sweep;
+import dev.pando.transport.Packet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Clients of members whose policies change, and differ from each other. Every caller is anonymous. */
+final class AccessTest {
+    /** A request that starts with "#" needs the role admin, and "?" makes the codec fail. */
+    private static final MachineType<String, String> A =
+            new MachineType<>("a", Codec.strings().withRequiredRole(AccessTest::roleOf), Codec.strings(), "journal");
+
+    private final List<SimulatedMachine> members = new ArrayList<>();
+
+    /** For each member, the state machines on which it grants the role write. */
+    private final List<Set<String>> grants = new ArrayList<>();
+
+    private SimulatedCluster cluster;
+    private SimulatedMachine clientHost;
+    private ThreadlessClient client;
+
+    private static AccessRole roleOf(String request, AccessRole usual) {
+        if (request.equals("?")) {
+            throw new IllegalStateException("The test's codec fails.");
+        }
+        return request.startsWith("#") ? AccessRole.ADMIN : usual;
+    }
+
+    private void start(long seed, int level, List<MachineType<String, String>> types) {
+        cluster = new SimulatedCluster(seed);
+        members.clear();
+        grants.clear();
+        for (int i = 0; i < 3; i++) {
+            Set<String> granted = new HashSet<>(Set.of("a"));
+            Authorizer authorizer = (principal, role, group, name) ->
+                    role != AccessRole.ADMIN && (name.isEmpty() ? !granted.isEmpty() : granted.contains(name));
+            SimulatedMachine machine = cluster.machine();
+            machine.setHighestLevel(level);
+            machine.tune(options -> JournalMachine.registering(types).apply(options.authorizer(authorizer)));
+            MemberBootstrap.Intent intent = i == 0 ? MemberBootstrap.Intent.START : MemberBootstrap.Intent.JOIN;
+            cluster.up(machine, intent, members.toArray(SimulatedMachine[]::new));
+            members.add(machine);
+            grants.add(granted);
+        }
+        List<String> follower = List.of(members.get(1).address());
+        clientHost = cluster.machine();
+        clientHost.startClient(
+                (loop, transport) -> client = new ThreadlessClient(loop, transport, new SeededRandom(seed), follower));
+    }
+
+    private void start() {
+        start(1, ProtocolLevel.HIGHEST, List.of(A, B));
+    }
+
+    private void grantOnly(String... names) {
+        for (Set<String> granted : grants) {
+            granted.clear();
+            granted.addAll(List.of(names));
+        }
+    }
+
+    private String textOf(MachineType<String, String> type) {
+        return cluster.await(JournalMachine.read(members.get(0), type));
+    }
+
+    private Requester send(Packet... requests) {
+        Requester requester = Requester.sendFrom(cluster.machine(), members.get(1), requests);
+        cluster.runFor(500);
+        return requester;
+    }
+
+    private void assertDenied(CompletableFuture<?> call, String text) {
+        assertThat(cluster.failureOf(call)).isInstanceOf(AccessDeniedException.class).hasMessageContaining(text);
+    }
+
+    @Test
+    @Tag("slow")
+    void deniedCommandsNeverApplyAndPermittedOnesApplyOnceUnderFaults() {
+        for (int seed : Sweep.seeds(40, 4)) {
+            start(seed, ProtocolLevel.HIGHEST, List.of(A, B));
+            Map<String, CompletableFuture<String>> calls = new LinkedHashMap<>();
+            for (int round = 0; round < 40; round++) {
+                for (int i = cluster.random().nextInt(8); i > 0; i--) {
+                    String kind = List.of("a", "a", "b", "b", "#").get(cluster.random().nextInt(5));
+                    String command = kind + calls.size() + ";";
+                    calls.put(command, client.submit(kind.equals("b") ? B : A, command));
+                }
+                cluster.runFor(1L << cluster.random().nextInt(10));
+                disturb();
+            }
+            checkOutcomes(seed, calls);
+        }
+    }
+
+    private void disturb() {
+        int chosen = cluster.random().nextInt(members.size());
+        SimulatedMachine member = members.get(chosen);
+        switch (cluster.random().nextInt(8)) {
+            case 0, 1 -> grants.get(chosen).add("b");
+            case 2, 3 -> grants.get(chosen).remove("b");
+            case 4 -> {
+                member.crash();
+                cluster.up(member, MemberBootstrap.Intent.RESUME);
+            }
+            case 5 -> member.pauseFor(TimeUnit.MILLISECONDS.toNanos(1_500));
+            default -> cluster.network().breakConnections(clientHost.host(), member.host());
+        }
+    }
+
+    /** No outcome may be unknown, and each journal must hold exactly the commands that succeeded, in order. */
+    private void checkOutcomes(int seed, Map<String, CompletableFuture<String>> calls) {
+        StringBuilder ofA = new StringBuilder();
+        StringBuilder ofB = new StringBuilder();
+        calls.forEach((command, call) -> {
+            Throwable failure = cluster.await(call.handle((result, thrown) -> thrown));
+            if (failure == null) {
+                StringBuilder journal = command.startsWith("b") ? ofB : ofA;
+                journal.append(command);
+                assertThat(call.join()).as("seed %d", seed).isEqualTo(journal.toString());
+            } else {
+                assertThat(failure).as("seed %d: %s", seed, command).isInstanceOf(AccessDeniedException.class);
+                assertThat(command).as("seed %d", seed).doesNotStartWith("a");
+            }
+        });
+        assertThat(textOf(A)).as("seed %d", seed).isEqualTo(ofA.toString()).doesNotContain("#");
+        assertThat(textOf(B)).as("seed %d", seed).isEqualTo(ofB.toString());
+    }
+
+    @Test
+    void deniedCommandsInABatchFailAloneAtEveryProtocolLevel() {
+        for (int level = 1; level <= ProtocolLevel.HIGHEST; level++) {
+            start(1, level, List.of(A, B));
+            CompletableFuture<String> first = client.submit(A, "1");
+            List<CompletableFuture<String>> denied =
+                    List.of(client.submit(A, "#"), client.submit(A, "?"), client.submit(B, "x"));
+            CompletableFuture<String> last = client.submit(A, "2");
+
+            assertThat(cluster.await(first)).isEqualTo("1");
+            assertThat(cluster.await(last)).isEqualTo("12");
+            for (CompletableFuture<String> call : denied) {
+                assertThat(cluster.failureOf(call))
+                        .isExactlyInstanceOf(level < 4 ? NotDoneException.class : AccessDeniedException.class)
+                        .hasMessageContaining("Access denied");
+            }
+            assertThat(textOf(B)).isEmpty();
+        }
+    }
+
+    @Test
+    void thousandsOfDeniedCommandsDelayAPermittedOneOnlyBriefly() {
+        start();
+        List<CompletableFuture<String>> calls = IntStream.range(0, 2_000)
+                .mapToObj(i -> client.submit(i % 100 == 0 ? A : B, "x"))
+                .toList();
+
+        assertThat(cluster.millisUntil(client.submit(A, "1"))).isLessThan(3_000);
+        assertThat(calls).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(1_980);
+    }
+
+    private CompletableFuture<String> submitAndLoseTheResponse() {
+        start();
+        cluster.await(client.submit(A, "1"));
+        cluster.network().cut(members.get(1).host(), clientHost.host());
+        CompletableFuture<String> call = client.submit(A, "2");
+        cluster.runFor(200);
+        return call;
+    }
+
+    @Test
+    void deniedRetryOfAnAcceptedCommandGetsItsResult() {
+        CompletableFuture<String> call = submitAndLoseTheResponse();
+        grantOnly("b");
+
+        assertThat(cluster.await(call)).isEqualTo("12");
+    }
+
+    @Test
+    void deniedRetryIsInDoubtIfTheCallerHasNoRoleLeft() {
+        CompletableFuture<String> call = submitAndLoseTheResponse();
+        grantOnly();
+
+        assertThat(cluster.failureOf(call)).isInstanceOf(OutcomeUnknownException.class);
+        assertDenied(client.submit(A, "3"), "'write'");
+        assertThat(textOf(A)).isEqualTo("12");
+    }
+
+    @Test
+    void rawAppendNeedsTheWholeGroup() {
+        start(1, ProtocolLevel.HIGHEST, List.of());
+        assertDenied(client.append(new byte[1]), "'write' on */*");
+
+        grantOnly("*");
+        assertThat(cluster.await(client.append(new byte[1])).index()).isPositive();
+    }
+
+    @Test
+    void queriesNeedTheRoleThatTheCodecStates() {
+        start();
+
+        assertThat(cluster.await(client.read(A, "", Consistency.LOCAL))).isEmpty();
+        assertDenied(client.read(A, "#", Consistency.LOCAL), "'admin' on */a");
+        assertDenied(client.read(A, "?", Consistency.LOCAL), "codec");
+        assertDenied(client.read(B, "", Consistency.LOCAL), "'read' on */b");
+    }
+
+    @Test
+    void theIdSelectsTheStateMachineThatIsAuthorized() {
+        start();
+        Packet.MachineRef own = new Packet.MachineRef("a", "");
+        List<byte[]> payloads = List.of(new byte[Long.BYTES]);
+
+        Requester requester = send(
+                new Packet.Append(7, 1, 1, false, B.id(), payloads, own),
+                new Packet.Append(7, 1, 1, false, B.id(), payloads),
+                new Packet.Append(7, 1, 1, false, 0, payloads, own),
+                new Packet.Append(7, 1, 1, false, OperatorEntries.MACHINE, payloads, own));
+
+        assertThat(requester.responses())
+                .extracting(response -> ((Packet.AppendRefused) response).refusal().code())
+                .isEqualTo(Collections.nCopies(4, Packet.Refusal.Code.DENIED));
+    }
+
+    @Test
+    void permittedButUnknownStateMachineIsReportedAsUnknown() {
+        start();
+        grantOnly("typo");
+
+        assertThat(cluster.failureOf(client.submit(JournalMachine.type("typo", ""), "x")))
+                .isExactlyInstanceOf(NotDoneException.class)
+                .hasMessageContaining("no state machine 'typo'");
+    }
+
+    @Test
+    void withdrawalEndsTailsAndExportsWithoutAQuorum() {
+        start();
+        grantOnly("*", "a");
+        Requester requester = send(new Packet.Tail(5, 1, true, 1 << 20), new Packet.ExportOpen(6, true));
+        requester.responses().clear();
+        cluster.cutOff(members.get(1), List.of(members.get(0), members.get(2)));
+
+        grantOnly("a");
+        cluster.runFor(2_000);
+        assertThat(requester.responses())
+                .extracting(response -> ((Packet.Refused) response).requestId())
+                .containsExactly(5L, 6L);
+
+        cluster.network().healAll();
+        cluster.await(client.submit(A, "1"));
+        cluster.runFor(5_000);
+        assertThat(requester.responses()).hasSize(2);
+        assertThat(requester.isClosed()).isFalse();
+    }
+}
