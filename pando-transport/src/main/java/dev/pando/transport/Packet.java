@@ -168,7 +168,7 @@ public sealed interface Packet {
      * to prove that a payload never entered the log.
      *
      * @param expected the sequence number that the sender expects next, or 0 if the order is not the problem. In a
-     *     denial, the sequence number of one denied payload, or 0 if all are denied
+     *     denial, the sequence number of the first denied payload, or 0 if all are denied
      */
     record AppendRefused(long session, long firstSequence, Refusal refusal, long expected) implements Packet {}
 

@@ -10,6 +10,7 @@ final class Catalogue {
                     FailoverMutants.ALL,
                     ReplicationMutants.ALL,
                     MembershipMutants.ALL,
+                    MemberAccessMutants.ALL,
                     PeerListMutants.ALL,
                     ClusterRecoveryMutants.ALL,
                     FleetRecoveryMutants.ALL,

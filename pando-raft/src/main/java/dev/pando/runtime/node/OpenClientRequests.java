@@ -19,7 +19,7 @@ import java.util.Map;
 final class OpenClientRequests implements AccessControl.OpenRequests {
     private final NodeContext node;
     private final AccessControl access;
-    private final ClientGate gate;
+    private final RequestGate gate;
     private final QueryHandler queries;
     private final TailServer tails;
     private final ExportServer exports;
@@ -30,7 +30,7 @@ final class OpenClientRequests implements AccessControl.OpenRequests {
     OpenClientRequests(
             NodeContext node,
             AccessControl access,
-            ClientGate gate,
+            RequestGate gate,
             QueryHandler queries,
             TailServer tails,
             ExportServer exports) {

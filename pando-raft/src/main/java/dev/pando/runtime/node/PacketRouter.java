@@ -34,7 +34,7 @@ final class PacketRouter {
     private final QueryHandler queries;
     private final RepairRequestHandler repairRequests;
 
-    private final ClientGate gate;
+    private final RequestGate gate;
     private final OpenClientRequests openRequests;
     private final Map<Connection, Client> clients = new LinkedHashMap<>();
 
@@ -51,7 +51,7 @@ final class PacketRouter {
         CallTracker calls = access.isEnabled() ? resources.loops().codecCalls : new CallTracker();
         RequestRoles roles = new RequestRoles(components.registry, components.validator, calls, node.log());
         String group = Objects.requireNonNullElse(resources.environment().groupName(), Permission.NO_GROUP);
-        this.gate = new ClientGate(node, access, group, roles);
+        this.gate = new RequestGate(node, access, group, roles);
         this.openRequests = new OpenClientRequests(node, access, gate, queries, tails, components.exports);
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The identity of the remote end of an inbound connection, and the only place that decides which packets it may send.
  * The identity comes from the handshake. With TLS, a peer that claims any role other than client but has no member
- * certificate is rejected during the handshake. {@link ClientGate} then checks a client's roles. Immutable.
+ * certificate is rejected during the handshake. {@link RequestGate} then checks a client's roles. Immutable.
  *
  * @param member the member id; null unless the peer is a member
  * @param process the random id of the peer's process; 0 for a client

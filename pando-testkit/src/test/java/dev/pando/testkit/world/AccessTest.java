@@ -158,7 +158,7 @@ final class AccessTest {
             start(1, level, List.of(A, B));
             CompletableFuture<String> first = client.submit(A, "1");
             List<CompletableFuture<String>> denied =
-                    List.of(client.submit(A, "#"), client.submit(A, "?"), client.submit(B, "x"));
+                    List.of(client.submit(A, "#"), client.submit(A, "?"), client.submit(B, "x"), client.submit(A, "#"));
             CompletableFuture<String> last = client.submit(A, "2");
 
             assertThat(cluster.await(first)).isEqualTo("1");

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * Checks each request of a remote client against {@link ClientRules} and the access policy, before the member serves or
  * forwards it. A denial never reaches the Raft core, so it wakes no quiescent group. Runs on the node's loop.
  */
-final class ClientGate {
+final class RequestGate {
     private final NodeContext node;
     private final AccessControl access;
     private final String group;
     private final RequestRoles roles;
 
-    ClientGate(NodeContext node, AccessControl access, String group, RequestRoles roles) {
+    RequestGate(NodeContext node, AccessControl access, String group, RequestRoles roles) {
         this.node = node;
         this.access = access;
         this.group = group;
@@ -142,12 +142,42 @@ final class ClientGate {
         if (!access.isEnabled() && role != AccessRole.ADMIN) {
             return append;
         }
-        String denial = check(client, append, onMachine(role, append.machine(), append.target()));
-        if (denial != null) {
-            reject(client, append, client.denial(denial), deniedSequence(append, role));
+        boolean isAllowed = holds(client, append, role)
+                ? checkPayloads(client, append, role)
+                : checkInOrder(client, append);
+        if (!isAllowed) {
             return null;
         }
         return roles.canJudge(append) ? append : admitWithoutCodec(client, append);
+    }
+
+    private boolean holds(ClientCaller client, Packet.Append append, @Nullable AccessRole role) {
+        Permission needed = onMachine(role, append.machine(), append.target());
+        return needed != null && access.allows(client.principal(), needed);
+    }
+
+    /** Rejects the first denied payload, because an older client assumes that those before it may be in the log. */
+    private boolean checkInOrder(ClientCaller client, Packet.Append append) {
+        for (byte[] payload : append.payloads()) {
+            AccessRole role = roles.ofCommands(append.machine(), List.of(payload));
+            if (holds(client, append, role)) {
+                continue;
+            }
+            boolean isAllowed = checkPayloads(client, append, role);
+            if (!isAllowed) {
+                return false;
+            }
+        }
+        return checkPayloads(client, append, roles.ofCommands(append.machine(), append.payloads()));
+    }
+
+    /** Decides on the payloads that need a role, and audits that. Returns false if the client has been sent a denial. */
+    private boolean checkPayloads(ClientCaller client, Packet.Append append, @Nullable AccessRole role) {
+        String denial = check(client, append, onMachine(role, append.machine(), append.target()));
+        if (denial != null) {
+            reject(client, append, client.denial(denial), deniedSequence(append, role));
+        }
+        return denial == null;
     }
 
     /** Returns the sequence number of the first payload that needs the role, or 0 if all payloads need it. */
