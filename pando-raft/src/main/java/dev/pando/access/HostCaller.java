@@ -4,8 +4,6 @@ import dev.pando.AccessDeniedException;
 import dev.pando.AccessRole;
 import dev.pando.Authorizer;
 import dev.pando.transport.Principal;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -16,7 +14,7 @@ import java.util.StringJoiner;
 public final class HostCaller {
     /** The host itself, or another host. Hosts send periodic requests, which are not audited. */
     public static final HostCaller HOST = new HostCaller(
-            AccessControl.off(new AuditLog(InstantSource.fixed(Instant.EPOCH), line -> {})),
+            AccessControl.off(AuditLog.discarding()),
             new Caller(new Principal("host", "", true), ""));
 
     public static final Permission FLEET_MONITOR = Permission.onAnyMachine(AccessRole.MONITOR, Authorizer.ALL);

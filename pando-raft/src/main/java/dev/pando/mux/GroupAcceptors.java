@@ -14,7 +14,7 @@ final class GroupAcceptors {
 
     private final Map<String, Registration> byName = new ConcurrentHashMap<>();
     private final Function<String, Verdict.Refusal> notListening;
-    private volatile ClientGate gate = (group, client, address) -> null;
+    private volatile ChannelGate gate = (group, client, address) -> null;
 
     GroupAcceptors(Function<String, Verdict.Refusal> notListening) {
         this.notListening = notListening;
@@ -37,11 +37,11 @@ final class GroupAcceptors {
         return notListening.apply(group);
     }
 
-    ClientGate gate() {
+    ChannelGate gate() {
         return gate;
     }
 
-    void setGate(ClientGate gate) {
+    void setGate(ChannelGate gate) {
         this.gate = gate;
     }
 }

@@ -78,7 +78,7 @@ public final class Multiplexer implements AutoCloseable {
     }
 
     /** Restricts the channels that clients may open. Call it before {@link #advertise}. */
-    public void setGate(ClientGate gate) {
+    public void setGate(ChannelGate gate) {
         context.acceptors().setGate(gate);
     }
 

@@ -173,7 +173,7 @@ final class AdminServer implements Transport.Acceptor {
             enqueue(
                     listingLoop,
                     channel,
-                    () -> channel.respond(reports.pageAfter(list.after(), List.of(), caller::sees)));
+                    () -> channel.respond(reports.pageAfter(list.after(), List.of(), caller)));
         } else if (packet instanceof HostPacket.Operate operate) {
             waiting.put(channel, operate.group());
             enqueue(loop, channel, () -> operations.submit(operate, caller, channel::respond));
@@ -211,9 +211,7 @@ final class AdminServer implements Transport.Acceptor {
             response = CompletableFuture.supplyAsync(
                     () -> {
                         inspections.decrementAndGet();
-                        boolean isChecked = !inspect.groups().isEmpty();
-                        return reports.pageAfter(
-                                inspect.after(), inspect.groups(), group -> isChecked || caller.sees(group));
+                        return reports.pageAfter(inspect.after(), inspect.groups(), caller);
                     },
                     listingLoop);
         } else if (request instanceof Request.Keep keep) {

@@ -6,7 +6,7 @@ import dev.pando.access.Caller;
 import dev.pando.access.HostCaller;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
-import dev.pando.mux.ClientGate;
+import dev.pando.mux.ChannelGate;
 import dev.pando.transport.Principal;
 import dev.pando.transport.Verdict;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps clients from the metadata group, and from the groups on which they have no role. Such a client neither wakes a
  * replica nor learns whether the group exists. Thread-safe.
  */
-record GroupGate(AccessControl access) implements ClientGate {
+record GroupGate(AccessControl access) implements ChannelGate {
     @Override
     public Verdict.@Nullable Refusal check(String group, Principal client, String address) {
         HostCaller caller = new HostCaller(access, new Caller(client, address));

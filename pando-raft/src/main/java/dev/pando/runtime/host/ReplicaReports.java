@@ -1,10 +1,13 @@
 package dev.pando.runtime.host;
 
+import dev.pando.AccessRole;
 import dev.pando.HostedGroup;
 import dev.pando.Peer;
 import dev.pando.Readiness;
 import dev.pando.Roster;
 import dev.pando.Status;
+import dev.pando.access.HostCaller;
+import dev.pando.access.Permission;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.fleet.metadata.GroupRecord;
@@ -23,7 +26,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -58,8 +60,8 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
         return new Request.Location(locate(group), false, Optional.empty(), ownership);
     }
 
-    /** @param names sorted; none for all */
-    ReplicaPage pageAfter(String group, List<String> names, Predicate<String> isVisible) {
+    /** @param names sorted, and known to be visible to the caller; none for all visible ones */
+    ReplicaPage pageAfter(String group, List<String> names, HostCaller caller) {
         host.diskBudget.measureFreeSpace();
         List<HostPacket.Replica> page = new ArrayList<>();
         int rosterEntries = 0;
@@ -69,10 +71,10 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
                                 .filter(name -> name.compareTo(group) > 0)
                                 .map(replicas::view)
                                 .filter(Objects::nonNull))
-                .filter(view -> isVisible.test(view.group()))
+                .filter(view -> !names.isEmpty() || caller.sees(view.group()))
                 .iterator();
         while (views.hasNext() && page.size() < ReplicaPage.MAX_REPLICAS && rosterEntries < MAX_PAGE_ROSTER_ENTRIES) {
-            HostPacket.Replica report = report(views.next());
+            HostPacket.Replica report = report(views.next(), caller);
             page.add(report);
             rosterEntries += report.roster().size();
         }
@@ -94,7 +96,7 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
                 .toList();
     }
 
-    private HostPacket.Replica report(ReplicaView view) {
+    private HostPacket.Replica report(ReplicaView view, HostCaller caller) {
         HostPacket.State state = HostPacket.State.valueOf(view.state().name());
         LocalMember member = view.member();
         if (member == null) {
@@ -112,7 +114,7 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
                     List.of(),
                     view.launch());
         }
-        String problem = problemOf(member); // lags behind the disk
+        String problem = problemFor(caller, view.group(), member); // lags behind the disk
         Status status = member.briefStatus();
         Roster roster = member.roster();
         return new HostPacket.Replica(
@@ -138,7 +140,19 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
 
     /** Returns why a running replica is unhealthy; empty if it is healthy. */
     static String problemOf(LocalMember member) {
+        return problemOf(member.readiness());
+    }
+
+    /** The cause of a halt can quote a command. */
+    private static String problemFor(HostCaller caller, String group, LocalMember member) {
         Readiness readiness = member.readiness();
+        if (readiness.state() == Readiness.State.HALTED && !caller.may(Permission.onWholeGroup(AccessRole.READ, group))) {
+            return "A state machine has halted. Seeing the cause needs the role 'read' on " + group + "/*.";
+        }
+        return problemOf(readiness);
+    }
+
+    private static String problemOf(Readiness readiness) {
         return readiness.state() == Readiness.State.HALTED
                         || readiness.state() == Readiness.State.DISK_UNWRITABLE
                         || readiness.state() == Readiness.State.STUCK

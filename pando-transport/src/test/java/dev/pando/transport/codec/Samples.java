@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Samples of every packet and handshake message. Their names are the keys of the golden files. */
-final class Samples {
+public final class Samples {
     static final long GROUP = 0x0102030405060708L;
 
     private static final MemberId A = new MemberId(0xa1a2a3a4a5a6a7a8L, 0xa9aaabacadaeafa0L);
@@ -52,7 +52,7 @@ final class Samples {
                 entry(13, new Proposal(EntryKind.SESSION, SESSION, 0, 0, utf8("s"))));
     }
 
-    static Map<String, Packet> packets() {
+    public static Map<String, Packet> packets() {
         Map<String, Packet> samples = levelOnePackets();
         samples.putAll(levelTwoPackets());
         samples.put("ForceSkip", new Packet.ForceSkip(21, 14));

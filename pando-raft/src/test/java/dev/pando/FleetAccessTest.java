@@ -1,0 +1,214 @@
+package dev.pando;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.client.hosts.HostRequests;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.metadata.Command;
+import dev.pando.fleet.metadata.Goal;
+import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.fleet.protocol.Request;
+import dev.pando.mux.Multiplexer;
+import dev.pando.transport.Hello;
+import dev.pando.transport.HostPacket;
+import dev.pando.transport.HostPacket.Operate;
+import dev.pando.transport.HostPacket.Operation;
+import dev.pando.transport.Transport;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two teams on one fleet of real hosts, each with grants on its own groups only. */
+@Tag("real-clock")
+@Tag("slow")
+final class FleetAccessTest {
+    private static final String WITHOUT_A = """
+            grant cert:ops admin *
+            grant cert:b admin b-*/*
+            grant cert:a monitor unused/*
+            """;
+    private static final String POLICY = WITHOUT_A + "grant cert:a admin a-*/*\n";
+
+    @TempDir
+    private Path folder;
+
+    private GuardedServers servers;
+    private List<Host> hosts;
+    private String first;
+    private Groups ops;
+    private PandoClient teamA;
+
+    /** Operation 1 creates the other team's group, and operation 2 team A's. */
+    @BeforeEach
+    void start() {
+        servers = new GuardedServers(folder);
+        hosts = List.of(servers.host(POLICY), servers.host(POLICY));
+        first = hosts.get(0).address();
+        ops = servers.connect("ops", hosts).groups();
+        ops.create(List.of("b-1"), 2);
+        teamA = servers.connect("a", hosts);
+        teamA.groups().create(List.of("a-1"), 2);
+    }
+
+    @AfterEach
+    void close() {
+        servers.close();
+    }
+
+    private static void assertDenied(ThrowingCallable call, String text) {
+        assertThatThrownBy(call).isInstanceOf(AccessDeniedException.class).hasMessageContaining(text);
+    }
+
+    private static void assertDenied(CompletableFuture<?> call) {
+        assertThatThrownBy(call::join).hasCauseInstanceOf(AccessDeniedException.class);
+    }
+
+    private Path backUp() throws IOException {
+        Path file = folder.resolve("a.backup");
+        try (PandoClient group = teamA.group("a-1");
+                OutputStream out = Files.newOutputStream(file)) {
+            assertThat(group.machine(WordCount.TYPE).submit("word")).isEqualTo(1);
+            group.backup(out);
+        }
+        return file;
+    }
+
+    @Test
+    void aTeamManagesItsOwnGroupsWithoutAnyDenial() throws IOException {
+        Groups groups = teamA.groups();
+        groups.restore(Map.of("a-2", backUp()), 1, 0);
+
+        assertThat(groups.ensure(List.of("a-1", "a-2"), 2)).containsExactly("a-2");
+        assertThat(teamA.group("a-2").machine(WordCount.TYPE).submit("word")).isEqualTo(2);
+        groups.resume("a-2", first);
+        assertThat(groups.cancel(2)).isFalse();
+        assertThat(groups.delete(List.of("a-1", "a-2"))).containsExactly("a-1", "a-2");
+        assertThat(hosts).allSatisfy(host -> assertThat(host.status().access().denials()).isZero());
+    }
+
+    @Test
+    void listingsShowOnlyTheCallersGroupsAndSaySo() {
+        GroupListing listing = teamA.groups().list();
+        HostRequests teamB = servers.requests("b");
+
+        assertThat(listing.groups()).extracting(GroupListing.Group::name).containsExactly("a-1");
+        assertThat(teamA.groups().operations()).extracting(Fleet.Operation::subject).containsExactly("a-1");
+        assertThat(teamB.call(first, new Request.Read("", 1)).join().groups())
+                .extracting(GroupRecord::name)
+                .containsExactly("b-1");
+        assertThat(teamB.call(first, new Request.Inspect(List.of(), "")).join().replicas())
+                .extracting(HostPacket.Replica::group)
+                .containsExactly("b-1");
+        assertDenied(listing::requireComplete, "'monitor' on */*");
+        assertThat(ops.list().isFiltered()).isFalse();
+    }
+
+    @Test
+    void callsOnAnotherTeamsGroupFailWithTheMissingRole() {
+        assertDenied(() -> teamA.group("b-1"), "'monitor' on b-1/");
+        assertDenied(() -> teamA.group("b-absent"), "'monitor' on b-absent/");
+        assertDenied(() -> teamA.groups().delete(List.of("a-1", "b-1")), "'admin' on b-1/*");
+        assertDenied(() -> teamA.groups().replace("b-1", first), "on b-1/");
+        assertDenied(() -> teamA.groups().follow(1), "'monitor' on */");
+        assertDenied(() -> teamA.groups().cancel(1), "'admin' on */*");
+        assertDenied(() -> servers.connect("none", hosts).groups().list(), "cert:none lacks the role 'monitor'");
+        assertThat(ops.list().groups()).hasSize(2);
+    }
+
+    @Test
+    void aReplicaThatOneHostsPolicyHidesDoesNotCountAsMissing() {
+        for (Host strict : hosts) {
+            servers.setPolicy(strict, WITHOUT_A);
+
+            assertThat(teamA.groups().list().groups())
+                    .flatExtracting(GroupListing.Group::replicas)
+                    .noneMatch(replica -> replica.state().equals("missing"));
+            servers.setPolicy(strict, POLICY);
+        }
+    }
+
+    @Test
+    void aHostThatDeniesTheCallerIsNotGivenUp() {
+        servers.setPolicy(hosts.get(1), "grant cert:b admin b-*/*");
+
+        assertDenied(() -> ops.removeHost(hosts.get(1).address()), "cert:ops");
+        assertDenied(ops::rebuildFleet, "cert:ops");
+    }
+
+    @Test
+    void aGroupsClientFailsWhileItsGrantIsWithdrawnAndThenWorksAgain() {
+        Machine<String, Long> open = teamA.group("a-1").machine(WordCount.TYPE);
+        assertThat(open.read("word")).isZero();
+
+        hosts.forEach(host -> servers.setPolicy(host, WITHOUT_A));
+        Machine<String, Long> lazy = teamA.lazyGroup("a-1").machine(WordCount.TYPE);
+        assertDenied(() -> open.read("word"), "cert:a");
+        assertDenied(() -> lazy.submit("word"), "cert:a");
+        assertDenied(() -> teamA.groups().follow(2), "cert:a");
+
+        hosts.forEach(host -> servers.setPolicy(host, POLICY));
+        assertThat(open.submit("word")).isEqualTo(1);
+        assertThat(lazy.submit("word")).isEqualTo(2);
+    }
+
+    @Test
+    void aTeamCannotUseAnotherTeamsUpload() throws IOException {
+        HostPacket.Upload upload = new HostPacket.Upload(5, 0, ByteBuffer.wrap(Files.readAllBytes(backUp())));
+        HostRequests teamB = servers.requests("b");
+        servers.requests("a").upload(first, upload).join();
+
+        assertDenied(teamB.upload(first, upload));
+        assertDenied(teamB.call(first, new Request.Keep(5)));
+        assertDenied(teamB.operate(first, new Operate(5, Operation.RESTORE, "b-2", ClusterId.UNKNOWN, null, List.of())));
+        Goal restore = Goal.restore(Map.of("b-2", new Goal.Upload(5, List.of(first), 0)), 1);
+        teamB.call(first, new Request.Commit(new Command.Submit(-5, restore))).join();
+        assertThat(ops.follow(3).message()).contains("the sender of the backup lacks the role");
+    }
+
+    @Test
+    void aTeamCannotUseAnotherTeamsIdsOrMakeAHostDialOutsideItsFleet() {
+        ClusterId ofA = teamA.group("a-1").status().cluster();
+        List<String> outside = List.of(servers.host(POLICY).address());
+        HostRequests teamB = servers.requests("b");
+        servers.requests("a").operate(first, new Operate(1, Operation.RESUME, "a-1", ofA, null, List.of())).join();
+
+        Operate sameId = new Operate(1, Operation.LEAD, "b-2", ClusterId.UNKNOWN, null, List.of());
+        assertThatThrownBy(teamB.operate(first, sameId)::join).hasCauseInstanceOf(UnknownGroupException.class);
+        assertDenied(teamB.call(first, new Request.Commit(new Command.Assign("b-2", ofA, Set.of()))));
+        assertDenied(teamB.operate(first, new Operate(2, Operation.JOIN, "b-2", ClusterId.UNKNOWN, null, outside)));
+    }
+
+    @Test
+    void anOlderClientReceivesAKnownExceptionAndCannotPassAsAHost() {
+        Hello older = new Hello(1, 3, HostRequests.FROM_HOST, null, null, 0, 0, 0);
+        Transport admin = servers.channels("a", Multiplexer.ADMIN);
+
+        Object response = GuardedServers.exchange(admin, first, older, any -> true, new HostPacket.Locate("b-1"));
+
+        assertThat(((HostPacket.Operated) response).exception()).isEqualTo(NotDoneException.class.getName());
+    }
+
+    @Test
+    void aMonitorsListingOmitsTheCauseOfAHalt() {
+        teamA.groups().create(List.of("a-2"), 1);
+        Machine<String, Long> words = teamA.group("a-2").machine(WordCount.TYPE);
+        assertThatThrownBy(() -> words.submit("?secret")).isInstanceOf(MachineHaltedException.class);
+        hosts.forEach(host -> servers.setPolicy(host, WITHOUT_A + "grant cert:a monitor *"));
+
+        assertThat(ops.list().toString()).contains("secret");
+        assertThat(teamA.groups().list().toString()).contains("halted").doesNotContain("secret");
+    }
+}
