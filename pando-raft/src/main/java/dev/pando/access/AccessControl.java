@@ -53,7 +53,7 @@ public final class AccessControl {
 
     public static AccessControl byFile(AccessFile file, AuditLog audit) {
         AccessControl control = new AccessControl(file, null, audit);
-        audit.policyLoaded(file.name(), control.state());
+        audit.policyLoaded(file.name(), control.status());
         return control;
     }
 
@@ -81,15 +81,6 @@ public final class AccessControl {
             return new AccessStatus(AccessStatus.Mode.CUSTOM, "", "", denials);
         }
         return denials == 0 ? AccessStatus.OFF : new AccessStatus(AccessStatus.Mode.OFF, "", "", denials);
-    }
-
-    public AccessState state() {
-        if (file == null) {
-            return new AccessState(authorizer == null ? AccessState.Mode.OFF : AccessState.Mode.CUSTOM, "", "");
-        }
-        Policy policy = file.policy();
-        AccessState.Mode mode = policy.isEnforced() ? AccessState.Mode.ENFORCE : AccessState.Mode.AUDIT;
-        return new AccessState(mode, policy.hash(), file.problem());
     }
 
     /** Returns whether the deny list names the principal. That list also applies to members, and in {@code mode audit}. */
@@ -202,7 +193,7 @@ public final class AccessControl {
         if (!hasChanged) {
             return;
         }
-        audit.policyLoaded(file.name(), state());
+        audit.policyLoaded(file.name(), status());
         if (file.problem().isEmpty()) {
             recheckOpenRequests();
         } else {

@@ -1,5 +1,6 @@
 package dev.pando.access;
 
+import dev.pando.AccessStatus;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
@@ -61,16 +62,16 @@ public final class AuditLog {
         }
     }
 
-    synchronized void policyLoaded(String file, AccessState state) {
+    synchronized void policyLoaded(String file, AccessStatus status) {
         budget.reset(clock.millis()); // the operator now wants to see what the new policy denies
         AuditLine line = line().with("action", "load policy")
                 .with("resource", file)
-                .with("hash", state.hash())
-                .with("mode", state.mode().toString());
-        if (state.problem().isEmpty()) {
+                .with("hash", status.hash())
+                .with("mode", status.mode().toString());
+        if (status.problem().isEmpty()) {
             write(line, "applied");
         } else {
-            write(line.with("reason", state.problem()), "rejected");
+            write(line.with("reason", status.problem()), "rejected");
         }
     }
 

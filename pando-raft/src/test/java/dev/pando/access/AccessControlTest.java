@@ -104,7 +104,7 @@ final class AccessControlTest {
         assertThat(lines)
                 .singleElement()
                 .asString()
-                .contains("applied", control.state().hash());
+                .contains("applied", control.status().hash());
     }
 
     @Test
@@ -128,12 +128,12 @@ final class AccessControlTest {
 
         Files.delete(file);
         refreshTwice(control);
-        assertThat(control.state().problem()).contains("does not exist");
+        assertThat(control.status().problem()).contains("does not exist");
         assertThat(control.allows(TEAM.principal(), PUT)).isTrue();
 
         save("grant cert:team write *");
         refreshTwice(control);
-        assertThat(control.state().problem()).isEmpty();
+        assertThat(control.status().problem()).isEmpty();
     }
 
     @Test
