@@ -26,6 +26,8 @@ final class Link {
     /** The estimated heap of an idle channel and its handler. */
     private static final int CHANNEL_BYTES = 512;
 
+    private static final Principal UNNAMED_HOST = new Principal("host", "", true);
+
     private final Links links;
     private final Connection connection;
 
@@ -81,8 +83,10 @@ final class Link {
         return peer;
     }
 
+    /** A transport that names no principals has still admitted a host as a member. */
     Optional<Principal> principal() {
-        return connection.principal();
+        Optional<Principal> proved = connection.principal();
+        return proved.isEmpty() && peer != null ? Optional.of(UNNAMED_HOST) : proved;
     }
 
     Outbox outbox() {

@@ -39,6 +39,7 @@ final class Catalogue {
                     RecipeMutants.ALL,
                     HttpMutants.ALL,
                     GroupClientMutants.ALL,
+                    HostAccessMutants.ALL,
                     JointQuorumMutants.ALL,
                     RemoteCallerMutants.ALL,
                     ConnectionMutants.ALL,

@@ -24,9 +24,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,6 +70,7 @@ final class BackupGroupsCommand extends GroupsSubcommand {
     @Override
     void run(PandoClient hosts, Groups groups) {
         GroupListing listing = groups.list();
+        requireVisible(hosts, listing);
         selection.requireAnyIn(listing);
         BackupDirectory target = new BackupDirectory(directory, selection.groups());
         List<Saved> saved = new ArrayList<>();
@@ -96,6 +100,14 @@ final class BackupGroupsCommand extends GroupsSubcommand {
         print(toJson(saved, failed), summary(saved));
         if (!failed.isEmpty()) {
             throw incomplete(failed);
+        }
+    }
+
+    /** A group that a filtered listing lacks may exist. Opening it then fails with the role that the caller lacks. */
+    private void requireVisible(PandoClient hosts, GroupListing listing) {
+        Set<String> listed = GroupSelection.byName(listing).keySet();
+        if (listing.isFiltered() && Collections.disjoint(listed, selection.groups())) {
+            hosts.group(selection.groups().get(0)).close();
         }
     }
 
@@ -155,9 +167,12 @@ final class BackupGroupsCommand extends GroupsSubcommand {
 
     private CommandException incomplete(Map<String, ErrorReport> failed) {
         failed.forEach((name, error) -> environment.err().println("not backed up: " + name + ": " + error.message()));
-        boolean isUnreachable = failed.values().stream().allMatch(error -> error.exitCode() == ExitCode.UNREACHABLE);
+        ExitCode exitCode = Stream.of(ExitCode.UNREACHABLE, ExitCode.ACCESS_DENIED)
+                .filter(shared -> failed.values().stream().allMatch(error -> error.exitCode() == shared))
+                .findFirst()
+                .orElse(ExitCode.FAILED);
         return new CommandException(
-                isUnreachable ? ExitCode.UNREACHABLE : ExitCode.FAILED,
+                exitCode,
                 "the backup lacks " + GroupSelection.describe(List.copyOf(failed.keySet()))
                         + "; fix the cause, and run the same command again to complete it");
     }

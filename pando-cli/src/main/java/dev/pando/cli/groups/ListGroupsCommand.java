@@ -50,6 +50,9 @@ final class ListGroupsCommand extends GroupsSubcommand {
     void run(PandoClient hosts, Groups groups) {
         GroupListing listing = groups.list();
         environment.println(json ? Json.line(toJson(listing)) : toText(listing));
+        if (listing.isFiltered()) {
+            environment.err().println("the access policy limits this listing to the groups on which you have a role");
+        }
         if (reachesOnlyFencedHosts(listing)) {
             throw new CommandException("every host that responded is fenced; apply one of the listed remedies");
         }
