@@ -8,7 +8,6 @@ import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.MemberEvent;
 import dev.pando.NotDoneException;
-import dev.pando.OutcomeUnknownException;
 import dev.pando.Peer;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
@@ -30,10 +29,7 @@ import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.CompactionIndex;
 import dev.pando.internal.argument.Timeouts;
-import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.PendingCalls;
-import dev.pando.internal.format.Postponement;
-import dev.pando.internal.format.Remedy;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
@@ -49,7 +45,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +69,7 @@ public final class LocalMember implements Member, AccessControlled {
     private final EventLoop callbacks;
     private final LocalSessions sessions;
     private final MemberCloser closer;
+    private final HaltCalls halts;
     private final PendingCalls waiters;
 
     /** @param closed completes when the member has released its resources */
@@ -91,6 +87,7 @@ public final class LocalMember implements Member, AccessControlled {
         this.closed = ReadOnlyFuture.of(closed, loops.snapshotsGuard);
         this.waiters = PendingCalls.until(this.closed);
         this.closer = new MemberCloser(node, components, resources, this.closed, waiters);
+        this.halts = new HaltCalls(node, components.skips, loops, closer);
         this.sessions = new LocalSessions(node, resources, log, sync, closer);
         if (components.machines != null) {
             components.machines.reader().submitThrough(this);
@@ -174,68 +171,34 @@ public final class LocalMember implements Member, AccessControlled {
     @Override
     public void skip(long index) {
         loops.guard.check();
-        awaitHaltRequest(skipAsync(index));
+        halts.await(skipAsync(index));
     }
 
     @Override
     public CompletableFuture<Void> skipAsync(long index) {
-        return requestSkip(index, false);
+        return halts.skip(index, false);
     }
 
     @Override
     public void forceSkip(long index) {
         loops.guard.check();
-        awaitHaltRequest(forceSkipAsync(index));
+        halts.await(forceSkipAsync(index));
     }
 
     @Override
     public CompletableFuture<Void> forceSkipAsync(long index) {
-        return requestSkip(index, true);
-    }
-
-    private CompletableFuture<Void> requestSkip(long index, boolean isForced) {
-        String obstacle = components.skips.obstacle(Remedy.SKIP, index, isForced);
-        if (obstacle != null) {
-            throw new IllegalArgumentException("Cannot skip entry " + index + ": " + obstacle);
-        }
-        return runHaltRequest(() -> components.skips.skip(index, isForced));
-    }
-
-    private void awaitHaltRequest(CompletableFuture<Void> request) {
-        Futures.await(
-                request,
-                2 * node.config().appendTimeoutMs(),
-                () -> new OutcomeUnknownException("The request timed out, and may still take effect. Check the status,"
-                        + " and retry if the state machines are still halted."),
-                e -> new OutcomeUnknownException(
-                        "The thread was interrupted while waiting; the request may still take effect.", e));
-    }
-
-    private CompletableFuture<Void> runHaltRequest(Supplier<CompletableFuture<String>> request) {
-        CompletableFuture<Void> done = loops.guard.newFuture();
-        closer.failOnStop(
-                done,
-                cause -> new OutcomeUnknownException(Failures.withStopCause(
-                        "The member was closed before the request completed; it may still take effect.", cause)));
-        node.loop().execute(() -> request.get()
-                .whenComplete((result, failure) -> callbacks.execute(() -> Futures.complete(done, null, failure))));
-        return done;
+        return halts.skip(index, true);
     }
 
     @Override
     public void postponeDeadline(long index, Duration delay) {
         loops.guard.check();
-        awaitHaltRequest(postponeDeadlineAsync(index, delay));
+        halts.await(postponeDeadlineAsync(index, delay));
     }
 
     @Override
     public CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay) {
-        long delayMs = Postponement.toDelayMs(delay);
-        String obstacle = components.skips.obstacle(Remedy.POSTPONE_DEADLINE, index, false);
-        if (obstacle != null) {
-            throw new IllegalArgumentException("Cannot postpone a deadline at entry " + index + ": " + obstacle);
-        }
-        return runHaltRequest(() -> components.skips.postpone(index, delayMs));
+        return halts.postpone(index, delay);
     }
 
     @Override
