@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -155,6 +156,25 @@ final class WithdrawnCertificateTest {
 
         assertThatThrownBy(() -> readToEnd(tail)).isInstanceOf(AccessDeniedException.class);
         assertThatThrownBy(() -> client.appendAsync(PAYLOAD).join()).hasMessageContaining("Access denied");
+    }
+
+    @Test
+    void denyListAppliesAndIsReloadedWhileAMemberWaitsForItsPeers() throws InterruptedException {
+        writePolicy("deny cert:ann");
+        String address = ports.address();
+        RaftOptions options = options("a").peers(address, ports.address());
+        TlsOptions bob = CA.clientNamed("CN=bob").in(dir, "bob", CA);
+        Thread starting = new Thread(new FutureTask<>(() -> options.run(address)));
+        starting.start();
+        try {
+            assertThatThrownBy(() -> connect(address)).isInstanceOf(AccessDeniedException.class);
+            writePolicy("deny cert:bob");
+            assertThatThrownBy(() -> PandoClient.connect(List.of(address), RealClock.TIMEOUT, bob))
+                    .isInstanceOf(AccessDeniedException.class);
+        } finally {
+            starting.interrupt();
+            starting.join();
+        }
     }
 
     @Test

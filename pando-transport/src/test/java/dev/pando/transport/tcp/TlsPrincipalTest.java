@@ -7,18 +7,31 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Principal;
+import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
+import dev.pando.transport.codec.Handshake;
 import dev.pando.transport.testing.RecordingAcceptor;
 import dev.pando.transport.testing.RecordingHandler;
 import dev.pando.transport.testing.RecordingHandler.Event;
 import dev.pando.transport.testing.TestAuthority;
+import dev.pando.transport.testing.TestCertificates;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -100,6 +113,51 @@ final class TlsPrincipalTest {
 
         assertThat(closeReason(handler).refusal()).isEqualTo(Verdict.Code.CERTIFICATE);
         assertThat(acceptor.accepted()).isEmpty();
+    }
+
+    @Test
+    void expiryAppliesWithAnSslContextAndToItsResumedSessions() throws Exception {
+        TlsOptions tls = TlsOptions.of(context(CA.member()));
+        Transport self = new TcpTransport(TcpOptions.builder().tls(tls).build());
+        transports.add(self);
+        int port = self.listen("127.0.0.1:0", new RecordingAcceptor(LoopbackServer.WELCOME)).port();
+        Instant midlife = Instant.now().minus(Duration.ofDays(1)).plusSeconds(7);
+        TestAuthority.Issued brief = CA.issue(TestAuthority.keys("EC", 256), midlife);
+        SSLContext resuming = context(brief);
+        assertThat(handshake(resuming, port)).isInstanceOf(Verdict.Welcome.class);
+        dial(transport(brief), self, CLIENT);
+
+        assertThat(closeReason(Await.next(acceptor.accepted()).handler()).detail()).contains("expired on");
+        assertThat(handshake(resuming, port))
+                .isInstanceOfSatisfying(Verdict.Refusal.class, refusal -> assertThat(refusal.reason()).contains("expired on"));
+    }
+
+    /** Uses a JDK socket, which resumes sessions, unlike the transport. */
+    private static Verdict handshake(SSLContext context, int port) throws Exception {
+        try (Socket socket = context.getSocketFactory().createSocket("127.0.0.1", port)) {
+            socket.getOutputStream().write(Handshake.encode(CLIENT));
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            in.skipNBytes(Handshake.magic().length);
+            return Handshake.decodeVerdict(CLIENT, in.readNBytes(in.readInt()));
+        }
+    }
+
+    private static SSLContext context(TestAuthority.Issued own) throws Exception {
+        char[] password = TestCertificates.KEY_PASSWORD.toCharArray();
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setCertificateEntry("authority", parse(CA.certificate()));
+        store.setKeyEntry("own", own.keys().getPrivate(), password, new Certificate[] {parse(own.certificate())});
+        KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+        keys.init(store, password);
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        return TestCertificates.context("TLS", keys.getKeyManagers(), trust.getTrustManagers());
+    }
+
+    private static Certificate parse(String pem) throws Exception {
+        byte[] bytes = pem.getBytes(StandardCharsets.US_ASCII);
+        return CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(bytes));
     }
 
     @Test
