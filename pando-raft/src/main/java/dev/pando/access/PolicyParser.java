@@ -68,6 +68,8 @@ public final class PolicyParser {
 
     private void parseLine(int number, String line) {
         require(line.length() <= MAX_LINE_LENGTH, "A line may have at most 4,096 characters.");
+        // A crash can leave zeros in place of the file's end. A comment must not hide the loss of later deny lines.
+        require(line.indexOf(0) < 0, "The line contains the invisible character U+0000. The file may be corrupt.");
         List<String> words = PolicyWords.split(line);
         if (words.isEmpty()) {
             return;

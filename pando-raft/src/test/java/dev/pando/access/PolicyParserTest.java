@@ -126,6 +126,7 @@ final class PolicyParserTest {
                 "deny \"cert:a",
                 "mode audit",
                 "mode off",
+                "# truncated\0\0",
                 "audit"
             })
     void mistakeNamesItsLineWithoutQuotingIt(String line) {

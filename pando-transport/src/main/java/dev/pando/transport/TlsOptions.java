@@ -158,7 +158,8 @@ public record TlsOptions(
      * Returns options for an initialised context, with the defaults. Its key manager supplies the certificate, and its
      * trust manager decides which CAs to trust. Pando still requires TLS 1.3 and a certificate from every peer, and
      * checks the host name and the member mark. A context that has no key or trusts any certificate is rejected at
-     * start-up. Renewal is up to the context's managers, and does not affect open connections.
+     * start-up. Renewal is up to the context's managers, and an open connection lasts until its
+     * peer's certificate expires.
      */
     public static TlsOptions of(SSLContext context) {
         return withoutPemKey(null, null, null, Objects.requireNonNull(context, "context"));
