@@ -101,6 +101,14 @@ final class AccessStatusTest {
     }
 
     @Test
+    void deniedBackupIsNotRetried() throws IOException {
+        try (Member member = options("a").accessFile(write("p", MONITOR)).start(ANY_PORT)) {
+            assertThat(ask("backup %copy", member.self().address())).isEqualTo(12);
+            assertThat(member.status().access().denials()).isOne();
+        }
+    }
+
+    @Test
     void leaderWithoutAPolicyShowsThatOfItsFollower() throws IOException {
         RaftOptions guarded = options("b").accessFile(write("p", MONITOR));
         try (Member leader = options("a").start(ANY_PORT);

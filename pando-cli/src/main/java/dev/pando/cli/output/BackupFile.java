@@ -1,5 +1,6 @@
 package dev.pando.cli.output;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.Backup;
 import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
@@ -88,6 +89,8 @@ public final class BackupFile {
         for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
             try {
                 return download(origin, part);
+            } catch (AccessDeniedException e) {
+                throw e; // a denial is final
             } catch (NotDoneException e) {
                 environment.err().println("pando backup: starting over: " + Failures.messageOf(e));
             }
