@@ -45,7 +45,7 @@ final class SettingsTest {
         cli.variable("PANDO_PRIORITY", "2").variable("PANDO_MAP", "variable").variable("PANDO_LISTEN", "");
 
         assertThat(values("resume --map flag", "listen data priority map election-timeout max-entry"))
-                .containsExactly(":1", Path.of("/d"), 2, "flag", Duration.ofSeconds(2), 1 << 20);
+                .containsExactly(":1", Path.of("/d"), 2, List.of("flag"), Duration.ofSeconds(2), 1 << 20);
     }
 
     @Test
@@ -221,7 +221,7 @@ final class SettingsTest {
         configure("map = " + value + "\npriority = 3");
         cli.variable("PANDO_TLS_NAME", value);
 
-        assertThat(values(START, "map tls-name priority")).containsExactly(value, value, 3);
+        assertThat(values(START, "map tls-name priority")).containsExactly(List.of(value), value, 3);
     }
 
     @ParameterizedTest

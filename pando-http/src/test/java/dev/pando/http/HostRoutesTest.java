@@ -152,7 +152,9 @@ class HostRoutesTest {
                     {"address": "%1$s",
                      "groups": {"total": 1, "starting": 0, "running": 0, "stopped": 0, "failed": 1, "leading": 0,
                                 "inTrouble": 1},
-                     "hosts": [{"address": "%1$s", "connected": true, "replicas": 0, "leaders": 0, "unreachable": 0}]}
+                     "hosts": [{"address": "%1$s", "connected": true, "replicas": 0, "leaders": 0, "unreachable": 0}],
+                     "access": {"mode": "off", "hash": "", "problem": "", "denials": 0},
+                     "caller": {"principal": "anonymous", "roles": ["monitor", "read", "write", "admin"]}}
                     """.formatted(host.address())));
             assertThat(problem(client.get("/health/ready"))).isEqualTo("503 not-ready");
             assertThat(problem(client.get("/map/k"))).isEqualTo("409 not-served");
