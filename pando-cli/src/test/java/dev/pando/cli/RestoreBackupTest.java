@@ -63,8 +63,8 @@ final class RestoreBackupTest {
             ReplicatedMap.of(member, "m").put("key", new byte[1]);
             ReplicatedLock.of(member, "locks").tryLock("lock", "owner", Duration.ofMinutes(1));
         });
-        String remedy = ". Register the same state machines as in the original cluster. The CLI can register one map,"
-                + " one lock table, queues and counters (--map, --locks, --queue, --counter);"
+        String remedy = ". Register the same state machines as in the original cluster. The CLI can register maps,"
+                + " lock tables, queues and counters (--map, --locks, --queue, --counter);"
                 + " restore anything else from the application, with RaftOptions.restore.";
 
         assertRejected("it uses the state machine 'm' of kind 'pando/map'" + remedy);

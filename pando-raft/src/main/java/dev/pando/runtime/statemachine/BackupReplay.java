@@ -306,8 +306,8 @@ public final class BackupReplay {
         CatalogEntry entry = catalog.get(id);
         throw failure("it uses the state machine " + (entry == null ? description : "'" + entry.name() + "'")
                 + (entry == null || entry.kind().isEmpty() ? "" : " of kind '" + entry.kind() + "'")
-                + ". Register the same state machines as in the original cluster. The CLI can register one map,"
-                + " one lock table, queues and counters (--map, --locks, --queue, --counter);"
+                + ". Register the same state machines as in the original cluster. The CLI can register maps,"
+                + " lock tables, queues and counters (--map, --locks, --queue, --counter);"
                 + " restore anything else from the application, with RaftOptions.restore.");
     }
 
