@@ -73,7 +73,9 @@ final class StandardStreamArgumentsTest {
             Path file = Files.writeString(folder.resolve(each.getKey()), each.getKey() + " = '-'");
             assertRejected(root, each.getValue() + " --config " + file);
             Map<String, String> variables = Map.of(SettingKeys.variableOf(each.getKey()), "-");
-            assertRejected(Main.commandLine(cli.environment().withVariables(variables)), each.getValue());
+            if (!SettingKeys.ACCESS_FILE.equals(each.getKey())) { // it has no variable
+                assertRejected(Main.commandLine(cli.environment().withVariables(variables)), each.getValue());
+            }
         }
     }
 
