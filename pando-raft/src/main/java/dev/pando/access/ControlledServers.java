@@ -26,6 +26,7 @@ public final class ControlledServers {
      *
      * @throws StartException if the wrapper may hide a policy
      */
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     public static synchronized AccessControlled find(Object server, CompletableFuture<Void> closed) {
         if (server instanceof AccessControlled controlled) {
             return controlled;

@@ -172,7 +172,7 @@ final class StoredStateTest {
     @Test
     void addedStateMachineStartsFromTheLeadersFilesEverywhere() {
         all.forEach(this::restartWithImport);
-        long imported = 100 + cluster.leader().number();
+        long imported = 100L + cluster.leader().number();
 
         assertThat(all).extracting(each -> cluster.await(read(each, LATER))).containsOnly(imported);
 
