@@ -225,6 +225,15 @@ final class SettingsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"a,b", "a, b", "[a]", "a\\,b", "a,"})
+    void aMapOrLockTableValueIsOneName(String name) throws IOException {
+        configure("map = " + name);
+        cli.variable("PANDO_LOCKS", name);
+
+        assertThat(values(START, "map locks")).containsExactly(List.of(name), List.of(name));
+    }
+
+    @ParameterizedTest
     @CsvSource({"insecure, true", "insecure = TRUE, true", "insecure: yes, true", "insecure=0, false"})
     void switchesTakeTheUsualWords(String line, boolean expected) throws IOException {
         configure(line);

@@ -14,20 +14,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options that say what the log of a member, or of each of a host's groups, holds and how much of it is kept. */
 final class LogContentOptions {
-    /** A comma without a backslash before it. */
-    private static final String SEPARATOR = "(?<!\\\\),";
-
     @Option(
             names = "--map",
             paramLabel = "NAME",
-            split = SEPARATOR,
-            splitSynopsisLabel = ",",
             description = "Run a replicated map with this name on the log. Must be the same on all members,"
                     + " including those that join. Rules out `pando append`. May be repeated; HTTP requests use the"
                     + " first map unless they name another.")
@@ -36,10 +32,19 @@ final class LogContentOptions {
     @Option(
             names = "--locks",
             paramLabel = "NAME",
-            split = SEPARATOR,
-            splitSynopsisLabel = ",",
             description = "Like --map, for a lock table, which holds any number of locks and elections. May be repeated.")
     private List<String> locks = List.of();
+
+    @Option(
+            names = "--maps",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Comma-separated maps to run after those of --map. Use it in a variable or a configuration"
+                    + " file, where --map cannot be repeated.")
+    private List<String> listedMaps = List.of();
+
+    @Option(names = "--lock-tables", paramLabel = "NAME", split = ",", description = "Like --maps, for --locks.")
+    private List<String> listedLocks = List.of();
 
     @Option(
             names = "--queue",
@@ -83,18 +88,18 @@ final class LogContentOptions {
     private @Nullable Integer segment;
 
     List<String> maps() {
-        return unescaped(maps);
+        return Stream.concat(maps.stream(), listedMaps.stream()).toList();
     }
 
-    private static List<String> unescaped(List<String> names) {
-        return names.stream().map(name -> name.replace("\\,", ",")).toList();
+    private List<String> lockTables() {
+        return Stream.concat(locks.stream(), listedLocks.stream()).toList();
     }
 
     /** Returns the state machines to run, by name. */
     private Map<String, Recipe> recipes() {
         Map<String, Recipe> recipes = new LinkedHashMap<>();
         maps().forEach(name -> add(recipes, Recipe.MAP, name));
-        unescaped(locks).forEach(name -> add(recipes, Recipe.LOCKS, name));
+        lockTables().forEach(name -> add(recipes, Recipe.LOCKS, name));
         queues.forEach(name -> add(recipes, Recipe.QUEUE, name));
         counters.forEach(name -> add(recipes, Recipe.COUNTER, name));
         return recipes;
@@ -109,12 +114,12 @@ final class LogContentOptions {
     }
 
     private boolean hasQuotas() {
-        return !maps.isEmpty() || !locks.isEmpty() || !queues.isEmpty();
+        return !maps().isEmpty() || !lockTables().isEmpty() || !queues.isEmpty();
     }
 
     /** Adds the locks, queues and counters to what an HTTP server serves. */
     HttpOptions serve(HttpOptions options) {
-        return options.lockTables(unescaped(locks)).queues(queues).counters(counters);
+        return options.lockTables(lockTables()).queues(queues).counters(counters);
     }
 
     /** Starts to set default quotas, unless no state machine has one. */

@@ -103,11 +103,19 @@ final class ConfigFile {
             Setting earlier = settings.put(key, new Setting(value, origin, directory));
             if (earlier != null) {
                 throw new IllegalArgumentException(origin + ": '" + key + "' is already set at " + earlier.origin()
-                        + "; remove one of them, or separate the values of a list with commas");
+                        + "; remove one of them, or " + listAdvice(key));
             }
         }
         settings.values().removeIf(Setting::isEmpty);
         return settings;
+    }
+
+    private static String listAdvice(String key) {
+        return switch (key) {
+            case "map" -> "list several maps as `maps = a, b`";
+            case "locks" -> "list several lock tables as `lock-tables = a, b`";
+            default -> "separate the values of a list with commas";
+        };
     }
 
     private @Nullable String nextLine() {

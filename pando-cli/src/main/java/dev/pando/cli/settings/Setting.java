@@ -38,13 +38,16 @@ record Setting(String text, String origin, @Nullable Path directory) {
                 default -> plain();
             };
         }
-        if (argument.isMultiValue()) {
-            // The name of a map or lock table may contain spaces, so only commas separate those names.
-            boolean allowsSpaces = argument instanceof OptionSpec option
-                    && List.of("--map", "--locks").contains(option.longestName());
-            return (allowsSpaces ? items("[\\h\\v]*(?<!\\\\),[\\h\\v]*|\\v+") : items()).collect(Collectors.joining(","));
+        if (argument.isMultiValue() && !takesOneName(argument)) {
+            return items().collect(Collectors.joining(","));
         }
         return argument.type() == Path.class ? path() : plain();
+    }
+
+    /** These flags can be repeated, but each value is one name, which may contain commas, spaces and brackets. */
+    private static boolean takesOneName(ArgSpec argument) {
+        return argument instanceof OptionSpec option
+                && List.of("--map", "--locks").contains(option.longestName());
     }
 
     String path() {
@@ -68,17 +71,13 @@ record Setting(String text, String origin, @Nullable Path directory) {
 
     /** Splits a list at commas and spaces. The list may be in brackets, as in YAML and TOML. */
     Stream<String> items() {
-        return items("[,\\h\\v]+");
-    }
-
-    private Stream<String> items(String separator) {
         String list = plain();
         if (list.startsWith("[")
                 && list.endsWith("]")
                 && !STARTS_WITH_IPV6.matcher(list).matches()) {
             list = list.substring(1, list.length() - 1);
         }
-        return Stream.of(list.strip().split(separator)).map(Setting::unquoted).filter(item -> !item.isEmpty());
+        return Stream.of(list.split("[,\\h\\v]+")).map(Setting::unquoted).filter(item -> !item.isEmpty());
     }
 
     private static String unquoted(String text) {

@@ -62,7 +62,7 @@ function requiredMachines(machines) {
   // Even if all its state machines are retired, a cluster admits no member that has none.
   const runnable = (required.length ? required : details).filter(({ kind }) => RECIPE_FLAGS.has(kind));
   return {
-    recipes: runnable.flatMap(({ kind, name }) => flag(RECIPE_FLAGS.get(kind), name.replaceAll(",", "\\,"))),
+    recipes: runnable.flatMap(({ kind, name }) => flag(RECIPE_FLAGS.get(kind), name)),
     others: required.filter((machine) => !runnable.includes(machine)).map((machine) => printable(machine.name)),
   };
 }
