@@ -40,21 +40,21 @@ services:
     <<: *member
     volumes:
       - pando-1:/var/lib/pando
-      - ./private/pando-tls/holders/member-pando-1:/etc/pando/tls:ro
+      - ./private/pando-tls-holders/member-pando-1:/etc/pando/tls:ro
       - ./private/access:/etc/pando/access:ro
     ports: ["127.0.0.1:8081:8080"]
   pando-2:
     <<: *member
     volumes:
       - pando-2:/var/lib/pando
-      - ./private/pando-tls/holders/member-pando-2:/etc/pando/tls:ro
+      - ./private/pando-tls-holders/member-pando-2:/etc/pando/tls:ro
       - ./private/access:/etc/pando/access:ro
     ports: ["127.0.0.1:8082:8080"]
   pando-3:
     <<: *member
     volumes:
       - pando-3:/var/lib/pando
-      - ./private/pando-tls/holders/member-pando-3:/etc/pando/tls:ro
+      - ./private/pando-tls-holders/member-pando-3:/etc/pando/tls:ro
       - ./private/access:/etc/pando/access:ro
     ports: ["127.0.0.1:8083:8080"]
 

@@ -103,18 +103,19 @@ final class CertsCommandTest {
         assertThat(files().keySet())
                 .containsExactly(
                         "tls-ca.key",
+                        "tls-holders/.gitignore",
+                        "tls-holders/client-admin/ca.crt",
+                        "tls-holders/client-admin/client-admin.crt",
+                        "tls-holders/client-admin/client-admin.key",
+                        "tls-holders/member-a/ca.crt",
+                        "tls-holders/member-a/member-a.crt",
+                        "tls-holders/member-a/member-a.key",
+                        "tls-holders/member-b/ca.crt",
+                        "tls-holders/member-b/member-b.crt",
+                        "tls-holders/member-b/member-b.key",
                         "tls/ca.crt",
                         "tls/client-admin.crt",
                         "tls/client-admin.key",
-                        "tls/holders/client-admin/ca.crt",
-                        "tls/holders/client-admin/client-admin.crt",
-                        "tls/holders/client-admin/client-admin.key",
-                        "tls/holders/member-a/ca.crt",
-                        "tls/holders/member-a/member-a.crt",
-                        "tls/holders/member-a/member-a.key",
-                        "tls/holders/member-b/ca.crt",
-                        "tls/holders/member-b/member-b.crt",
-                        "tls/holders/member-b/member-b.key",
                         "tls/member-a.crt",
                         "tls/member-a.key",
                         "tls/member-b.crt",
@@ -126,7 +127,7 @@ final class CertsCommandTest {
     @DisabledOnOs(OS.WINDOWS)
     void onlyTheOwnerCanReadKeys() throws Exception {
         certs("a");
-        for (String key : List.of("tls-ca.key", "tls/member-a.key", "tls/client-admin.key", "tls/holders/member-a/member-a.key")) {
+        for (String key : List.of("tls-ca.key", "tls/member-a.key", "tls/client-admin.key", "tls-holders/member-a/member-a.key")) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve(key))))
                     .isEqualTo("rw-------");
         }
@@ -257,7 +258,7 @@ final class CertsCommandTest {
     @Test
     void renewalAddsTheHoldersDirectoriesToAFlatDirectory() throws Exception {
         certs("a");
-        Files.move(folder.resolve("tls/holders"), folder.resolve("elsewhere"));
+        Files.move(folder.resolve("tls-holders"), folder.resolve("elsewhere"));
 
         certs("--renew");
 
@@ -286,13 +287,34 @@ final class CertsCommandTest {
         assertFailsAndChangesNothing("--rekey --client anne", 1, "check the name");
     }
 
+    @Test
+    void theDirectoryHasOnlyFilesAfterARenewal() throws Exception {
+        certs("a");
+        certs("--renew");
+
+        assertThat(folder.resolve("tls")).isDirectoryNotContaining(Files::isDirectory);
+    }
+
+    @Test
+    void certificatesAreIssuedIfNothingCanBeWrittenBesideTheDirectory() throws Exception {
+        Files.createFile(folder.resolve("tls-holders"));
+        Files.createFile(folder.resolve("tls-replaced-serials"));
+        certs("a");
+        String old = serial("member-a");
+
+        assertThat(run("--rekey a")).as(cli::err).isZero();
+
+        assertThat(cli.out()).contains("deny serial:" + old);
+        assertThat(cli.err()).contains("tls-holders; give each", "may not list all earlier certificates");
+    }
+
     private String serial(String name) throws Exception {
         return certificate(name).getSerialNumber().toString(16);
     }
 
     private void assertHolderIsCurrent(String name) {
         for (String file : List.of("ca.crt", name + ".crt", name + ".key")) {
-            assertThat(folder.resolve("tls/holders/" + name + "/" + file))
+            assertThat(folder.resolve("tls-holders/" + name + "/" + file))
                     .hasSameBinaryContentAs(folder.resolve("tls/" + file));
         }
     }

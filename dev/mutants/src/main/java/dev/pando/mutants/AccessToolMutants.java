@@ -10,6 +10,14 @@ final class AccessToolMutants {
 
     static final List<Mutant> ALL = List.of(
             Mutant.of(
+                    "access-key-copies-are-inside-the-directory",
+                    "`pando certs` copies keys to a subdirectory, where a script that removes DIR/*.key misses them.",
+                    CLI.edit("certs/HolderDirectories", "\"-holders\"", "\"/holders\"")),
+            Mutant.of(
+                    "access-map-setting-is-a-list",
+                    "A map's name in a variable or a configuration file loses its spaces and brackets.",
+                    CLI.edit("settings/Setting", " && !takesOneName(argument)", "")),
+            Mutant.of(
                     "access-check-ignores-the-deny-list",
                     "`pando access check` reports the roles of a withdrawn credential.",
                     CLI.edit("access/Rights", "policy.denies(principal) || isUndefinedToken()", "isUndefinedToken()")),

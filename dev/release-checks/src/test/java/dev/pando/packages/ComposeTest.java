@@ -59,7 +59,7 @@ final class ComposeTest {
             assertThat(compose.at(path(i, "command"))).isEqualTo(compose.at(path(0, "command")));
             assertThat(compose.at(path(i, "environment"))).isEqualTo(compose.at(path(0, "environment")));
             assertThat(compose.texts(path(i, "volumes"))).containsExactly(SERVICES.get(i) + ":/var/lib/pando",
-                    "./private/pando-tls/holders/member-" + SERVICES.get(i) + ":/etc/pando/tls:ro",
+                    "./private/pando-tls-holders/member-" + SERVICES.get(i) + ":/etc/pando/tls:ro",
                     "./private/access:/etc/pando/access:ro");
             assertThat(compose.texts(path(i, "ports"))).containsExactly("127.0.0.1:" + (8081 + i) + ":8080");
         }
@@ -84,7 +84,7 @@ final class ComposeTest {
                 .containsExactly("run", "--peers", String.join(",", SERVICES), "--access-file", policy);
         Path prepare = Project.root().folder().resolve("deploy/compose/prepare");
         containers.output(0, List.of(prepare.toString(), "private"), Map.of());
-        containers.mount("private/pando-tls/holders/member-pando-1", "/etc/pando/tls");
+        containers.mount("private/pando-tls-holders/member-pando-1", "/etc/pando/tls");
         containers.mount("private/access", "/etc/pando/access");
         Map<String, String> environment = new TreeMap<>();
         compose.at(path(0, "environment"))

@@ -54,7 +54,7 @@ final class Containers {
                 .takeWhile(line -> !line.startsWith("kubectl"))
                 .toList();
         output(0, List.of("sh", "-ec", String.join("\n", commands)), Map.of());
-        mount("pando-tls/holders/member-_." + name, "/etc/pando/tls");
+        mount("pando-tls-holders/member-_." + name, "/etc/pando/tls");
         mount("access.policy", "/etc/pando/access/access.policy");
     }
 

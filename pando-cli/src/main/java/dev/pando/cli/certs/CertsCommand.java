@@ -24,6 +24,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ import picocli.CommandLine.Parameters;
         name = "certs",
         description = {
             "Creates a CA and member and client certificates for --tls-dir.",
-            "DIR holds every member's and client's key. Give each of them only its own directory in DIR/holders.",
+            "DIR holds every member's and client's key. Give each of them only its own directory in DIR-holders.",
             "Run it again to add hosts or clients under the same CA. Only --rekey replaces a key. Member certificates"
                     + " are also valid for localhost. The CA is valid for 10 years, and every certificate from a day"
                     + " ago, to allow for clock skew.",
@@ -122,6 +123,7 @@ public final class CertsCommand implements Callable<Integer> {
         }
         environment.out().flush();
         warn(outcomes);
+        warnOfUnwritableDirectories();
         return ExitCode.OK.code();
     }
 
@@ -204,12 +206,7 @@ public final class CertsCommand implements Callable<Integer> {
     /** Returns the file of the CA's key, which a copy of the directory must not include. */
     private Path authorityKey() {
         Path directory = out.toAbsolutePath().normalize();
-        Path key = authorityKey;
-        if (key == null) {
-            Path given = out.normalize();
-            boolean hasName = !given.toString().isEmpty() && !given.endsWith("..");
-            key = Path.of((hasName ? given : directory) + "-ca.key");
-        }
+        Path key = authorityKey == null ? HolderDirectories.beside(out, "-ca.key") : authorityKey;
         require(
                 !key.toAbsolutePath().normalize().startsWith(directory),
                 "the CA's key " + key + " would be copied to the hosts with " + out + "; give a --ca-key outside it");
@@ -249,7 +246,7 @@ public final class CertsCommand implements Callable<Integer> {
     private void printHolders(List<Outcome> outcomes, PrintStream stream) {
         TextTable table = new TextTable(List.of("DIRECTORY", "PRINCIPAL", "SERIAL"));
         for (Holder each : holdersOf(outcomes)) {
-            table.row(List.of(each.directory().toString(), each.principal(), each.serial()));
+            table.row(List.of(Objects.toString(each.directory(), "-"), each.principal(), each.serial()));
         }
         stream.print(table);
         stream.println();
@@ -269,8 +266,20 @@ public final class CertsCommand implements Callable<Integer> {
         return outcomes.stream().flatMap(each -> Stream.ofNullable(each.holder())).toList();
     }
 
-    private void warn(List<Outcome> outcomes) {
+    private void warnOfUnwritableDirectories() {
+        HolderDirectories holders = new HolderDirectories(new TlsDirectory(out));
+        PrintStream err = environment.err();
+        if (!HolderDirectories.canWrite(holders.root())) {
+            err.println("pando certs: cannot write " + holders.root() + "; give each member or client only ca.crt and"
+                    + " its own certificate and key from " + out);
+        }
+        if ((renews || rekeys) && !HolderDirectories.canWrite(holders.serialsRoot())) {
+            err.println("pando certs: cannot write " + holders.serialsRoot() + ", so --rekey may not list all earlier"
+                    + " certificates; create that directory with write permission");
+        }
+    }
 
+    private void warn(List<Outcome> outcomes) {
         outcomes.stream().filter(each -> each.expires().isBefore(Instant.now())).forEach(each -> environment
                 .err()
                 .println("pando certs: " + each.certificate() + " has expired; add --renew"));
@@ -298,7 +307,7 @@ public final class CertsCommand implements Callable<Integer> {
                     .put("expires", each.expires().toString());
             Holder holder = each.holder();
             if (holder != null) {
-                entry.put("directory", holder.directory().toString())
+                entry.put("directory", Objects.toString(holder.directory(), ""))
                         .put("principal", holder.principal())
                         .put("serial", holder.serial());
                 ArrayNode replaced = entry.putArray("replacedSerials");

@@ -38,8 +38,8 @@ final class Issuance {
      */
     record Outcome(String role, Action action, Path certificate, Path key, Instant expires, @Nullable Holder holder) {}
 
-    /** A member's or client's own directory, and how an access file names it and its certificates. */
-    record Holder(Path directory, String principal, String serial, List<String> replacedSerials) {}
+    /** A member's or client's own directory, if any, and how an access file names it and its certificates. */
+    record Holder(@Nullable Path directory, String principal, String serial, List<String> replacedSerials) {}
 
     /** @param certificate the new certificate as PEM, and likewise the key; null leaves the file as it is */
     private record Change(
@@ -169,8 +169,9 @@ final class Issuance {
     /** After a crash between a new key and its certificate, the two do not match until {@code --rekey} is repeated. */
     private Outcome write(Pair files, Change change) throws IOException {
         boolean isRekeyed = change.action() == Action.REKEYED;
+        List<String> replaced = holders.replacedSerials(files);
         if (isRekeyed || change.action() == Action.RENEWED) {
-            holders.recordReplacement(files, serialOf(certificateOf(files)));
+            replaced = holders.recordReplacement(files, serialOf(certificateOf(files)));
         }
         if (change.key() != null && isRekeyed) {
             AtomicFiles.replaceKey(files.key(), change.key());
@@ -182,7 +183,7 @@ final class Issuance {
         }
         Path own = holders.update(files);
         X509CertificateHolder written = certificateOf(files);
-        Holder holder = new Holder(own, Authority.principalOf(written), serialOf(written), holders.replacedSerials(files));
+        Holder holder = new Holder(own, Authority.principalOf(written), serialOf(written), replaced);
         Instant expires = written.getNotAfter().toInstant();
         String role = files.isMember() ? "member" : "client";
         return new Outcome(role, change.action(), files.certificate(), files.key(), expires, holder);
