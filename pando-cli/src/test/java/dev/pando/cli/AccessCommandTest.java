@@ -87,6 +87,27 @@ final class AccessCommandTest {
 
         assertThat(run("access check %p %tls/client-admin.crt admin *")).isEqualTo(12);
         assertThat(run("access check %p %tls/member-localhost.crt admin *")).isZero();
+        assertThat(run("access check %p %tls-holders/client-admin admin *")).isEqualTo(12);
+        assertThat(run("access check %p %tls-holders/member-localhost admin *")).isZero();
+        assertThat(run("access check %p %tls")).isEqualTo(2);
+    }
+
+    @Test
+    void tlsDirNearAHoldersDirectoryPointsToIt() throws IOException {
+        Path holder = Files.createDirectories(folder.resolve("holders/member-a"));
+
+        assertThat(run("resume --listen 127.0.0.1:0 --data %data --tls-dir %holders/a")).isEqualTo(2);
+        assertThat(cli.err()).contains("did you mean " + holder);
+        assertThat(run("resume --listen 127.0.0.1:0 --data %data --tls-dir %holders")).isEqualTo(2);
+        assertThat(cli.err()).contains("has a directory for each holder");
+    }
+
+    @Test
+    void denyJoinedToACommentIsAMistake() throws IOException {
+        write("p", "mode enforce", "#deny cert:a", "# deny cert:a", "# enddeny cert:b");
+
+        assertThat(run("access check %p")).isEqualTo(1);
+        assertThat(cli.err()).contains("line 4", "a line of its own");
     }
 
     @Test

@@ -21,7 +21,7 @@ final class Authenticator {
     private static final String ACTION = "authenticate over HTTP";
     private static final String WITHOUT_TOKEN = "Present a client certificate. For a browser, import the file that"
             + " `openssl pkcs12 -export -in client-admin.crt -inkey client-admin.key -out admin.p12` creates in the"
-            + " --tls-dir. Or restart this server with --http-token-file (in Java, HttpOptions.token).";
+            + " --tls-dir. Or ";
 
     private final AccessControl control;
     private final TokenFiles tokens;
@@ -165,8 +165,15 @@ final class Authenticator {
         }
         String detail = "A trusted client certificate is required; this server does not accept tokens. " + more;
         return new ProblemException(Problem.TOKEN_NEEDED, detail.strip())
-                .with("whatToDo", WITHOUT_TOKEN)
+                .with("whatToDo", WITHOUT_TOKEN + howToAddToken())
                 .with("credential", "certificate");
+    }
+
+    /** Returns the end of a sentence. With a policy, it omits the token file, whose token has all rights. */
+    String howToAddToken() {
+        return control.policy() == null
+                ? "restart this server with --http-token-file (in Java, HttpOptions.token)."
+                : "create a token with `pando access token NAME`, and add its line and a grant to the access file.";
     }
 
     private ProblemException invalidToken(Presented presented) {

@@ -94,8 +94,8 @@ final class Guard {
             throw new ProblemException(
                     Problem.FOREIGN_PAGE,
                     "The Host header '" + Exchange.brief(name) + "' is rejected to prevent DNS rebinding, because this"
-                            + " request has no authentication. Connect to localhost or an IP address, or set a token"
-                            + " with --http-token-file (in Java, HttpOptions.token).");
+                            + " request has no authentication. Connect to localhost or an IP address, or "
+                            + authenticator.howToAddToken());
         }
         lastAcceptedHost = named;
     }

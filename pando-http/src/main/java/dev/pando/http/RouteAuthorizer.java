@@ -14,11 +14,15 @@ final class RouteAuthorizer {
     private final String defaultMap;
     private final String defaultLocks;
 
+    private final boolean hasSeveralMaps;
+    private final boolean hasSeveralLockTables;
     private final int shards;
 
     RouteAuthorizer(HttpOptions options) {
         this.defaultMap = options.maps().stream().map(ServedMap::name).findFirst().orElse("");
         this.defaultLocks = options.recipes().locks().stream().findFirst().orElse("");
+        this.hasSeveralMaps = options.maps().size() > 1;
+        this.hasSeveralLockTables = options.recipes().locks().size() > 1;
         this.shards = options.shards();
     }
 
@@ -42,12 +46,29 @@ final class RouteAuthorizer {
         // Only a member id is filled in. Other parameters are keys, locks' names and session ids.
         String action = route.method() + " " + route.path().replace("{id}", exchange.parameter());
         boolean hasTargetInBody = rule.role() == AccessRole.ADMIN && !route.method().equals("DELETE");
-        if (hasTargetInBody) {
-            rights.requireQuietly(action, needed); // Admission.bodyParsed audits it
-        } else {
-            rights.require(action, needed);
+        try {
+            if (hasTargetInBody) {
+                rights.requireQuietly(action, needed); // Admission.bodyParsed audits it
+            } else {
+                rights.require(action, needed);
+            }
+        } catch (ProblemException denial) {
+            throw withSelectorAdvice(denial, rule, exchange);
         }
         return new Admission(rights, action, needed, machine);
+    }
+
+    /** A caller that is denied the default map or lock table probably meant another one. */
+    private ProblemException withSelectorAdvice(ProblemException denial, Rule rule, Exchange exchange) {
+        boolean hasChoice = rule.scope() == Rule.Scope.MAP ? hasSeveralMaps : hasSeveralLockTables;
+        Optional<String> omitted = rule.selector().filter(name -> exchange.query(name).isEmpty());
+        if (denial.problem() != Problem.ACCESS_DENIED || !hasChoice || omitted.isEmpty()) {
+            return denial;
+        }
+        return denial.with(
+                "whatToDo",
+                "The request went to the first of several state machines. Select another with ?" + omitted.get()
+                        + "=NAME, or ask an administrator for the role.");
     }
 
     private String machine(Rule rule, Exchange exchange) {

@@ -3,6 +3,7 @@ package dev.pando.access;
 import dev.pando.AccessRole;
 import dev.pando.AccessStatus;
 import dev.pando.Authorizer;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.transport.Principal;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -21,6 +22,7 @@ public final class AccessControl {
     /** How often the owner calls {@link #refresh}. A changed file applies within two intervals. */
     public static final long REFRESH_INTERVAL_MS = 1_000;
 
+    private static final int MAX_DENY_WARNINGS = 10;
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
 
     private final @Nullable AccessFile file;
@@ -54,7 +56,16 @@ public final class AccessControl {
     public static AccessControl byFile(AccessFile file, AuditLog audit) {
         AccessControl control = new AccessControl(file, null, audit);
         audit.policyLoaded(file.name(), control.status());
+        warnOfDenyLines(file);
         return control;
+    }
+
+    private static void warnOfDenyLines(AccessFile file) {
+        List<String> warnings = file.policy().denyWarnings();
+        warnings.stream().limit(MAX_DENY_WARNINGS).forEach(warning -> LOG.warn("{}: {}", file.name(), warning));
+        if (warnings.size() > MAX_DENY_WARNINGS) {
+            LOG.warn("{} has {} such lines. `pando access check` lists them all.", file.name(), warnings.size());
+        }
     }
 
     public boolean isEnabled() {
@@ -115,12 +126,21 @@ public final class AccessControl {
             }
             case NOT_GRANTED -> {
                 audit.denied(caller, action, needed, true);
-                yield "Access denied: " + printable(caller.principal().name()) + " lacks the role '" + needed.role()
-                        + "' on " + printable(needed.resource())
+                yield "Access denied: " + printable(caller.principal().name()) + " " + describeLack(needed)
                         + ". An administrator can grant it in the access policy.";
             }
             case WITHDRAWN -> rejectWithdrawn(caller, action);
         };
+    }
+
+    /** A client looks up a group before it sends its request, so the host cannot know which role would suffice. */
+    private static String describeLack(Permission needed) {
+        String group = needed.group();
+        if (GroupNames.isValid(group) && needed.equals(Permission.onAnyMachine(AccessRole.MONITOR, group))) {
+            return "has no role on the group " + group + ". A write needs the role 'write', a read 'read', and the"
+                    + " status 'monitor' on " + group + "/MACHINE";
+        }
+        return "lacks the role '" + needed.role() + "' on " + printable(needed.resource());
     }
 
     /** Audits a request by a principal on the deny list, and returns the message for that caller. */
@@ -196,6 +216,7 @@ public final class AccessControl {
         audit.policyLoaded(file.name(), status());
         if (file.problem().isEmpty()) {
             recheckOpenRequests();
+            warnOfDenyLines(file);
         } else {
             LOG.error(
                     "{} The previous policy stays in use, but this server cannot restart until the file is corrected.",

@@ -115,11 +115,13 @@ public final class Policy implements Authorizer {
                 && (denied.contains(principal.name()) || denied.contains(SERIAL_PREFIX + principal.serial()));
     }
 
-    /** Returns the principal names on the deny list, sorted. */
-    public List<String> deniedNames() {
+    /** Returns a warning for each denied name that has no grant, because a mistyped name withdraws nothing. */
+    public List<String> denyWarnings() {
         return denied.stream()
-                .filter(name -> !name.startsWith(SERIAL_PREFIX))
+                .filter(name -> !name.startsWith(SERIAL_PREFIX) && !grantsByPrincipal.containsKey(name))
                 .sorted()
+                .map(name -> "A deny line names " + name + ", which has no grant. Unless it is a member, check the"
+                        + " spelling.")
                 .toList();
     }
 

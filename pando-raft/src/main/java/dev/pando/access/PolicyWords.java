@@ -2,16 +2,22 @@ package dev.pando.access;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Splits a line of an access file into words. Stateless. */
 final class PolicyWords {
+    /** What {@code echo >>} leaves if the file ended in a comment without a line break. */
+    private static final Pattern APPENDED_DENY =
+            Pattern.compile("[\\p{L}\\p{N}.)]deny\\s+\"?(cert:|token:|spiffe:|serial[:=])");
+
     private PolicyWords() {}
 
     /**
      * Returns the words before the comment, which starts at a {@code #} that begins a word. Double quotes keep spaces
      * in a word, and two double quotes between them are one literal quote.
      *
-     * @throws IllegalArgumentException if a quote is not closed, or a word has a character that cannot be seen
+     * @throws IllegalArgumentException if a quote is not closed, a word has a character that cannot be seen, or a
+     *     {@code deny} line is joined to the comment
      */
     static List<String> split(String line) {
         List<String> words = new ArrayList<>();
@@ -20,6 +26,10 @@ final class PolicyWords {
             int end = endOfWord(line, position);
             words.add(unquote(line.substring(position, end)));
             position = skipSpaces(line, end);
+        }
+        if (APPENDED_DENY.matcher(line.substring(position)).find()) {
+            throw new IllegalArgumentException(
+                    "A deny statement is joined to the end of a comment. Put it on a line of its own.");
         }
         return words;
     }

@@ -1,6 +1,7 @@
 package dev.pando.access;
 
 import static dev.pando.AccessRole.ADMIN;
+import static dev.pando.AccessRole.MONITOR;
 import static dev.pando.AccessRole.READ;
 import static dev.pando.AccessRole.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,6 +41,12 @@ final class AccessControlTest {
     private static void refreshTwice(AccessControl control) {
         control.refresh();
         control.refresh();
+    }
+
+    @Test
+    void denialOfAGroupLookupNamesTheRolesOfReadsAndWrites() throws Exception {
+        assertThat(open("grant cert:team write a").check(TEAM, "find", Permission.onAnyMachine(MONITOR, "b")))
+                .contains("cert:team has no role on the group b", "'write'", "'read'");
     }
 
     @Test

@@ -43,8 +43,8 @@ final class CheckCommand implements Callable<Integer> {
             index = "1",
             arity = "0..1",
             paramLabel = "PRINCIPAL",
-            description = "cert:NAME, token:NAME, a SPIFFE id, anonymous, or a certificate file. Only a file shows"
-                    + " whether a serial number is withdrawn.")
+            description = "cert:NAME, token:NAME, a SPIFFE id, anonymous, a certificate file or a holder's directory."
+                    + " Only the last two show whether a serial number is withdrawn.")
     private @Nullable String principal;
 
     @Parameters(index = "2", arity = "0..1", paramLabel = "ROLE", description = "monitor, read, write or admin.")

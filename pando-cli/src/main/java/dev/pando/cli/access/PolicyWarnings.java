@@ -66,12 +66,7 @@ final class PolicyWarnings {
                 warnings.add(name + " has no grant.");
             }
         }
-        for (String name : policy.deniedNames()) {
-            if (policy.grantsOf(Principal.of(name)).isEmpty()) {
-                warnings.add("A deny line names " + name + ", which has no grant. Unless it is a member, check the"
-                        + " spelling.");
-            }
-        }
+        warnings.addAll(policy.denyWarnings());
     }
 
     private void checkWholeFile() {

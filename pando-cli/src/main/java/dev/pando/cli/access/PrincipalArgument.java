@@ -2,6 +2,7 @@ package dev.pando.cli.access;
 
 import dev.pando.access.PolicyParser;
 import dev.pando.cli.certs.Pem;
+import dev.pando.cli.options.TlsDirectory;
 import dev.pando.transport.Principal;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.tls.PeerRoles;
@@ -13,7 +14,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 
-/** Resolves an argument that is a principal's name or a certificate file. */
+/** Resolves an argument that is a principal's name, a certificate file or a holder's directory. */
 final class PrincipalArgument {
     private PrincipalArgument() {}
 
@@ -21,13 +22,24 @@ final class PrincipalArgument {
         if (word.matches("(?is)anonymous|(cert|token|spiffe):.*")) {
             return Principal.of(PolicyParser.principalName(word));
         }
-        Path file = Path.of(word);
+        Path file = certificateAt(Path.of(word));
         if (!Files.exists(file)) { // the word is not quoted, because it may be a token
             throw new IllegalArgumentException(
-                    "PRINCIPAL must be cert:NAME, token:NAME, a SPIFFE id, anonymous, or an existing certificate file");
+                    "PRINCIPAL must be cert:NAME, token:NAME, a SPIFFE id, anonymous, or an existing certificate file"
+                            + " or holder's directory");
         }
         TlsOptions defaults = TlsOptions.of(file, file, file); // only its member mark is used
         return new PeerRoles(defaults).principalOf(firstCertificate(file));
+    }
+
+    private static Path certificateAt(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            return path;
+        }
+        return new TlsDirectory(path)
+                .onlyCertificate()
+                .orElseThrow(() -> new IllegalArgumentException(path + " is not the directory of one holder; give a"
+                        + " directory named client-NAME or member-HOST, or a certificate file"));
     }
 
     private static X509Certificate firstCertificate(Path file) throws IOException {

@@ -83,7 +83,7 @@ public record TlsDirectory(Path path) {
     Pair chooseForMember(Supplier<String> ownHost, @Nullable String expectedName) throws IOException {
         List<Pair> members = complete(true);
         if (members.size() <= 1) {
-            return members.stream().findFirst().or(this::secret).orElseThrow(() -> missing("member-HOST"));
+            return members.stream().findFirst().or(this::secret).orElseThrow(() -> missing(MEMBER, "HOST"));
         }
         String host = ownHost.get();
         return Stream.concat(Stream.ofNullable(expectedName), Stream.of(host))
@@ -115,7 +115,7 @@ public record TlsDirectory(Path path) {
                 .findFirst()
                 .or(this::secret)
                 .or(() -> members.stream().findFirst())
-                .orElseThrow(() -> missing("client-NAME"));
+                .orElseThrow(() -> missing(CLIENT, "NAME"));
     }
 
     private List<Pair> complete(boolean ofMembers) throws IOException {
@@ -128,7 +128,40 @@ public record TlsDirectory(Path path) {
         return Optional.of(new Pair(path, SECRET)).filter(Pair::isComplete);
     }
 
-    private IllegalArgumentException missing(String name) {
+    /** Returns the certificate of the only holder; empty if there are none or several. Its key need not exist. */
+    public Optional<Path> onlyCertificate() throws IOException {
+        List<Path> certificates = Stream.concat(list().stream(), Stream.of(new Pair(path, SECRET)))
+                .map(Pair::certificate)
+                .filter(Files::exists)
+                .toList();
+        return certificates.size() == 1 ? Optional.of(certificates.get(0)) : Optional.empty();
+    }
+
+    /** Returns the message for a path that is not a directory. */
+    String describeAbsence() {
+        String advice = Stream.of(CLIENT, MEMBER)
+                .map(prefix -> path.resolveSibling(prefix + path.getFileName()))
+                .filter(Files::isDirectory)
+                .map(holder -> "did you mean " + holder + "?")
+                .findFirst()
+                .orElse("create it with `pando certs`, and copy it here");
+        return "--tls-dir " + path + " is not a directory; " + advice;
+    }
+
+    private boolean hasHolderDirectory(String prefix) {
+        try (Stream<Path> files = Files.list(path)) {
+            return files.anyMatch(file -> file.getFileName().toString().startsWith(prefix) && Files.isDirectory(file));
+        } catch (IOException e) {
+            return false; // only the advice depends on it
+        }
+    }
+
+    private IllegalArgumentException missing(String prefix, String placeholder) {
+        String name = prefix + placeholder;
+        if (hasHolderDirectory(prefix)) {
+            return new IllegalArgumentException(
+                    "--tls-dir " + path + " has a directory for each holder; give one of them: " + path.resolve(name));
+        }
         return new IllegalArgumentException("--tls-dir " + path + " has neither " + name + ".crt with " + name
                 + ".key, nor tls.crt with tls.key; copy them from the directory that `pando certs` created");
     }

@@ -163,9 +163,9 @@ public final class TlsFileOptions {
 
     /** Takes the files that no other flag names from the directory. The host is null for a client. */
     private void takeDefaults(TlsDirectory files, @Nullable Supplier<String> ownHost) {
-        require(
-                Files.isDirectory(files.path()),
-                "--tls-dir " + files.path() + " is not a directory; create it with `pando certs`, and copy it here");
+        if (!Files.isDirectory(files.path())) {
+            throw new CommandLine.ParameterException(command.commandLine(), files.describeAbsence());
+        }
         if (authorities == null && trustStore == null) {
             authorities = files.authorities();
         }
