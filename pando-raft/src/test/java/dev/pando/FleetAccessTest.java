@@ -211,4 +211,38 @@ final class FleetAccessTest {
         assertThat(ops.list().toString()).contains("secret");
         assertThat(teamA.groups().list().toString()).contains("halted").doesNotContain("secret");
     }
+
+    @Test
+    void anOlderClientGetsNoFilteredListing() {
+        String standalone = servers.host(POLICY).address();
+        Request.Read directory = new Request.Read("", 100);
+
+        assertThat(callAsOlder("a", first, directory)).asString().contains("'monitor' on */");
+        assertThat(callAsOlder("a", standalone, new Request.Describe())).asString().contains("'monitor' on */");
+        assertThat(sendAsOlder("a", first, new HostPacket.ListReplicas(""))).asString().contains("'monitor' on */");
+        assertThat(callAsOlder("a", first, new Request.Describe())).isInstanceOf(HostPacket.FleetMessage.class);
+        assertThat(callAsOlder("ops", first, directory)).isInstanceOf(HostPacket.FleetMessage.class);
+    }
+
+    private Object callAsOlder(String caller, String host, Request<?> request) {
+        return sendAsOlder(caller, host, new HostPacket.FleetMessage(request.encode()));
+    }
+
+    private Object sendAsOlder(String caller, String host, HostPacket request) {
+        Hello older = new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0);
+        return GuardedServers.exchange(servers.channels(caller, Multiplexer.ADMIN), host, older, any -> true, request);
+    }
+
+    @Test
+    void aDeniedRetryOfAnOperationHasAnUnknownOutcome() {
+        Host host = hosts.get(0);
+        HostRequests requests = servers.requestsLosingAResponse("a", () -> servers.setPolicy(host, WITHOUT_A));
+        ClusterId cluster = teamA.group("a-1").status().cluster();
+        Operate resume = new Operate(1, Operation.RESUME, "a-1", cluster, null, List.of());
+
+        assertThatThrownBy(requests.operate(first, resume)::join)
+                .hasCauseInstanceOf(OutcomeUnknownException.class)
+                .hasRootCauseInstanceOf(AccessDeniedException.class);
+        assertDenied(requests.operate(first, resume));
+    }
 }

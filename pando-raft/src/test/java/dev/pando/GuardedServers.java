@@ -17,6 +17,8 @@ import dev.pando.transport.Verdict;
 import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
 import dev.pando.transport.testing.TestAuthority;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -113,6 +116,38 @@ final class GuardedServers implements AutoCloseable {
 
     HostRequests requests(String caller) {
         return new HostRequests(channels(caller, Multiplexer.ADMIN), loop);
+    }
+
+    /** In place of the first response, runs the task and closes the channel. */
+    HostRequests requestsLosingAResponse(String caller, Runnable onLoss) {
+        Transport channels = channels(caller, Multiplexer.ADMIN);
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        InvocationHandler connect = (proxy, method, arguments) -> {
+            boolean loses = isFirst.getAndSet(false);
+            ConnectionHandler handler = (ConnectionHandler) arguments[2];
+            return channels.connect(
+                    (String) arguments[0], (Hello) arguments[1], loses ? new Losing(handler, onLoss) : handler);
+        };
+        Object lossy = Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Transport.class}, connect);
+        return new HostRequests((Transport) lossy, loop);
+    }
+
+    private record Losing(ConnectionHandler handler, Runnable onLoss) implements ConnectionHandler {
+        @Override
+        public void opened(Connection opened, Verdict.Welcome welcome) {
+            handler.opened(opened, welcome);
+        }
+
+        @Override
+        public void received(Connection from, long group, Packet packet) {
+            from.close();
+        }
+
+        @Override
+        public void closed(Connection closed, CloseReason reason) {
+            onLoss.run();
+            handler.closed(closed, reason);
+        }
     }
 
     /** Sends packets on a new connection. Returns the first awaited packet, or else the reason for its closing. */

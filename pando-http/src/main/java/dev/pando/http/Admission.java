@@ -2,6 +2,7 @@ package dev.pando.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.AccessRole;
+import dev.pando.Authorizer;
 import dev.pando.access.Permission;
 
 /**
@@ -17,10 +18,19 @@ record Admission(Rights rights, String action, Permission needed, String machine
         rights.requireQuietly(action, needed);
     }
 
-    /** Audits an admin request with its body, which names the target and holds no data. */
+    /** Checks and audits an admin request with its body, which names the target and holds no data. */
     void bodyParsed(ObjectNode body) {
         if (needed.role() == AccessRole.ADMIN) {
-            rights.require(action + " " + body, needed);
+            rights.require(action + " " + body, neededFor(body));
         }
+    }
+
+    /** An admin request that was admitted for any state machine names the actual one in its body. */
+    private Permission neededFor(ObjectNode body) {
+        if (!needed.machine().equals(Authorizer.ANY)) {
+            return needed;
+        }
+        return Permission.onMachine(
+                needed.role(), needed.group(), body.path("machine").asText());
     }
 }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Combines a host's view of its fleet with a listing of all hosts' groups, as JSON. Stateless. */
 final class FleetJson {
@@ -30,8 +31,9 @@ final class FleetJson {
     /**
      * @param isVisible tests a group's name. It must accept any other text only for a caller who sees all groups, because
      *     an operation or a host's trouble may name any group
+     * @param isReadable tests whether the caller may read a group's data
      */
-    static ObjectNode of(Optional<Fleet> fleet, ListingCache.Result listed, long nowNanos, Predicate<String> isVisible) {
+    static ObjectNode of(Optional<Fleet> fleet, ListingCache.Result listed, long nowNanos, Predicate<String> isVisible, Predicate<String> isReadable) {
         Optional<GroupListing> listing = Optional.ofNullable(listed.listing());
         ObjectNode node = Json.object()
                 .put("standalone", fleet.isEmpty())
@@ -45,7 +47,7 @@ final class FleetJson {
         }
         node.set(
                 "listing",
-                listing.map(known -> groups(known, listed.ageMs(nowNanos), isVisible)).orElse(null));
+                listing.map(known -> groups(known, listed.ageMs(nowNanos), isVisible, isReadable)).orElse(null));
         return node.put("listingProblem", listed.problem());
     }
 
@@ -100,9 +102,13 @@ final class FleetJson {
                 .put("message", operation.message());
     }
 
-    private static ObjectNode groups(GroupListing listing, long ageMs, Predicate<String> isVisible) {
+    private static ObjectNode groups(GroupListing listing, long ageMs, Predicate<String> isVisible, Predicate<String> isReadable) {
         List<Group> groups =
                 listing.groups().stream().filter(group -> !group.isOrphan() && isVisible.test(group.name())).toList();
+        Set<String> withheld = listing.groups().stream()
+                .filter(group -> mayQuoteData(group) && !isReadable.test(group.name()))
+                .map(Group::name)
+                .collect(Collectors.toSet());
         List<Group> unavailable =
                 groups.stream().filter(group -> !group.canServe()).toList();
         ObjectNode node =
@@ -111,13 +117,20 @@ final class FleetJson {
         unavailable.stream().limit(MAX_GROUPS).forEach(group -> first.addObject()
                 .put("name", group.name())
                 .put("leader", group.leader().orElse(null))
-                .put("trouble", group.trouble()));
-        addTroubles(node, listing.troubles().stream().filter(each -> isVisible.test(each.group())).toList());
+                .put("trouble", withheld.contains(group.name()) ? StatusJson.WITHHELD : group.trouble()));
+        addTroubles(node, listing.troubles().stream().filter(each -> isVisible.test(each.group())).toList(), withheld);
         return node;
     }
 
+    /** A running replica's problem may be a halt, whose cause can quote a command. */
+    private static boolean mayQuoteData(Group group) {
+        return group.replicas().stream()
+                .anyMatch(replica ->
+                        replica.state().equals("running") && !replica.problem().isEmpty());
+    }
+
     /** Limits each kind separately, so that thousands of one kind do not hide another. */
-    private static void addTroubles(ObjectNode node, List<Trouble> troubles) {
+    private static void addTroubles(ObjectNode node, List<Trouble> troubles, Set<String> withheld) {
         ObjectNode counts = node.putObject("troubleCounts");
         ArrayNode first = node.putArray("troubles");
         for (Trouble trouble : troubles) {
@@ -125,19 +138,19 @@ final class FleetJson {
             int count = counts.path(kind).asInt() + 1;
             counts.put(kind, count);
             if (count <= MAX_TROUBLES_PER_KIND) {
-                first.add(trouble(trouble));
+                first.add(trouble(trouble, withheld.contains(trouble.group())));
             }
         }
     }
 
-    private static ObjectNode trouble(Trouble trouble) {
+    private static ObjectNode trouble(Trouble trouble, boolean isWithheld) {
         ObjectNode node = Json.object()
                 .put("kind", trouble.kind().label())
                 .put("notice", trouble.kind().isNotice())
                 .put("group", trouble.group())
                 .put("clusterId", trouble.cluster().map(Object::toString).orElse(null))
                 .put("host", trouble.host())
-                .put("description", trouble.description());
+                .put("description", isWithheld ? StatusJson.WITHHELD : trouble.description());
         ArrayNode remedies = node.putArray("remedies");
         for (Trouble.Remedy remedy : trouble.remedies()) {
             remedies.addObject()

@@ -27,11 +27,12 @@ record GroupSummary(
     private static final Set<String> IMPAIRED =
             Set.of("unreachable", "disk-full", "stalled", "repairing", "halted", "stuck");
 
-    static GroupSummary of(Host host, HostedGroup group) {
+    static GroupSummary of(Host host, HostedGroup group, Rights rights) {
         Member member = host.member(group.name()).orElse(null);
         if (member != null) {
             Status status = member.status();
-            return new GroupSummary(group.name(), HostedGroup.State.RUNNING, status, trouble(member, status));
+            String trouble = trouble(member, status, rights.readsGroup(group.name()));
+            return new GroupSummary(group.name(), HostedGroup.State.RUNNING, status, trouble);
         }
         return switch (group.state()) {
             case FAILED -> new GroupSummary(group.name(), group.state(), null, group.problem());
@@ -49,8 +50,11 @@ record GroupSummary(
     }
 
     /** Only a leader knows the state of the other members. */
-    private static String trouble(Member member, Status status) {
+    private static String trouble(Member member, Status status, boolean mayRead) {
         Readiness readiness = member.readiness();
+        if (readiness.state() == Readiness.State.HALTED && !mayRead) {
+            return "A state machine has halted. " + StatusJson.WITHHELD;
+        }
         if (!readiness.isReady()) {
             return readiness.reason();
         }

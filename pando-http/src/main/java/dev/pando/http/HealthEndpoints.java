@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import dev.pando.AccessStatus;
 import dev.pando.Member;
 import dev.pando.Readiness;
 import java.util.List;
@@ -29,12 +30,18 @@ final class HealthEndpoints {
         switch (readiness.state()) {
             case READY -> exchange.respond(Json.object().put("status", "ready"));
             case STOPPED -> throw new ProblemException(Problem.CLOSED, "The member is stopping or has stopped.");
-            case HALTED -> throw new ProblemException(Problem.HALTED, readiness.reason());
+            case HALTED -> throw new ProblemException(Problem.HALTED, haltDetail(readiness));
             case NO_QUORUM ->
                 throw new ProblemException(
                         Problem.NO_LEADER, "This member cannot reach a leader that has a quorum. See /status.");
             case DISK_UNWRITABLE, RESTORING, CATCHING_UP, STUCK ->
                 throw new ProblemException(Problem.NOT_READY, readiness.reason());
         }
+    }
+
+    /** The cause can quote a command, which an access policy protects. */
+    private String haltDetail(Readiness readiness) {
+        boolean hasPolicy = member.status().access().mode() != AccessStatus.Mode.OFF;
+        return hasPolicy ? "A state machine has halted. See /status." : readiness.reason();
     }
 }

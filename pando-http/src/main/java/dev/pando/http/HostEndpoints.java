@@ -84,7 +84,7 @@ final class HostEndpoints {
     private void status(Exchange exchange) {
         List<GroupSummary> all = host.groups().stream()
                 .filter(group -> exchange.rights().seesGroup(group.name()))
-                .map(group -> GroupSummary.of(host, group))
+                .map(group -> GroupSummary.of(host, group, exchange.rights()))
                 .toList();
         ObjectNode node = Json.object().put("address", host.address());
         ObjectNode counts = node.putObject("groups").put("total", all.size());
@@ -130,7 +130,7 @@ final class HostEndpoints {
                 .dropWhile(group -> GroupNames.ORDER.compare(group.name(), after) <= 0)
                 .filter(group -> group.name().toLowerCase(Locale.ROOT).contains(part))
                 .filter(group -> exchange.rights().seesGroup(group.name()))
-                .map(group -> GroupSummary.of(host, group))
+                .map(group -> GroupSummary.of(host, group, exchange.rights()))
                 .filter(group -> trouble.isEmpty() || trouble.get() == group.isInTrouble())
                 .limit(limit + 1)
                 .toList();
@@ -142,6 +142,6 @@ final class HostEndpoints {
 
     private void group(Exchange exchange) {
         exchange.respond(
-                GroupSummary.of(host, groups.find(exchange.parameter())).json());
+                GroupSummary.of(host, groups.find(exchange.parameter()), exchange.rights()).json());
     }
 }

@@ -68,6 +68,10 @@ final class Rights {
         return allows(Permission.onAnyMachine(AccessRole.MONITOR, name));
     }
 
+    boolean readsGroup(String name) {
+        return allows(Permission.onWholeGroup(AccessRole.READ, name));
+    }
+
     /** Decides without an audit line. */
     boolean allows(Permission needed) {
         Sender now = sender;

@@ -56,7 +56,7 @@ final class FleetJsonTest {
     }
 
     private static JsonNode json(Optional<Fleet> local, GroupListing listing) {
-        return FleetJson.of(local, new ListingCache.Result(listing, "", 0), 0, group -> true);
+        return FleetJson.of(local, new ListingCache.Result(listing, "", 0), 0, group -> true, group -> true);
     }
 
     private static Optional<Fleet> fleet(String condition) {

@@ -44,7 +44,8 @@ class RouteMatrixTest {
             admin one PUT /quota
             admin one DELETE /quota
             admin all DELETE /members/{id}
-            admin all POST /reconfiguration /leadership /skip /postponement /retirement /compaction
+            admin all POST /reconfiguration /leadership /skip /postponement /compaction
+            admin any POST /retirement
             """;
 
     @TempDir

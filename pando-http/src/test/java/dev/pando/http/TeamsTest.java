@@ -224,4 +224,17 @@ class TeamsTest {
                         "denied PUT /map/{key}",
                         "denied authenticate over HTTP");
     }
+
+    @Test
+    void aTeamsAdministratorRetiresOnlyItsOwnStateMachines() throws Exception {
+        try (TeamServer teams = new TeamServer(dir, "grant spiffe://test/a admin */a-*");
+                HttpServer server = teams.http.start(teams.member(), ":0")) {
+            Client a = client(server, "a");
+
+            assertThat(a.postJson("/retirement", "{\"machine\": \"a-queue\"}").status()).isEqualTo(204);
+            for (String other : List.of("b-queue", "*", "")) {
+                assertThat(a.postJson("/retirement", "{\"machine\": \"" + other + "\"}").status()).isEqualTo(403);
+            }
+        }
+    }
 }

@@ -12,6 +12,16 @@ final class HostAccessMutants {
 
     static final List<Mutant> ALL = List.of(
             Mutant.of(
+                            "access-older-client-gets-a-filtered-listing",
+                            "A client that cannot recognize a filtered listing receives one.",
+                            RAFT.edit("runtime/host/AdminChannel", "if (!knowsDenials)", "if (false)"))
+                    .ruleTestsAlone(NOT_SIMULATED),
+            Mutant.of(
+                            "access-retried-operation-counts-as-not-done",
+                            "An operation that took effect is reported as denied, because its retry was.",
+                            RAFT.edit("client/hosts/HostCall", "isOperation() && attempts > 1", "false"))
+                    .ruleTestsAlone(NOT_SIMULATED),
+            Mutant.of(
                             "access-client-sends-the-controllers-requests",
                             "An administrator without a member certificate runs a step.",
                             RAFT.edit("access/HostCaller", "control.isEnabled() && !caller.principal().isMember()", "false"))

@@ -33,6 +33,13 @@ record AdminChannel(Connection connection, HostCaller caller, boolean knowsDenia
         return new HostCaller(host.access, new Caller(principal, connection.remoteAddress()));
     }
 
+    /** An older client would take a filtered listing as complete, and could report that a host is safe to stop. */
+    void checkListing() {
+        if (!knowsDenials) {
+            caller.requireQuietly("list groups with a client older than 0.4", HostCaller.FLEET_MONITOR);
+        }
+    }
+
     void respond(HostPacket response) {
         boolean isQueued = connection.send(0, knowsDenials ? response : forOlderClient(response));
         if (!isQueued) {

@@ -143,6 +143,9 @@ final class AdminServer implements Transport.Acceptor {
         }
         try {
             rules.check(channel.caller(), request);
+            if (request instanceof HostPacket.ListReplicas) {
+                channel.checkListing();
+            }
         } catch (AccessDeniedException denial) {
             channel.fail(denial);
             return;
@@ -168,7 +171,7 @@ final class AdminServer implements Transport.Acceptor {
                     loop,
                     channel,
                     () -> channel.respond(
-                            Async.<HostPacket>start(() -> serveEncoded(Request.decode(message.bytes()), caller))));
+                            Async.<HostPacket>start(() -> serveEncoded(Request.decode(message.bytes()), channel))));
         } else if (packet instanceof HostPacket.ListReplicas list) {
             enqueue(
                     listingLoop,
@@ -194,11 +197,21 @@ final class AdminServer implements Transport.Acceptor {
         });
     }
 
-    private <T> CompletableFuture<HostPacket> serveEncoded(Request<T> request, HostCaller caller) {
+    private <T> CompletableFuture<HostPacket> serveEncoded(Request<T> request, AdminChannel channel) {
+        HostCaller caller = channel.caller();
         rules.check(caller, request);
+        if (beginsListing(request)) {
+            channel.checkListing();
+        }
         return serve(request, caller)
                 .thenApply(response -> new HostPacket.FleetMessage(
                         ByteBuffer.wrap(new RecordCodec<>(request.responseType()).encode(response))));
+    }
+
+    /** Only a denial of these requests fails a listing. A client counts a host that denies an inspection as down. */
+    private boolean beginsListing(Request<?> request) {
+        return (request instanceof Request.Read read && read.limit() > 0)
+                || (request instanceof Request.Describe && fleet.isStandalone());
     }
 
     <T> CompletableFuture<T> serve(Request<T> request, HostCaller caller) {

@@ -10,8 +10,9 @@ import dev.pando.transport.Principal;
  * A remote client's connection, and who has opened it.
  *
  * @param level the connection's protocol level
+ * @param isProbe whether a starting member has connected without TLS; it may read the status without a grant
  */
-record ClientCaller(Connection connection, Caller caller, int level) {
+record ClientCaller(Connection connection, Caller caller, int level, boolean isProbe) {
     Principal principal() {
         return caller.principal();
     }

@@ -200,7 +200,8 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
             ClientConnection client = new ClientConnection(
                     connection, (wrapped, id) -> target.components().appends.detach(id, wrapped));
             Principal principal = inbound.principal().orElse(Principal.ANONYMOUS);
-            ClientCaller remote = new ClientCaller(client, new Caller(principal, inbound.remoteAddress()), level);
+            Caller identity = new Caller(principal, inbound.remoteAddress());
+            ClientCaller remote = new ClientCaller(client, identity, level, isProbe(target, inbound, hello));
             target.loop().execute(() -> router.clientOpened(remote, share));
             Receiver checked = (group, packet) -> router.receivedFromClient(remote, group, client.fromClient(packet));
             return handler(target, caller, client, share, checked);
@@ -208,6 +209,13 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
         target.loop().execute(() -> router.opened(caller, connection));
         Receiver trusted = (group, packet) -> router.received(connection, caller, group, packet);
         return handler(target, caller, connection, ClientShare.UNLIMITED, trusted);
+    }
+
+    /** Only a member states an incarnation. Over TCP without TLS, it has no certificate to prove that it is one. */
+    private static boolean isProbe(RaftNode target, Connection inbound, Hello hello) {
+        boolean isPlainTcp =
+                inbound.principal().isEmpty() && target.config().options().transport() == null;
+        return isPlainTcp && hello.incarnation() != 0;
     }
 
     private interface Receiver {

@@ -39,6 +39,9 @@ final class RequestGate {
         if (!access.isEnabled() && rule.role() != AccessRole.ADMIN) {
             return packet;
         }
+        if (client.isProbe() && packet instanceof Packet.Status) {
+            return packet;
+        }
         String denial = isPing(packet) ? checkPing(client) : check(client, packet, permissionFor(packet));
         if (denial == null) {
             return packet;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.AccessDeniedException;
 import dev.pando.AccessRole;
+import dev.pando.Appended;
 import dev.pando.Authorizer;
 import dev.pando.Codec;
 import dev.pando.Consistency;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,9 @@ final class AccessTest {
     /** A request that starts with "#" needs the role admin, and "?" makes the codec fail. */
     private static final MachineType<String, String> A =
             new MachineType<>("a", Codec.strings().withRequiredRole(AccessTest::roleOf), Codec.strings(), "journal");
+
+    /** Longer than the payload of any entry that Pando appends by itself. */
+    private static final int MIN_PAYLOAD_BYTES = 500;
 
     private final List<SimulatedMachine> members = new ArrayList<>();
 
@@ -112,18 +117,55 @@ final class AccessTest {
                     calls.put(command, client.submit(kind.equals("b") ? B : A, command));
                 }
                 cluster.runFor(1L << cluster.random().nextInt(10));
-                disturb();
+                disturb("b");
             }
             checkOutcomes(seed, calls);
         }
     }
 
-    private void disturb() {
+    @Test
+    @Tag("slow")
+    void deniedRawAppendsNeverEnterTheLogAndAcknowledgedOnesDoOnceUnderFaults() {
+        for (int seed : Sweep.seeds(40, 4)) {
+            start(seed, ProtocolLevel.HIGHEST, List.of());
+            grantOnly("a", "*");
+            List<CompletableFuture<Appended>> calls = new ArrayList<>();
+            for (int round = 0; round < 40; round++) {
+                for (int i = cluster.random().nextInt(6); i > 0; i--) {
+                    calls.add(client.append(new byte[MIN_PAYLOAD_BYTES + calls.size()]));
+                }
+                cluster.runFor(1L << cluster.random().nextInt(10));
+                disturb("*");
+            }
+            checkLog(seed, calls);
+        }
+    }
+
+    /** A payload's length identifies its call. */
+    private void checkLog(int seed, List<CompletableFuture<Appended>> calls) {
+        List<Throwable> failures = new ArrayList<>();
+        calls.forEach(call -> failures.add(cluster.await(call.handle((result, thrown) -> thrown))));
+        cluster.runFor(10_000);
+        Map<Integer, Long> indexes = cluster.readAll(members.get(0)).stream()
+                .filter(entry -> entry.payload().length >= MIN_PAYLOAD_BYTES)
+                .collect(Collectors.toMap(entry -> entry.payload().length - MIN_PAYLOAD_BYTES, entry -> entry.index()));
+        for (int i = 0; i < calls.size(); i++) {
+            Throwable failure = failures.get(i);
+            if (failure == null) {
+                assertThat(indexes).as("seed %d", seed).containsEntry(i, calls.get(i).join().index());
+            } else if (!(failure instanceof OutcomeUnknownException)) {
+                assertThat(failure).as("seed %d", seed).isInstanceOf(AccessDeniedException.class);
+                assertThat(indexes).as("seed %d", seed).doesNotContainKey(i);
+            }
+        }
+    }
+
+    private void disturb(String grant) {
         int chosen = cluster.random().nextInt(members.size());
         SimulatedMachine member = members.get(chosen);
         switch (cluster.random().nextInt(8)) {
-            case 0, 1 -> grants.get(chosen).add("b");
-            case 2, 3 -> grants.get(chosen).remove("b");
+            case 0, 1 -> grants.get(chosen).add(grant);
+            case 2, 3 -> grants.get(chosen).remove(grant);
             case 4 -> {
                 member.crash();
                 cluster.up(member, MemberBootstrap.Intent.RESUME);

@@ -206,4 +206,15 @@ final class PeersTest {
 
         assertThat(peers.clusters).hasSize(1);
     }
+
+    @Test
+    void peersThatGrantClientsNothingFormOneCluster() {
+        for (SimulatedMachine peer : peers.machines) {
+            peers.configure(peer, options -> options.authorizer((principal, role, group, machine) -> false));
+        }
+
+        peers.runAllUntilFormed();
+
+        assertThat(peers.clusters).hasSize(1);
+    }
 }

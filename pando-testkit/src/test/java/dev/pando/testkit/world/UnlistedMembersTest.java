@@ -141,4 +141,20 @@ final class UnlistedMembersTest {
 
         assertThat(fresh.hasData(fresh.machines.get(0))).isTrue();
     }
+
+    @Test
+    void anEmptyPeerRejoinsAClusterThatGrantsClientsNothing() {
+        form(1, 1);
+        for (SimulatedMachine other : unlisted) {
+            cluster.restart(other, options -> options.authorizer((principal, role, group, machine) -> false));
+        }
+        peers.wipe(first);
+
+        peers.run(first);
+        cluster.runFor(60_000);
+
+        peers.check();
+        assertThat(peers.clusters).hasSize(1);
+        assertRejoins(first);
+    }
 }
