@@ -136,7 +136,7 @@ final class Rights {
     private ProblemException readOnly(String action) {
         String detail = "The read-only token allows only GET and HEAD, not " + action + ".";
         if (!authenticator.acceptsWriters()) {
-            detail += " This server has no full token; set one with --http-token-file (in Java, HttpOptions.token).";
+            detail += " This server has no full token; " + authenticator.howToAddToken();
         }
         return new ProblemException(Problem.READ_ONLY, detail).withBearerError("insufficient_scope");
     }

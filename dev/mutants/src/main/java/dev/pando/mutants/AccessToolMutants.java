@@ -10,6 +10,14 @@ final class AccessToolMutants {
 
     static final List<Mutant> ALL = List.of(
             Mutant.of(
+                    "access-check-picks-one-of-several-holders",
+                    "`pando access check` reports on the first certificate of a directory that has several.",
+                    CLI.edit("options/TlsDirectory", "certificates.size() == 1", "!certificates.isEmpty()")),
+            Mutant.of(
+                    "access-check-skips-mistyped-deny-lines",
+                    "`pando access check` does not warn of a denied name without a grant.",
+                    CLI.edit("access/PolicyWarnings", "warnings.addAll(policy.denyWarnings());", "")),
+            Mutant.of(
                     "access-key-copies-are-inside-the-directory",
                     "`pando certs` copies keys to a subdirectory, where a script that removes DIR/*.key misses them.",
                     CLI.edit("certs/HolderDirectories", "\"-holders\"", "\"/holders\"")),
