@@ -18,7 +18,8 @@ import java.util.Optional;
  * @apiNote Application API.
  * @since 0.2
  */
-public record GroupListing(List<Group> groups, List<HostLoad> hosts, Optional<Fleet> fleet, List<Trouble> troubles, boolean isFiltered) {
+public record GroupListing(
+        List<Group> groups, List<HostLoad> hosts, Optional<Fleet> fleet, List<Trouble> troubles, boolean isFiltered) {
     public GroupListing {
         groups = List.copyOf(groups);
         hosts = List.copyOf(hosts);

@@ -129,7 +129,8 @@ final class AccessMatrixTest {
     @Test
     void eachRequestToAHostNeedsItsRole() {
         String address = startFleet();
-        HostInfo host = servers.requests("ops").call(address, new Request.Describe()).join();
+        HostInfo host =
+                servers.requests("ops").call(address, new Request.Describe()).join();
         addHostPackets();
         addRequests(host);
         addCommands(host);
@@ -149,7 +150,8 @@ final class AccessMatrixTest {
         Map<Class<?>, Packet> samples = new LinkedHashMap<>();
         Samples.packets().values().forEach(sample -> samples.put(sample.getClass(), sample));
         samples.values().stream()
-                .filter(sample -> sample instanceof HostPacket || forbidden.contains(sample.getClass().getSimpleName()))
+                .filter(sample -> sample instanceof HostPacket
+                        || forbidden.contains(sample.getClass().getSimpleName()))
                 .forEach(sample -> rows.put(sample, NO_CLIENT));
         byte[] word = {'a'};
         rows.put(new Packet.Status(1, false), MONITOR);
@@ -251,14 +253,17 @@ final class AccessMatrixTest {
         if (type.isSealed()) {
             Stream.of(type.getPermittedSubclasses()).forEach(this::assertRowsCover);
         } else {
-            assertThat(rows.keySet().stream().anyMatch(type::isInstance)).as("%s has a row", type).isTrue();
+            assertThat(rows.keySet().stream().anyMatch(type::isInstance))
+                    .as("%s has a row", type)
+                    .isTrue();
         }
     }
 
     private void assertRows(BiFunction<String, Object, Boolean> admits) {
         List<String> mismatches = new ArrayList<>();
         rows.forEach((row, expected) -> {
-            String admitted = CALLERS.stream().filter(caller -> admits.apply(caller, row)).collect(Collectors.joining(" "));
+            String admitted =
+                    CALLERS.stream().filter(caller -> admits.apply(caller, row)).collect(Collectors.joining(" "));
             if (!admitted.equals(expected)) {
                 mismatches.add(row + " admits [" + admitted + "], not [" + expected + "]");
             }
@@ -280,14 +285,16 @@ final class AccessMatrixTest {
     private static boolean isDenial(Packet response) {
         Packet.Refusal.Code denied = Packet.Refusal.Code.DENIED;
         return (response instanceof Packet.Refused refused && refused.refusal().code() == denied)
-                || (response instanceof Packet.AppendRefused append && append.refusal().code() == denied);
+                || (response instanceof Packet.AppendRefused append
+                        && append.refusal().code() == denied);
     }
 
     private boolean hostAdmits(String caller, String address, Object row) {
         if (row instanceof Command.OfClient command) {
             return hostAdmits(caller, address, new Request.Commit(command));
         }
-        Packet packet = row instanceof Request<?> request ? new HostPacket.FleetMessage(request.encode()) : (Packet) row;
+        Packet packet =
+                row instanceof Request<?> request ? new HostPacket.FleetMessage(request.encode()) : (Packet) row;
         Transport admin = servers.channels(caller, Multiplexer.ADMIN);
         Object response = GuardedServers.exchange(admin, address, CLIENT, any -> true, packet);
         boolean isDenied = response instanceof HostPacket.Operated outcome

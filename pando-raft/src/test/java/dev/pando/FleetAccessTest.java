@@ -96,7 +96,8 @@ final class FleetAccessTest {
         groups.resume("a-2", first);
         assertThat(groups.cancel(2)).isFalse();
         assertThat(groups.delete(List.of("a-1", "a-2"))).containsExactly("a-1", "a-2");
-        assertThat(hosts).allSatisfy(host -> assertThat(host.status().access().denials()).isZero());
+        assertThat(hosts)
+                .allSatisfy(host -> assertThat(host.status().access().denials()).isZero());
     }
 
     @Test
@@ -105,7 +106,9 @@ final class FleetAccessTest {
         HostRequests teamB = servers.requests("b");
 
         assertThat(listing.groups()).extracting(GroupListing.Group::name).containsExactly("a-1");
-        assertThat(teamA.groups().operations()).extracting(Fleet.Operation::subject).containsExactly("a-1");
+        assertThat(teamA.groups().operations())
+                .extracting(Fleet.Operation::subject)
+                .containsExactly("a-1");
         assertThat(teamB.call(first, new Request.Read("", 1)).join().groups())
                 .extracting(GroupRecord::name)
                 .containsExactly("b-1");
@@ -172,7 +175,8 @@ final class FleetAccessTest {
 
         assertDenied(teamB.upload(first, upload));
         assertDenied(teamB.call(first, new Request.Keep(5)));
-        assertDenied(teamB.operate(first, new Operate(5, Operation.RESTORE, "b-2", ClusterId.UNKNOWN, null, List.of())));
+        assertDenied(
+                teamB.operate(first, new Operate(5, Operation.RESTORE, "b-2", ClusterId.UNKNOWN, null, List.of())));
         Goal restore = Goal.restore(Map.of("b-2", new Goal.Upload(5, List.of(first), 0)), 1);
         teamB.call(first, new Request.Commit(new Command.Submit(-5, restore))).join();
         assertThat(ops.follow(3).message()).contains("the sender of the backup lacks the role");
@@ -183,7 +187,9 @@ final class FleetAccessTest {
         ClusterId ofA = teamA.group("a-1").status().cluster();
         List<String> outside = List.of(servers.host(POLICY).address());
         HostRequests teamB = servers.requests("b");
-        servers.requests("a").operate(first, new Operate(1, Operation.RESUME, "a-1", ofA, null, List.of())).join();
+        servers.requests("a")
+                .operate(first, new Operate(1, Operation.RESUME, "a-1", ofA, null, List.of()))
+                .join();
 
         Operate sameId = new Operate(1, Operation.LEAD, "b-2", ClusterId.UNKNOWN, null, List.of());
         assertThatThrownBy(teamB.operate(first, sameId)::join).hasCauseInstanceOf(UnknownGroupException.class);
@@ -218,8 +224,12 @@ final class FleetAccessTest {
         Request.Read directory = new Request.Read("", 100);
 
         assertThat(callAsOlder("a", first, directory)).asString().contains("'monitor' on */");
-        assertThat(callAsOlder("a", standalone, new Request.Describe())).asString().contains("'monitor' on */");
-        assertThat(sendAsOlder("a", first, new HostPacket.ListReplicas(""))).asString().contains("'monitor' on */");
+        assertThat(callAsOlder("a", standalone, new Request.Describe()))
+                .asString()
+                .contains("'monitor' on */");
+        assertThat(sendAsOlder("a", first, new HostPacket.ListReplicas("")))
+                .asString()
+                .contains("'monitor' on */");
         assertThat(callAsOlder("a", first, new Request.Describe())).isInstanceOf(HostPacket.FleetMessage.class);
         assertThat(callAsOlder("ops", first, directory)).isInstanceOf(HostPacket.FleetMessage.class);
     }

@@ -59,7 +59,8 @@ final class GuardedServers implements AutoCloseable {
 
     private TlsOptions tls(String caller) {
         return certificates.computeIfAbsent(caller, name -> {
-            TestAuthority.Issued issued = name.equals(MEMBER) ? authority.member() : authority.clientNamed("CN=" + name);
+            TestAuthority.Issued issued =
+                    name.equals(MEMBER) ? authority.member() : authority.clientNamed("CN=" + name);
             return issued.in(folder, name, authority);
         });
     }
@@ -92,14 +93,16 @@ final class GuardedServers implements AutoCloseable {
     }
 
     PandoClient connect(String caller, List<Host> via) {
-        PandoClient client = PandoClient.connect(via.stream().map(Host::address).toList(), RealClock.TIMEOUT, tls(caller));
+        PandoClient client =
+                PandoClient.connect(via.stream().map(Host::address).toList(), RealClock.TIMEOUT, tls(caller));
         cleanup.add(0, client::close);
         return client;
     }
 
     Transport network(String caller) {
         return networks.computeIfAbsent(caller, name -> {
-            Transport network = new TcpTransport(TcpOptions.builder().tls(tls(name)).build());
+            Transport network =
+                    new TcpTransport(TcpOptions.builder().tls(tls(name)).build());
             cleanup.add(0, network::close);
             return network;
         });
@@ -172,7 +175,8 @@ final class GuardedServers implements AutoCloseable {
                 result.complete(reason);
             }
         });
-        Object response = result.orTimeout(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
+        Object response =
+                result.orTimeout(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
         connection.close();
         return response;
     }

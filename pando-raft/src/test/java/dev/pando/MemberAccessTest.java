@@ -37,7 +37,9 @@ final class MemberAccessTest {
     void unusableFileFailsTheStartBeforeDataIsCreated() throws IOException {
         RaftOptions options = withPolicy("grant anonymous root *");
 
-        assertThatThrownBy(() -> options.start(LISTEN)).isInstanceOf(StartException.class).hasMessageContaining("ine 1");
+        assertThatThrownBy(() -> options.start(LISTEN))
+                .isInstanceOf(StartException.class)
+                .hasMessageContaining("ine 1");
         assertThatThrownBy(() -> options.host(LISTEN, group -> options)).isInstanceOf(StartException.class);
         assertThat(dir.resolve("data")).doesNotExist();
     }
@@ -96,7 +98,9 @@ final class MemberAccessTest {
 
     @Test
     void statusHidesTheHaltMessageOfAnotherTeam() throws IOException {
-        try (Member member = withPolicy("grant anonymous admin */a").machine(TYPE, Failing::new).start(LISTEN);
+        try (Member member = withPolicy("grant anonymous admin */a")
+                        .machine(TYPE, Failing::new)
+                        .start(LISTEN);
                 PandoClient client = PandoClient.connect(member.self().address())) {
             assertThatThrownBy(() -> member.machine(TYPE).submit("secret")).hasMessageContaining("secret");
 

@@ -190,7 +190,8 @@ final class WithdrawnCertificateTest {
     @Test
     void deniedMemberIsCutOffButReturnsWhenTheLineIsRemoved() {
         Member first = closedLater(options("a").start(ANY_PORT));
-        Member second = closedLater(options("b").join(ANY_PORT, List.of(first.self().address())));
+        Member second =
+                closedLater(options("b").join(ANY_PORT, List.of(first.self().address())));
         AccessControl access = ((AccessControlled) first).accessControl();
 
         writePolicy("deny cert:b");

@@ -96,9 +96,11 @@ final class AccessCommandTest {
     void tlsDirNearAHoldersDirectoryPointsToIt() throws IOException {
         Path holder = Files.createDirectories(folder.resolve("holders/member-a"));
 
-        assertThat(run("resume --listen 127.0.0.1:0 --data %data --tls-dir %holders/a")).isEqualTo(2);
+        assertThat(run("resume --listen 127.0.0.1:0 --data %data --tls-dir %holders/a"))
+                .isEqualTo(2);
         assertThat(cli.err()).contains("did you mean " + holder);
-        assertThat(run("resume --listen 127.0.0.1:0 --data %data --tls-dir %holders")).isEqualTo(2);
+        assertThat(run("resume --listen 127.0.0.1:0 --data %data --tls-dir %holders"))
+                .isEqualTo(2);
         assertThat(cli.err()).contains("has a directory for each holder");
     }
 

@@ -64,7 +64,9 @@ final class AccessStatusTest {
                 .segmentBytes(256 << 10)
                 .electionTimeout(RealClock.ELECTION_TIMEOUT)
                 .tls(TlsOptions.of(
-                        tls.resolve("member-127.0.0.1.crt"), tls.resolve("member-127.0.0.1.key"), tls.resolve("ca.crt")));
+                        tls.resolve("member-127.0.0.1.crt"),
+                        tls.resolve("member-127.0.0.1.key"),
+                        tls.resolve("ca.crt")));
     }
 
     private int ask(String command, String via) {
@@ -120,8 +122,10 @@ final class AccessStatusTest {
 
             assertThat(ask("status", follower.self().address())).as(cli::err).isZero();
             assertThat(cli.out())
-                    .contains("the policies differ", "no policy: " + leader.self().address())
-                    .contains(follower.status().access().hash() + ": " + follower.self().address());
+                    .contains(
+                            "the policies differ", "no policy: " + leader.self().address())
+                    .contains(follower.status().access().hash() + ": "
+                            + follower.self().address());
         }
     }
 

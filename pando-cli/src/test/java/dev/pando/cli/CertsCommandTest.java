@@ -127,7 +127,8 @@ final class CertsCommandTest {
     @DisabledOnOs(OS.WINDOWS)
     void onlyTheOwnerCanReadKeys() throws Exception {
         certs("a");
-        for (String key : List.of("tls-ca.key", "tls/member-a.key", "tls/client-admin.key", "tls-holders/member-a/member-a.key")) {
+        for (String key : List.of(
+                "tls-ca.key", "tls/member-a.key", "tls/client-admin.key", "tls-holders/member-a/member-a.key")) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve(key))))
                     .isEqualTo("rw-------");
         }

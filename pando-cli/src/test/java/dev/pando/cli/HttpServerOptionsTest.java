@@ -49,14 +49,17 @@ final class HttpServerOptionsTest {
 
     @Test
     void severalMapsAndLockTablesAreServed() throws Exception {
-        Path config = Files.writeString(folder.resolve("config"), "locks = [one, name]\nlock-tables = x, y\nmaps = d, e\n");
+        Path config =
+                Files.writeString(folder.resolve("config"), "locks = [one, name]\nlock-tables = x, y\nmaps = d, e\n");
         try (MemberInProcess seed = MemberInProcess.run(
                 "start", folder.resolve("1"), "--map=a", "--map=b,c", "--http", ":0", "--config=" + config)) {
             send(seed, "PUT", "map/k", "1", TOKEN);
 
             assertThat(send(seed, "GET", "map/k?map=a", "", TOKEN).body()).isEqualTo("1");
-            assertThat(send(seed, "PUT", "map/k?map=b,c", "2", TOKEN).statusCode()).isEqualTo(200);
-            assertThat(send(seed, "PUT", "map/k?map=e", "3", TOKEN).statusCode()).isEqualTo(200);
+            assertThat(send(seed, "PUT", "map/k?map=b,c", "2", TOKEN).statusCode())
+                    .isEqualTo(200);
+            assertThat(send(seed, "PUT", "map/k?map=e", "3", TOKEN).statusCode())
+                    .isEqualTo(200);
             assertThat(send(seed, "GET", "status", "", TOKEN).body())
                     .contains("\"lockTables\":[\"[one, name]\",\"x\",\"y\"]");
         }

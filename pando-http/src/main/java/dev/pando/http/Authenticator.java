@@ -34,7 +34,10 @@ final class Authenticator {
         static Presented by(Request request) {
             return new Presented(
                     request.getHeaders().getValuesList(HttpHeader.AUTHORIZATION),
-                    request.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData(),
+                    request.getConnectionMetaData()
+                            .getConnection()
+                            .getEndPoint()
+                            .getSslSessionData(),
                     ClientEndPoint.of(request));
         }
 
@@ -103,7 +106,8 @@ final class Authenticator {
     Sender authenticate(Presented presented) {
         Sender sender = identify(presented).orElseThrow(() -> invalidToken(presented));
         Policy policy = control.policy();
-        boolean grantsAnonymous = policy != null && !policy.grantsOf(Principal.ANONYMOUS).isEmpty();
+        boolean grantsAnonymous =
+                policy != null && !policy.grantsOf(Principal.ANONYMOUS).isEmpty();
         if (sender.isAnonymous() && expectsCredentials() && !grantsAnonymous) {
             throw rejected(sender.caller(), missingCredential(""));
         }

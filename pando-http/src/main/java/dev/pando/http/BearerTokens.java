@@ -48,8 +48,8 @@ final class BearerTokens {
         String token = TokenFiles.read(file);
         Access granted = accessOf(token);
         if (granted != access && granted != null && files.containsKey(granted)) {
-            throw new IllegalArgumentException(files.get(granted) + " and " + file
-                    + " hold the same token; generate a different token for each");
+            throw new IllegalArgumentException(
+                    files.get(granted) + " and " + file + " hold the same token; generate a different token for each");
         }
         try {
             return with(access, token).replace(access, digest(token), Files.isRegularFile(file) ? file : null);

@@ -48,6 +48,11 @@ final class FleetEndpoint {
     /** The cached listing was made with the host's own certificate, so it is filtered for each caller. */
     private ObjectNode json(Result listed, Rights rights) {
         boolean seesAll = rights.hasOnWholeGroup(AccessRole.MONITOR);
-        return FleetJson.of(host.fleet(), listed, nanoTime.getAsLong(), group -> seesAll || rights.seesGroup(group), rights::readsGroup);
+        return FleetJson.of(
+                host.fleet(),
+                listed,
+                nanoTime.getAsLong(),
+                group -> seesAll || rights.seesGroup(group),
+                rights::readsGroup);
     }
 }

@@ -33,7 +33,12 @@ final class FleetJson {
      *     an operation or a host's trouble may name any group
      * @param isReadable tests whether the caller may read a group's data
      */
-    static ObjectNode of(Optional<Fleet> fleet, ListingCache.Result listed, long nowNanos, Predicate<String> isVisible, Predicate<String> isReadable) {
+    static ObjectNode of(
+            Optional<Fleet> fleet,
+            ListingCache.Result listed,
+            long nowNanos,
+            Predicate<String> isVisible,
+            Predicate<String> isReadable) {
         Optional<GroupListing> listing = Optional.ofNullable(listed.listing());
         ObjectNode node = Json.object()
                 .put("standalone", fleet.isEmpty())
@@ -47,7 +52,8 @@ final class FleetJson {
         }
         node.set(
                 "listing",
-                listing.map(known -> groups(known, listed.ageMs(nowNanos), isVisible, isReadable)).orElse(null));
+                listing.map(known -> groups(known, listed.ageMs(nowNanos), isVisible, isReadable))
+                        .orElse(null));
         return node.put("listingProblem", listed.problem());
     }
 
@@ -102,9 +108,11 @@ final class FleetJson {
                 .put("message", operation.message());
     }
 
-    private static ObjectNode groups(GroupListing listing, long ageMs, Predicate<String> isVisible, Predicate<String> isReadable) {
-        List<Group> groups =
-                listing.groups().stream().filter(group -> !group.isOrphan() && isVisible.test(group.name())).toList();
+    private static ObjectNode groups(
+            GroupListing listing, long ageMs, Predicate<String> isVisible, Predicate<String> isReadable) {
+        List<Group> groups = listing.groups().stream()
+                .filter(group -> !group.isOrphan() && isVisible.test(group.name()))
+                .toList();
         Set<String> withheld = listing.groups().stream()
                 .filter(group -> mayQuoteData(group) && !isReadable.test(group.name()))
                 .map(Group::name)
@@ -118,7 +126,12 @@ final class FleetJson {
                 .put("name", group.name())
                 .put("leader", group.leader().orElse(null))
                 .put("trouble", withheld.contains(group.name()) ? StatusJson.WITHHELD : group.trouble()));
-        addTroubles(node, listing.troubles().stream().filter(each -> isVisible.test(each.group())).toList(), withheld);
+        addTroubles(
+                node,
+                listing.troubles().stream()
+                        .filter(each -> isVisible.test(each.group()))
+                        .toList(),
+                withheld);
         return node;
     }
 

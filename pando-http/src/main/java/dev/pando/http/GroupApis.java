@@ -84,7 +84,9 @@ final class GroupApis {
 
     /** Only some of a host's groups may have the map. */
     private List<ServedMap> mapsOf(Member member) {
-        return maps.stream().filter(served -> ServedRecipes.isRegistered(() -> ReplicatedMap.of(member, served.name()))).toList();
+        return maps.stream()
+                .filter(served -> ServedRecipes.isRegistered(() -> ReplicatedMap.of(member, served.name())))
+                .toList();
     }
 
     /** @throws ProblemException if this host has no replica of the group */

@@ -120,7 +120,9 @@ final class Guard {
     Rights checkSender(Request request, Response response, Optional<String> group) {
         Authenticator.Presented presented = Authenticator.Presented.by(request);
         Rights rights = new Rights(authenticator, presented, group.orElse(ownGroup));
-        if (rights.isAnonymous() && presented.tls() == null && rights.allows(Permission.onAnything(AccessRole.MONITOR))) {
+        if (rights.isAnonymous()
+                && presented.tls() == null
+                && rights.allows(Permission.onAnything(AccessRole.MONITOR))) {
             checkHost(hostOf(request));
         }
         Access access = rights.allows(rights.onAnyMachine(AccessRole.WRITE)) ? Access.FULL : Access.READ;

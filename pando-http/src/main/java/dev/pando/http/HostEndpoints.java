@@ -141,7 +141,7 @@ final class HostEndpoints {
     }
 
     private void group(Exchange exchange) {
-        exchange.respond(
-                GroupSummary.of(host, groups.find(exchange.parameter()), exchange.rights()).json());
+        exchange.respond(GroupSummary.of(host, groups.find(exchange.parameter()), exchange.rights())
+                .json());
     }
 }

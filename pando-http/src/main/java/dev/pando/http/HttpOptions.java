@@ -125,7 +125,8 @@ public final class HttpOptions {
     public HttpServer start(Host host, String listen) {
         Objects.requireNonNull(host, "host");
         AccessControl access = ControlledServers.find(host, host.closed()).accessControl();
-        return new HttpServer(resources -> new HostApi(host, resources, this), access, Authorizer.ANY, host.closed(), listen, this);
+        return new HttpServer(
+                resources -> new HostApi(host, resources, this), access, Authorizer.ANY, host.closed(), listen, this);
     }
 
     /**

@@ -112,10 +112,16 @@ public final class HttpServer implements AutoCloseable {
         this.resources = ServerResources.of(threads, scheduler, options);
         this.api = served.apply(resources);
         this.tokens = new TokenFiles(options.tokens(), access.audit());
-        InvalidTokenTracker wrongTokens = new InvalidTokenTracker(options.tuning().nanoTime());
-        Guard guard = new Guard(new Authenticator(access, tokens, trusted, isLoopback, wrongTokens), group, wanted.host());
-        this.requests = new GracefulHandler(
-                new Router(api, guard, new RouteAuthorizer(options), connections, options.tuning().nanoTime()));
+        InvalidTokenTracker wrongTokens =
+                new InvalidTokenTracker(options.tuning().nanoTime());
+        Guard guard =
+                new Guard(new Authenticator(access, tokens, trusted, isLoopback, wrongTokens), group, wanted.host());
+        this.requests = new GracefulHandler(new Router(
+                api,
+                guard,
+                new RouteAuthorizer(options),
+                connections,
+                options.tuning().nanoTime()));
         server.setHandler(requests);
         server.setErrorHandler(Router::reject);
         server.setStopTimeout(options.tuning().stopTimeout().toMillis());
@@ -170,15 +176,15 @@ public final class HttpServer implements AutoCloseable {
 
     private static void checkPlaintext(String listen, Address address, HttpOptions options, AccessControl access) {
         if (options.tokens().isEmpty() && !Authenticator.hasNamedTokens(access)) {
-                throw new StartException("Serving HTTP on the non-loopback address '" + listen
-                        + "' requires a token or TLS. Set --http-token-file or --tls-cert (in Java, HttpOptions.token"
-                        + " or HttpOptions.tls), or listen on loopback only with ':" + address.port() + "'.");
-            }
-            log.warn(
-                    "The HTTP server at {} does not use TLS: anyone who can see the traffic can steal the bearer"
-                            + " token and {} the cluster.",
-                    listen,
-                    options.tokens().hasFullToken() || Authenticator.hasNamedTokens(access) ? "control" : "read");
+            throw new StartException("Serving HTTP on the non-loopback address '" + listen
+                    + "' requires a token or TLS. Set --http-token-file or --tls-cert (in Java, HttpOptions.token"
+                    + " or HttpOptions.tls), or listen on loopback only with ':" + address.port() + "'.");
+        }
+        log.warn(
+                "The HTTP server at {} does not use TLS: anyone who can see the traffic can steal the bearer"
+                        + " token and {} the cluster.",
+                listen,
+                options.tokens().hasFullToken() || Authenticator.hasNamedTokens(access) ? "control" : "read");
     }
 
     private ClientConnector connector(Address wanted) {

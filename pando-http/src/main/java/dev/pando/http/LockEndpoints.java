@@ -69,7 +69,8 @@ final class LockEndpoints {
 
     private CompletableFuture<List<LockStatus>> page(
             Exchange exchange, String prefix, @Nullable String after, int limit) {
-        return service.read(exchange, locks(exchange).listAsync(prefix, after, limit, KeyRequests.consistency(exchange)));
+        return service.read(
+                exchange, locks(exchange).listAsync(prefix, after, limit, KeyRequests.consistency(exchange)));
     }
 
     private void list(Exchange exchange) {

@@ -35,7 +35,8 @@ final class MapEndpoints {
     }
 
     List<Route> routes() {
-        QuotaEndpoints quota = new QuotaEndpoints(service, exchange -> map(exchange).quota());
+        QuotaEndpoints quota =
+                new QuotaEndpoints(service, exchange -> map(exchange).quota());
         return List.of(
                 Route.guarded("GET", "/map", this::all, "prefix"),
                 Route.guarded("GET", KEY_PATH, this::get, "consistency"),
@@ -59,14 +60,14 @@ final class MapEndpoints {
             throw ServedRecipes.notServed("map", "map", name);
         }
         throw new ProblemException(
-                        Problem.NOT_SERVED,
-                        service.group()
-                                .map(group -> "This server does not serve a replicated key-value map for group '"
-                                        + group + "'. Use /groups/" + group + "/log, or start new hosts with --map"
-                                        + " NAME (in Java, HttpOptions.map).")
-                                .orElse("This server does not serve a replicated key-value map. Use /log, or start"
-                                        + " every member of a new cluster with --map NAME (in Java,"
-                                        + " HttpOptions.map)."));
+                Problem.NOT_SERVED,
+                service.group()
+                        .map(group -> "This server does not serve a replicated key-value map for group '"
+                                + group + "'. Use /groups/" + group + "/log, or start new hosts with --map"
+                                + " NAME (in Java, HttpOptions.map).")
+                        .orElse("This server does not serve a replicated key-value map. Use /log, or start"
+                                + " every member of a new cluster with --map NAME (in Java,"
+                                + " HttpOptions.map)."));
     }
 
     private MapChanges changes(Exchange exchange) {
@@ -95,8 +96,8 @@ final class MapEndpoints {
     }
 
     private void watchPrefix(Exchange exchange) {
-        MapWatcher watcher = MapWatcher.ofPrefix(
-                changes(exchange), exchange.query("prefix").orElse(""));
+        MapWatcher watcher =
+                MapWatcher.ofPrefix(changes(exchange), exchange.query("prefix").orElse(""));
         watcher.begin(
                 exchange.stream(Format.EVENTS, watcher, service.followers()),
                 Resumption.lastEventId(exchange).orElse(null));
@@ -129,7 +130,8 @@ final class MapEndpoints {
 
     /** Responds with a page of keys. The map limits the page's size in bytes. */
     private void list(Exchange exchange) {
-        CompletableFuture<MapPage<MapValue>> listed = map(exchange).listAfterAsync(
+        CompletableFuture<MapPage<MapValue>> listed = map(exchange)
+                .listAfterAsync(
                         exchange.query("prefix").orElse(""),
                         exchange.pageLimit(),
                         exchange.query("after").orElse(""),

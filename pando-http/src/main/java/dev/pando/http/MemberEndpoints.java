@@ -50,7 +50,9 @@ final class MemberEndpoints {
         } else if (exchange.queryFlag("local")) {
             exchange.respond(StatusJson.status(member.status(), service, exchange.rights()));
         } else {
-            exchange.then(member.clusterStatus(), status -> exchange.respond(StatusJson.status(status, service, exchange.rights())));
+            exchange.then(
+                    member.clusterStatus(),
+                    status -> exchange.respond(StatusJson.status(status, service, exchange.rights())));
         }
     }
 

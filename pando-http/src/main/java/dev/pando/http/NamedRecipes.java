@@ -80,8 +80,9 @@ final class NamedRecipes<T> {
     void list(Exchange exchange, Reader<T> reader) {
         Consistency consistency = KeyRequests.consistency(exchange);
         List<CompletableFuture<ObjectNode>> reads = new ArrayList<>();
-        readable(exchange).forEach((name, handle) -> reads.add(
-                reader.read(exchange, name, handle, consistency).exceptionally(failure -> unavailable(name, failure))));
+        readable(exchange)
+                .forEach((name, handle) -> reads.add(reader.read(exchange, name, handle, consistency)
+                        .exceptionally(failure -> unavailable(name, failure))));
         exchange.then(CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new)), done -> {
             ObjectNode json = Json.object();
             ArrayNode available = json.putArray(noun + "s");

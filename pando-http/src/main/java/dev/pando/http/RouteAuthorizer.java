@@ -19,7 +19,8 @@ final class RouteAuthorizer {
     private final int shards;
 
     RouteAuthorizer(HttpOptions options) {
-        this.defaultMap = options.maps().stream().map(ServedMap::name).findFirst().orElse("");
+        this.defaultMap =
+                options.maps().stream().map(ServedMap::name).findFirst().orElse("");
         this.defaultLocks = options.recipes().locks().stream().findFirst().orElse("");
         this.hasSeveralMaps = options.maps().size() > 1;
         this.hasSeveralLockTables = options.recipes().locks().size() > 1;
@@ -45,7 +46,8 @@ final class RouteAuthorizer {
         Permission needed = permission(rule, rights, machine, exchange.parameter());
         // Only a member id is filled in. Other parameters are keys, locks' names and session ids.
         String action = route.method() + " " + route.path().replace("{id}", exchange.parameter());
-        boolean hasTargetInBody = rule.role() == AccessRole.ADMIN && !route.method().equals("DELETE");
+        boolean hasTargetInBody =
+                rule.role() == AccessRole.ADMIN && !route.method().equals("DELETE");
         try {
             if (hasTargetInBody) {
                 rights.requireQuietly(action, needed); // Admission.bodyParsed audits it
@@ -61,7 +63,8 @@ final class RouteAuthorizer {
     /** A caller that is denied the default map or lock table probably meant another one. */
     private ProblemException withSelectorAdvice(ProblemException denial, Rule rule, Exchange exchange) {
         boolean hasChoice = rule.scope() == Rule.Scope.MAP ? hasSeveralMaps : hasSeveralLockTables;
-        Optional<String> omitted = rule.selector().filter(name -> exchange.query(name).isEmpty());
+        Optional<String> omitted =
+                rule.selector().filter(name -> exchange.query(name).isEmpty());
         if (denial.problem() != Problem.ACCESS_DENIED || !hasChoice || omitted.isEmpty()) {
             return denial;
         }

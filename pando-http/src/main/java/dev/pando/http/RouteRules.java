@@ -23,7 +23,17 @@ final class RouteRules {
     private static final List<Route> TEMPLATES = new ArrayList<>();
 
     static {
-        add(MONITOR, ANY_MACHINE, "GET", "/status", "/events", "/members", "/members/{id}", "/metrics", "/groups", "/fleet");
+        add(
+                MONITOR,
+                ANY_MACHINE,
+                "GET",
+                "/status",
+                "/events",
+                "/members",
+                "/members/{id}",
+                "/metrics",
+                "/groups",
+                "/fleet");
         add(MONITOR, NAMED_GROUP, "GET", "/groups/{group}");
         add(ADMIN, WHOLE_GROUP, "DELETE", "/members/{id}");
         add(ADMIN, WHOLE_GROUP, "POST", "/reconfiguration", "/leadership", "/compaction");

@@ -49,7 +49,8 @@ final class ShardEndpoints {
 
     private void put(Exchange exchange) {
         withShard(
-                exchange, shard -> KeyRequests.put(exchange, shard.maxEntryBytes(), resources.bodies(), writer(exchange, shard)));
+                exchange,
+                shard -> KeyRequests.put(exchange, shard.maxEntryBytes(), resources.bodies(), writer(exchange, shard)));
     }
 
     private void delete(Exchange exchange) {
@@ -57,7 +58,8 @@ final class ShardEndpoints {
     }
 
     private Function<MapWrite, CompletableFuture<MapUpdate>> writer(Exchange exchange, ShardClients.Shard shard) {
-        return write -> shard.call(client -> write.submit(client, served(exchange).map()));
+        return write ->
+                shard.call(client -> write.submit(client, served(exchange).map()));
     }
 
     private ShardClients served(Exchange exchange) {

@@ -44,16 +44,19 @@ final class StatusCache {
         }
 
         private void poll() {
-            CompletableFuture<?> unused = recent.get().whenCompleteAsync((status, failure) -> {
-                synchronized (this) {
-                    if (isEnded) {
-                        return;
-                    }
-                    ready = status;
-                    timer = service.scheduler().schedule(this::poll, everyMs, TimeUnit.MILLISECONDS);
-                }
-                Objects.requireNonNull(outflow).iterate();
-            }, service.executor());
+            CompletableFuture<?> unused = recent.get()
+                    .whenCompleteAsync(
+                            (status, failure) -> {
+                                synchronized (this) {
+                                    if (isEnded) {
+                                        return;
+                                    }
+                                    ready = status;
+                                    timer = service.scheduler().schedule(this::poll, everyMs, TimeUnit.MILLISECONDS);
+                                }
+                                Objects.requireNonNull(outflow).iterate();
+                            },
+                            service.executor());
         }
 
         @Override

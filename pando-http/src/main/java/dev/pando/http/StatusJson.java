@@ -75,7 +75,8 @@ final class StatusJson {
         List<String> maps = service.maps().stream().map(ServedMap::name).toList();
         ServedRecipes recipes = service.recipes();
         node.put("map", maps.stream().findFirst().filter(isReadable).orElse(null));
-        node.put("locks", recipes.locks().stream().findFirst().filter(isReadable).orElse(null));
+        node.put(
+                "locks", recipes.locks().stream().findFirst().filter(isReadable).orElse(null));
         maps.stream().filter(isReadable).forEach(node.putArray("maps")::add);
         recipes.locks().stream().filter(isReadable).forEach(node.putArray("lockTables")::add);
         recipes.queues().stream().filter(isReadable).forEach(node.putArray("queues")::add);
@@ -93,7 +94,8 @@ final class StatusJson {
     /** Adds the policy of the server that responds, and the caller's roles on the whole group or host. */
     static void addAccess(ObjectNode node, Rights rights) {
         node.set("access", access(rights.policy()));
-        ArrayNode roles = node.putObject("caller").put("principal", rights.principal()).putArray("roles");
+        ArrayNode roles =
+                node.putObject("caller").put("principal", rights.principal()).putArray("roles");
         for (AccessRole role : AccessRole.values()) {
             if (rights.hasOnWholeGroup(role)) {
                 roles.add(role.toString());
@@ -149,7 +151,9 @@ final class StatusJson {
         ArrayNode array = node.putArray("members");
         for (MemberStatus member : status.members()) {
             ObjectNode each = member(member);
-            AccessStatus policy = member.id().equals(status.self()) ? status.access() : status.peerAccess().get(member.id());
+            AccessStatus policy = member.id().equals(status.self())
+                    ? status.access()
+                    : status.peerAccess().get(member.id());
             if (policy != null && !status.peerAccess().isEmpty()) {
                 each.set("access", access(policy));
             }

@@ -1,6 +1,5 @@
 package dev.pando.http;
 
-import java.net.InetAddress;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +12,7 @@ import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
@@ -34,7 +34,8 @@ class AbandonedReadTest {
         try (Member member = withBlockingQueries(type).start("127.0.0.1:0");
                 HttpServer server = http.start(member, "127.0.0.1:0")) {
             try (Socket socket = new Socket(
-                    InetAddress.getLoopbackAddress(), URI.create("http://" + server.address()).getPort())) {
+                    InetAddress.getLoopbackAddress(),
+                    URI.create("http://" + server.address()).getPort())) {
                 socket.getOutputStream().write("GET /map/k HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
                 assertThat(started.await(15, SECONDS)).as("started").isTrue();
             }

@@ -111,7 +111,9 @@ class ReportedAccessProblemsTest {
         try (HttpServer server = teams.http.start(member, ":0")) {
             Client client = anonymous(server);
             for (String scheme : List.of("bearer ", "BEARER  ")) {
-                assertThat(client.get("/keys", "Authorization", scheme + secret("a")).status()).isEqualTo(200);
+                assertThat(client.get("/keys", "Authorization", scheme + secret("a"))
+                                .status())
+                        .isEqualTo(200);
             }
         }
     }
@@ -122,7 +124,9 @@ class ReportedAccessProblemsTest {
             Client client = client(server, "without-grants");
             for (String owner : List.of("first", "second")) {
                 String body = "{\"owner\": \"" + owner + "\", \"leaseMs\": 1000, \"waitMs\": 60000}";
-                assertThat(client.postJson("/locks/l/acquire", body, bearer("a")).status()).isEqualTo(200);
+                assertThat(client.postJson("/locks/l/acquire", body, bearer("a"))
+                                .status())
+                        .isEqualTo(200);
             }
         }
     }
@@ -195,7 +199,10 @@ class ReportedAccessProblemsTest {
     }
 
     private PandoClient connect(String subject) {
-        return PandoClient.connect(List.of(member.self().address()), RealClock.TIMEOUT, CA.clientNamed(subject).in(dir, "client", CA));
+        return PandoClient.connect(
+                List.of(member.self().address()),
+                RealClock.TIMEOUT,
+                CA.clientNamed(subject).in(dir, "client", CA));
     }
 
     private void applyPolicy(String statements) {

@@ -117,20 +117,22 @@ class RouteMatrixTest {
 
     /** The bodies are invalid, so that an admitted admin request changes nothing. */
     private void tryAll(String prefix, Route route, Expected expected) {
-        String path = prefix + route.path()
-                .replace("/queues/{name}", "/queues/a-queue")
-                .replace("/counters/{name}", "/counters/a-counter")
-                .replace("{group}", "a-group")
-                .replaceAll("\\{\\w+}", "x");
+        String path = prefix
+                + route.path()
+                        .replace("/queues/{name}", "/queues/a-queue")
+                        .replace("/counters/{name}", "/counters/a-counter")
+                        .replace("{group}", "a-group")
+                        .replaceAll("\\{\\w+}", "x");
         String body = route.method().startsWith("P") ? "[]" : "";
         clients.forEach((caller, client) -> {
             Client.Response response = client.send(route.method(), path, body, "Content-Type", Exchange.JSON);
             String wanted = outcome(caller, expected, !prefix.isEmpty());
-            String found = switch (response.status()) {
-                case 401 -> "401 " + response.header("WWW-Authenticate");
-                case 403 -> "403 " + response.json().path("role").asText();
-                default -> response.status() < 500 ? "admitted" : response.text();
-            };
+            String found =
+                    switch (response.status()) {
+                        case 401 -> "401 " + response.header("WWW-Authenticate");
+                        case 403 -> "403 " + response.json().path("role").asText();
+                        default -> response.status() < 500 ? "admitted" : response.text();
+                    };
             if (!found.equals(wanted)) {
                 mistakes.add(caller + " " + route.method() + " " + path + ": " + found + ", not " + wanted);
             }
@@ -144,11 +146,12 @@ class RouteMatrixTest {
         if (caller.equals("anonymous")) {
             return "401 Bearer";
         }
-        boolean isAllowed = switch (caller) {
-            case "own" -> !expected.scope().equals("all");
-            case "other" -> expected.scope().equals("any") && !isInGroup;
-            default -> ROLES.indexOf(caller) >= ROLES.indexOf(expected.role());
-        };
+        boolean isAllowed =
+                switch (caller) {
+                    case "own" -> !expected.scope().equals("all");
+                    case "other" -> expected.scope().equals("any") && !isInGroup;
+                    default -> ROLES.indexOf(caller) >= ROLES.indexOf(expected.role());
+                };
         return isAllowed ? "admitted" : "403 " + expected.role();
     }
 }

@@ -39,7 +39,11 @@ final class TeamServer implements AutoCloseable {
     }
 
     private RaftOptions secured() {
-        return Raft.options().ephemeral().electionTimeout(RealClock.ELECTION_TIMEOUT).tls(tls).accessFile(policy);
+        return Raft.options()
+                .ephemeral()
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                .tls(tls)
+                .accessFile(policy);
     }
 
     private RaftOptions withRecipes(RaftOptions given, String group) {

@@ -63,14 +63,18 @@ class TeamsTest {
             for (String path : List.of("/status", "/queues", "/counters", "/queues/b-missing")) {
                 assertThat(b.get(path).text()).contains("b-").doesNotContainPattern("a-(map|locks|queue|counter)");
             }
-            assertThat(OpenApi.of(b).violations("Status", b.get("/status").json())).isEmpty();
+            assertThat(OpenApi.of(b).violations("Status", b.get("/status").json()))
+                    .isEmpty();
             try (Client.Stream ofA = a.follow("/status");
                     Client.Stream ofB = b.follow("/status")) {
                 assertThat(ofA.next().data().toString()).contains("a-map").doesNotContain("b-map");
                 assertThat(ofB.next().data().toString()).contains("b-map").doesNotContain("a-map");
             }
 
-            String[] key = {"Idempotency-Key", a.send("POST", "/sessions", "").json().path("session").asText() + "/1"};
+            String[] key = {
+                "Idempotency-Key",
+                a.send("POST", "/sessions", "").json().path("session").asText() + "/1"
+            };
             String take = "{\"leaseMs\": 600000}";
             a.postJson("/queues/a-queue/offer", "{\"payload\": \"private\"}");
             assertThat(a.postJson("/queues/a-queue/take", take, key).text()).contains("private");
@@ -84,7 +88,8 @@ class TeamsTest {
     void aHostHidesTheGroupsOfOtherTeams() throws Exception {
         String own = "size{group=\"a-1\",machine=\"a-map\"} 1\n";
         String metrics = own + "size{group=\"a-1\",machine=\"b-map\"} 2\nterm{group=\"b-1\"} 3\ntotal 4\n";
-        try (TeamServer teams = new TeamServer(dir, "grant spiffe://test/a admin a-*/a-*\ngrant spiffe://test/ops monitor *");
+        try (TeamServer teams =
+                        new TeamServer(dir, "grant spiffe://test/a admin a-*/a-*\ngrant spiffe://test/ops monitor *");
                 HttpServer server = teams.serveHost(teams.http.metrics(() -> metrics), "a-1", "b-1")) {
             Client a = client(server, "a");
 
@@ -93,7 +98,8 @@ class TeamsTest {
             assertThat(a.get("/groups").json().findValuesAsText("name")).containsExactly("a-1");
             assertThat(a.get("/status").json().at("/groups/total").asInt()).isEqualTo(1);
             assertThat(a.get("/fleet").json().at("/listing/groups").asInt()).isLessThan(2); // 0 if the listing is late
-            assertThat(a.get("/groups/b-1/keys").text().replace("b-1", "b-2")).isEqualTo(a.get("/groups/b-2/keys").text());
+            assertThat(a.get("/groups/b-1/keys").text().replace("b-1", "b-2"))
+                    .isEqualTo(a.get("/groups/b-2/keys").text());
         }
     }
 
@@ -101,7 +107,8 @@ class TeamsTest {
     void etcdCve201816886AGatewaysCertificateLendsNoRights() throws Exception {
         String shard = ShardedMap.groupOf("b-map", 2, "k");
         String otherShard = shard.equals("b-map-0-of-2") ? "b-map-1-of-2" : "b-map-0-of-2";
-        String policy = tokenLine("a") + tokenLine("b") + "grant token:a write " + otherShard + "\ngrant token:b write " + shard;
+        String policy = tokenLine("a") + tokenLine("b") + "grant token:a write " + otherShard + "\ngrant token:b write "
+                + shard;
         try (TeamServer teams = new TeamServer(dir, policy);
                 HttpServer server = teams.serveHost(teams.http, shard)) {
             Client gateway = new Client(server, HttpsTest.trusting(TeamServer.CA, TeamServer.CA.member()));
@@ -110,7 +117,8 @@ class TeamsTest {
             assertThat(gateway.send("PUT", path, "of b", bearer("b")).status()).isEqualTo(200);
             assertThat(gateway.send("PUT", path, "of a", bearer("a")).status()).isEqualTo(403);
             assertThat(gateway.get(path, bearer("wrong")).status()).isEqualTo(401);
-            assertThat(gateway.get(path, "Authorization", "Basic YTpi").status()).isEqualTo(401);
+            assertThat(gateway.get(path, "Authorization", "Basic YTpi").status())
+                    .isEqualTo(401);
             assertThat(gateway.get(path, "Authorization", "Bearer").status()).isEqualTo(401);
             assertThat(gateway.get(path).text()).isEqualTo("of b");
         }
@@ -129,9 +137,11 @@ class TeamsTest {
             a.postJson("/locks/l/acquire", acquire);
             var wait = CompletableFuture.supplyAsync(() -> a.postJson("/locks/l/acquire", acquire));
 
-            teams.changePolicy("grant spiffe://test/ops admin *\ndeny spiffe://test/b\ngrant token:b read *\n" + tokenLine("b"));
+            teams.changePolicy(
+                    "grant spiffe://test/ops admin *\ndeny spiffe://test/b\ngrant token:b read *\n" + tokenLine("b"));
 
-            assertThat(wait.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS).text()).contains("lacks the role 'write'");
+            assertThat(wait.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS).text())
+                    .contains("lacks the role 'write'");
             assertThat(byGrant.next().data().toString()).contains("lacks the role 'read'");
             assertThat(byToken.next().data().toString()).contains("token was withdrawn");
             assertThat(byDenyList.next().data().toString()).contains("has withdrawn the credential");
@@ -169,7 +179,8 @@ class TeamsTest {
             assertThat(client(server, "a").get("/keys").status()).isEqualTo(200);
             assertThat(anonymous.get("/status").status()).isEqualTo(200);
             assertThat(anonymous.get("/keys").status()).isEqualTo(401);
-            assertThat(anonymous.send("PUT", "/map/k", "v", bearer("read")).status()).isEqualTo(403);
+            assertThat(anonymous.send("PUT", "/map/k", "v", bearer("read")).status())
+                    .isEqualTo(403);
         }
     }
 
@@ -180,7 +191,8 @@ class TeamsTest {
             try (HttpServer server = teams.http.start(wrap(member, member.closed()), ":0")) {
                 assertThat(client(server, "b").get("/keys").status()).isEqualTo(403);
             }
-            assertThatThrownBy(() -> teams.http.start(wrap(member, member.closed().copy()), ":0"))
+            assertThatThrownBy(
+                            () -> teams.http.start(wrap(member, member.closed().copy()), ":0"))
                     .isInstanceOf(StartException.class);
         }
     }
@@ -189,7 +201,8 @@ class TeamsTest {
         return (Member) Proxy.newProxyInstance(
                 Member.class.getClassLoader(),
                 new Class<?>[] {Member.class},
-                (proxy, method, arguments) -> method.getName().equals("closed") ? closed : method.invoke(member, arguments));
+                (proxy, method, arguments) ->
+                        method.getName().equals("closed") ? closed : method.invoke(member, arguments));
     }
 
     @Test
@@ -202,7 +215,8 @@ class TeamsTest {
                 Member member = teams.member();
                 HttpServer server = new HttpServer(
                         resources -> new MemberApi(
-                                resources.contextOf(member, Optional.empty(), teams.maps, ServedRecipes.NONE), List.of()),
+                                resources.contextOf(member, Optional.empty(), teams.maps, ServedRecipes.NONE),
+                                List.of()),
                         control,
                         Permission.NO_GROUP,
                         member.closed(),
@@ -217,7 +231,8 @@ class TeamsTest {
 
         assertThat(lines).noneMatch(line -> line.contains("private")).allMatch(line -> line.contains("\"127.0.0.1:"));
         assertThat(lines.stream().map(Client::json))
-                .extracting(line -> line.path("outcome").asText() + " " + line.path("action").asText())
+                .extracting(line -> line.path("outcome").asText() + " "
+                        + line.path("action").asText())
                 .containsExactly(
                         "allowed PUT /quota {\"quotaBytes\":9000}",
                         "allowed DELETE /members/17",
@@ -231,9 +246,12 @@ class TeamsTest {
                 HttpServer server = teams.http.start(teams.member(), ":0")) {
             Client a = client(server, "a");
 
-            assertThat(a.postJson("/retirement", "{\"machine\": \"a-queue\"}").status()).isEqualTo(204);
+            assertThat(a.postJson("/retirement", "{\"machine\": \"a-queue\"}").status())
+                    .isEqualTo(204);
             for (String other : List.of("b-queue", "*", "")) {
-                assertThat(a.postJson("/retirement", "{\"machine\": \"" + other + "\"}").status()).isEqualTo(403);
+                assertThat(a.postJson("/retirement", "{\"machine\": \"" + other + "\"}")
+                                .status())
+                        .isEqualTo(403);
             }
         }
     }

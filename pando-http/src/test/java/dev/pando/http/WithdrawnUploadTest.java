@@ -50,8 +50,8 @@ class WithdrawnUploadTest {
 
     /** Returns once the server has admitted the request. */
     private void begin(String type, int lines) throws IOException {
-        send("POST /log HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nExpect: 100-continue\r\nContent-Type: " + type
-                + "\r\nContent-Length: " + lines * LINE.length() + "\r\n\r\n");
+        send("POST /log HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nExpect: 100-continue\r\nContent-Type: "
+                + type + "\r\nContent-Length: " + lines * LINE.length() + "\r\n\r\n");
         assertThat(socket.getInputStream().readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 100");
     }
 

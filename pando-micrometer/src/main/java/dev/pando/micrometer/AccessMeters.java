@@ -24,10 +24,8 @@ final class AccessMeters {
                 "1 if the access file is unusable and the previous policy is in use, otherwise 0.",
                 source -> status.apply(source).problem().isEmpty() ? 0 : 1);
         meters.counter(
-                prefix + "denials",
-                null,
-                "Denied requests, including those that audit mode only logs.",
-                source -> (double) status.apply(source).denials());
+                prefix + "denials", null, "Denied requests, including those that audit mode only logs.", source ->
+                        (double) status.apply(source).denials());
     }
 
     /** The hash has 48 bits, so a double holds it exactly. As a tag, it would start a time series with each change. */

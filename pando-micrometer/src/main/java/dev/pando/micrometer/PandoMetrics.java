@@ -71,7 +71,8 @@ public final class PandoMetrics implements MeterBinder {
         binding.latencies();
         binding.traffic();
         if (member.group().isEmpty()) { // a host reports the policy of its replicas
-            AccessMeters.register(binding.meters, "pando.access.", m -> m.status().access());
+            AccessMeters.register(
+                    binding.meters, "pando.access.", m -> m.status().access());
         }
         PeerMeters peers = new PeerMeters(registry, member, tags);
         peers.follow(member.roster()); // a scrape may precede the first notification

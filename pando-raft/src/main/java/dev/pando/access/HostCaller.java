@@ -13,9 +13,8 @@ import java.util.StringJoiner;
 /** The sender of a request to a host as a whole, and the decisions about that sender. Thread-safe. */
 public final class HostCaller {
     /** The host itself, or another host. Hosts send periodic requests, which are not audited. */
-    public static final HostCaller HOST = new HostCaller(
-            AccessControl.off(AuditLog.discarding()),
-            new Caller(new Principal("host", "", true), ""));
+    public static final HostCaller HOST =
+            new HostCaller(AccessControl.off(AuditLog.discarding()), new Caller(new Principal("host", "", true), ""));
 
     public static final Permission FLEET_MONITOR = Permission.onAnyMachine(AccessRole.MONITOR, Authorizer.ALL);
     public static final Permission FLEET_ADMIN = Permission.onEverything(AccessRole.ADMIN);

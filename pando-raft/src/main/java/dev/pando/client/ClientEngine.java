@@ -391,7 +391,8 @@ final class ClientEngine implements FailoverConnection.Owner {
             connecting = null;
             String message = why + addresses.errors();
             boolean isDenied = addresses.isDenied() && !addresses.hasFoundHost();
-            waiting.completeExceptionally(isDenied ? new AccessDeniedException(message) : new NoLeaderException(message));
+            waiting.completeExceptionally(
+                    isDenied ? new AccessDeniedException(message) : new NoLeaderException(message));
         }
     }
 

@@ -38,7 +38,9 @@ final class DenyListTransportTest {
     }
 
     private Transport transport(String name) {
-        return new TcpTransport(TcpOptions.builder().tls(CA.memberNamed("CN=" + name).in(dir, name, CA)).build());
+        return new TcpTransport(TcpOptions.builder()
+                .tls(CA.memberNamed("CN=" + name).in(dir, name, CA))
+                .build());
     }
 
     @ParameterizedTest
@@ -48,7 +50,8 @@ final class DenyListTransportTest {
         AccessControl access = AccessControl.byFile(AccessFile.open(file), AuditLog.discarding());
         try (Transport denied = transport("b");
                 Transport self = DenyListTransport.around(transport("a"), access)) {
-            int port = denied.listen("127.0.0.1:0", new RecordingAcceptor(verdict)).port();
+            int port =
+                    denied.listen("127.0.0.1:0", new RecordingAcceptor(verdict)).port();
             RecordingHandler handler = new RecordingHandler();
 
             self.connect("127.0.0.1:" + port, Hello.client(ClusterId.UNKNOWN), handler);

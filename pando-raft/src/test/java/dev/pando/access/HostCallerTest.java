@@ -19,7 +19,8 @@ final class HostCallerTest {
     @Test
     void withoutAPolicyEveryRequestProceedsAndEachGroupIsAudited() {
         HostCaller caller = new HostCaller(AccessControl.off(audit), team);
-        List<String> shards = IntStream.range(0, 100).mapToObj(i -> "map-" + i + "-of-100").toList();
+        List<String> shards =
+                IntStream.range(0, 100).mapToObj(i -> "map-" + i + "-of-100").toList();
 
         caller.requireMember("step");
         caller.requireAdminOf("delete groups", shards);
@@ -30,7 +31,8 @@ final class HostCallerTest {
 
     @Test
     void aRequestThatIsDeniedForOneGroupIsNotAuditedAsAllowedForAnother() {
-        AccessControl control = AccessControl.byAuthorizer((principal, role, group, machine) -> group.equals("a"), audit);
+        AccessControl control =
+                AccessControl.byAuthorizer((principal, role, group, machine) -> group.equals("a"), audit);
 
         assertThatThrownBy(() -> new HostCaller(control, team).requireAdminOf("delete groups", List.of("a", "b")))
                 .isInstanceOf(AccessDeniedException.class);

@@ -47,7 +47,18 @@ public final class FakeReplica {
         });
         MemberLoops loops = new MemberLoops(environment, "replica", options);
         resources = new NodeResources(
-                config, environment, loops, store, null, null, null, log, null, 1, List.of(), new CompletableFuture<>());
+                config,
+                environment,
+                loops,
+                store,
+                null,
+                null,
+                null,
+                log,
+                null,
+                1,
+                List.of(),
+                new CompletableFuture<>());
         node = fake(NodeContext.class, (proxy, method, args) -> switch (method.getName()) {
             case "loop" -> loop;
             case "log" -> log;

@@ -111,9 +111,8 @@ abstract class LockWait<T> {
     /** Submits a command of protocol level 3, and the fallback if the cluster rejects it. */
     CompletableFuture<LockCommand.Result> submitOrElse(LockCommand command, LockCommand fallback) {
         return submit(command)
-                .exceptionallyCompose(failure -> Calls.allowsFallback(failure)
-                        ? submit(fallback)
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        Calls.allowsFallback(failure) ? submit(fallback) : CompletableFuture.failedFuture(failure));
     }
 
     private void follow(Attempt attempt) {

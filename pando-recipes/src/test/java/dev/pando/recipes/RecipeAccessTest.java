@@ -92,8 +92,10 @@ final class RecipeAccessTest {
         start("read */a");
         long version = ReplicatedMap.of(member, "a").put("k", VALUE);
 
-        assertThat(ReplicatedMap.of(client, "a").watch("k", version - 1).next(RealClock.TIMEOUT)).isPresent();
-        assertNeeds("read", () -> ReplicatedMap.of(client, "b").watchPrefix("", 0).next(RealClock.TIMEOUT));
+        assertThat(ReplicatedMap.of(client, "a").watch("k", version - 1).next(RealClock.TIMEOUT))
+                .isPresent();
+        assertNeeds(
+                "read", () -> ReplicatedMap.of(client, "b").watchPrefix("", 0).next(RealClock.TIMEOUT));
     }
 
     @Test
@@ -129,7 +131,8 @@ final class RecipeAccessTest {
         locks.tryLock("taken", "other", LONG);
         CompletableFuture<?> wait = locks.acquireAsync("taken", "me", LONG, LONG);
         CompletableFuture<?> take = ReplicatedQueue.of(client, "queue").takeAsync(LONG, LONG);
-        try (LockHandle held = locks.acquire("x", "me", Duration.ofSeconds(9), LONG).orElseThrow()) {
+        try (LockHandle held =
+                locks.acquire("x", "me", Duration.ofSeconds(9), LONG).orElseThrow()) {
             grant("read *");
 
             assertEndsWithDenial(wait);

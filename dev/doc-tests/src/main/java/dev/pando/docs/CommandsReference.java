@@ -185,7 +185,10 @@ final class CommandsReference {
             text.append("| `%s` | %s |".formatted(cell(name(each)), cell(escaped(described(each)))));
             if (hasVariables) {
                 String key = keys.keyOf(command, each);
-                text.append(key == null || key.equals(SettingKeys.ACCESS_FILE) ? " |" : " `" + SettingKeys.variableOf(key) + "` |");
+                text.append(
+                        key == null || key.equals(SettingKeys.ACCESS_FILE)
+                                ? " |"
+                                : " `" + SettingKeys.variableOf(key) + "` |");
             }
             text.append("\n");
         }

@@ -15,7 +15,10 @@ final class AccessPolicyMutants {
             Mutant.of(
                             "access-deny-list-is-ignored",
                             "A request by a principal on the deny list is decided by its grants.",
-                            RAFT.edit("access/AccessControl", "if (policy != null && policy.denies(principal)) {", "if (false) {"))
+                            RAFT.edit(
+                                    "access/AccessControl",
+                                    "if (policy != null && policy.denies(principal)) {",
+                                    "if (false) {"))
                     .ruleTestsAlone(NOT_SIMULATED),
             Mutant.of(
                             "access-new-policy-keeps-open-requests",
@@ -40,6 +43,9 @@ final class AccessPolicyMutants {
             Mutant.of(
                             "access-connection-outlives-certificate",
                             "A connection stays open after its certificate expires.",
-                            TRANSPORT.edit("tcp/TcpConnection", "ChainExpiry until = passedExpiry();", "ChainExpiry until = null;"))
+                            TRANSPORT.edit(
+                                    "tcp/TcpConnection",
+                                    "ChainExpiry until = passedExpiry();",
+                                    "ChainExpiry until = null;"))
                     .ruleTestsAlone(NOT_SIMULATED));
 }

@@ -24,7 +24,10 @@ final class HostAccessMutants {
             Mutant.of(
                             "access-client-sends-the-controllers-requests",
                             "An administrator without a member certificate runs a step.",
-                            RAFT.edit("access/HostCaller", "control.isEnabled() && !caller.principal().isMember()", "false"))
+                            RAFT.edit(
+                                    "access/HostCaller",
+                                    "control.isEnabled() && !caller.principal().isMember()",
+                                    "false"))
                     .ruleTestsAlone(NOT_SIMULATED),
             Mutant.of(
                             "access-team-drains-a-host-with-its-goal",

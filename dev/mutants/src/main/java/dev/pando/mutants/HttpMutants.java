@@ -16,7 +16,10 @@ final class HttpMutants {
             Mutant.of(
                     "access-http-selected-map-is-not-checked",
                     "A grant on any state machine opens every map.",
-                    HTTP.edit("RouteAuthorizer", "Permission.onMachine(role, groupOfKey(rights, machine, parameter), machine)", "rights.onAnyMachine(role)")),
+                    HTTP.edit(
+                            "RouteAuthorizer",
+                            "Permission.onMachine(role, groupOfKey(rights, machine, parameter), machine)",
+                            "rights.onAnyMachine(role)")),
             Mutant.of(
                     "access-http-stream-outlasts-its-grant",
                     "A stream or wait continues after its grant is withdrawn.",
@@ -24,7 +27,10 @@ final class HttpMutants {
             Mutant.of(
                     "access-http-invalid-token-is-ignored",
                     "A request with an invalid token gets the rights of its certificate.",
-                    HTTP.edit("Authenticator", "orElseThrow(() -> invalidToken(presented))", "orElse(new Sender(presented.as(checkCertificate(presented)), null))")),
+                    HTTP.edit(
+                            "Authenticator",
+                            "orElseThrow(() -> invalidToken(presented))",
+                            "orElse(new Sender(presented.as(checkCertificate(presented)), null))")),
             Mutant.of(
                     "access-http-audit-mode-admits-anonymous",
                     "Audit mode opens an HTTPS server to callers without credentials.",

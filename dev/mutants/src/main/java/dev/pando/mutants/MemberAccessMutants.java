@@ -12,11 +12,17 @@ final class MemberAccessMutants {
             Mutant.of(
                     "access-stated-name-is-authorized",
                     "A member authorizes the name that a client states, not the state machine that the id selects.",
-                    RAFT.edit("runtime/node/RequestRoles", "return name;", "return target == null ? name : target.name();")),
+                    RAFT.edit(
+                            "runtime/node/RequestRoles",
+                            "return name;",
+                            "return target == null ? name : target.name();")),
             Mutant.of(
                     "access-batch-needs-its-last-role",
                     "Only the last command of a batch is authorized.",
-                    RAFT.edit("runtime/node/RequestRoles", "highest = role.includes(highest) ? role : highest;", "highest = role;")),
+                    RAFT.edit(
+                            "runtime/node/RequestRoles",
+                            "highest = role.includes(highest) ? role : highest;",
+                            "highest = role;")),
             Mutant.of(
                     "access-denied-tail-continues",
                     "A tail continues after its caller has been sent the denial.",

@@ -58,9 +58,11 @@ final class ComposeTest {
         for (int i = 0; i < SERVICES.size(); i++) {
             assertThat(compose.at(path(i, "command"))).isEqualTo(compose.at(path(0, "command")));
             assertThat(compose.at(path(i, "environment"))).isEqualTo(compose.at(path(0, "environment")));
-            assertThat(compose.texts(path(i, "volumes"))).containsExactly(SERVICES.get(i) + ":/var/lib/pando",
-                    "./private/pando-tls-holders/member-" + SERVICES.get(i) + ":/etc/pando/tls:ro",
-                    "./private/access:/etc/pando/access:ro");
+            assertThat(compose.texts(path(i, "volumes")))
+                    .containsExactly(
+                            SERVICES.get(i) + ":/var/lib/pando",
+                            "./private/pando-tls-holders/member-" + SERVICES.get(i) + ":/etc/pando/tls:ro",
+                            "./private/access:/etc/pando/access:ro");
             assertThat(compose.texts(path(i, "ports"))).containsExactly("127.0.0.1:" + (8081 + i) + ":8080");
         }
     }

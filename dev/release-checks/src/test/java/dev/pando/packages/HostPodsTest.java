@@ -155,10 +155,9 @@ final class HostPodsTest {
     }
 
     private String get(int number, String path, String credential) throws IOException, InterruptedException {
-        String curl =
-                "curl --silent --show-error --cacert pando-tls/ca.crt --noproxy '*' --connect-to ::0.0.0.0:8080"
-                        + " " + credential + " https://pando-host-"
-                        + number + ".pando-host.default.svc";
+        String curl = "curl --silent --show-error --cacert pando-tls/ca.crt --noproxy '*' --connect-to ::0.0.0.0:8080"
+                + " " + credential + " https://pando-host-"
+                + number + ".pando-host.default.svc";
         return pods.output(number, List.of("sh", "-c", curl + path), environment(number));
     }
 

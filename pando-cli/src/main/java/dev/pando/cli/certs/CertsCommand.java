@@ -137,7 +137,9 @@ public final class CertsCommand implements Callable<Integer> {
         boolean isForAll = members.isEmpty() && names.isEmpty();
         boolean replaces = renews || rekeys;
         require(replaces || !isForAll, "give the members' hosts, as in `pando certs host1,host2,host3`, or --client");
-        require(!replaces || !existing.isEmpty(), out + " has no certificates to renew; give their directory with --out");
+        require(
+                !replaces || !existing.isEmpty(),
+                out + " has no certificates to renew; give their directory with --out");
         require(sharedHosts.isEmpty() || isForAll || !members.isEmpty(), "--san requires the members' hosts");
 
         List<CertificateHost> shared = parseHosts(sharedHosts);
@@ -263,7 +265,9 @@ public final class CertsCommand implements Callable<Integer> {
     }
 
     private static List<Holder> holdersOf(List<Outcome> outcomes) {
-        return outcomes.stream().flatMap(each -> Stream.ofNullable(each.holder())).toList();
+        return outcomes.stream()
+                .flatMap(each -> Stream.ofNullable(each.holder()))
+                .toList();
     }
 
     private void warnOfUnwritableDirectories() {

@@ -36,7 +36,13 @@ final class Issuance {
      * @param role {@code ca}, {@code member} or {@code client}
      * @param holder null for the CA
      */
-    record Outcome(String role, Action action, Path certificate, Path key, Instant expires, @Nullable Holder holder) {}
+    record Outcome(
+            String role,
+            Action action,
+            Path certificate,
+            Path key,
+            Instant expires,
+            @Nullable Holder holder) {}
 
     /** A member's or client's own directory, if any, and how an access file names it and its certificates. */
     record Holder(@Nullable Path directory, String principal, String serial, List<String> replacedSerials) {}
@@ -120,7 +126,8 @@ final class Issuance {
                     + files.certificate() + ", or delete the key to get a new one");
         }
         if (!hasCertificate && onExisting == Action.REKEYED) { // a misspelt name must not pass for a replaced key
-            throw new CommandException(files.certificate() + " does not exist; check the name, or omit --rekey to create it");
+            throw new CommandException(
+                    files.certificate() + " does not exist; check the name, or omit --rekey to create it");
         }
         return !hasCertificate;
     }

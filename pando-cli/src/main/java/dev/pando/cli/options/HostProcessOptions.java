@@ -112,8 +112,9 @@ public final class HostProcessOptions {
         Placement inFleet = fleet.applyTo(placement);
         RaftOptions ofHost =
                 network.withAccess(inFleet.applyTo(network.withAddress(maintenance.applyTo(common))), inFleet);
-        List<ServedMap> served =
-                http.listen() == null ? List.of() : content.maps().stream().map(ServedMap::new).toList();
+        List<ServedMap> served = http.listen() == null
+                ? List.of()
+                : content.maps().stream().map(ServedMap::new).toList();
         Optional<HttpOptions> serving = http.options(served, ofHost.tls()).map(content::serve);
         checkShards(content.maps());
         if (!groupMetrics.isEmpty() && serving.isEmpty()) {
@@ -148,7 +149,8 @@ public final class HostProcessOptions {
         List<String> names = content.maps();
         return served.isEmpty()
                 ? group -> shared
-                : group -> content.applyTo(base, (options, name) -> served.get(names.indexOf(name)).registerForGroup(options, group));
+                : group -> content.applyTo(
+                        base, (options, name) -> served.get(names.indexOf(name)).registerForGroup(options, group));
     }
 
     private HostOptions limits() {

@@ -32,7 +32,8 @@ final class LogContentOptions {
     @Option(
             names = "--locks",
             paramLabel = "NAME",
-            description = "Like --map, for a lock table, which holds any number of locks and elections. May be repeated.")
+            description =
+                    "Like --map, for a lock table, which holds any number of locks and elections. May be repeated.")
     private List<String> locks = List.of();
 
     @Option(

@@ -57,16 +57,22 @@ final class ExpiringClientTest {
                 .tls(write("member", authority.member(List.of(CertificateHost.parse("localhost")), day)));
         try (Member member = options.start("127.0.0.1:0")) {
             ReplicatedLock.of(member, "locks").tryLock("job", "holder", HOUR);
-            Authority.Issued brief = authority.client("ann", new Validity(day.from(), Instant.now().plusSeconds(8)));
+            Authority.Issued brief = authority.client(
+                    "ann", new Validity(day.from(), Instant.now().plusSeconds(8)));
             try (PandoClient expiring = connect(member, "expiring", brief);
                     PandoClient renewed = connect(member, "renewed", brief);
-                    MapSubscription<MapValue> ending = ReplicatedMap.of(expiring, "map").watch("key", 0);
-                    MapSubscription<MapValue> lasting = ReplicatedMap.of(renewed, "map").watch("key", 0)) {
+                    MapSubscription<MapValue> ending =
+                            ReplicatedMap.of(expiring, "map").watch("key", 0);
+                    MapSubscription<MapValue> lasting =
+                            ReplicatedMap.of(renewed, "map").watch("key", 0)) {
                 write("renewed", authority.client("ann", day));
                 CompletableFuture<?> wait = ReplicatedLock.of(expiring, "locks").acquireAsync("job", "ann", HOUR, HOUR);
 
                 assertThatThrownBy(() -> ending.next(RealClock.TIMEOUT)).hasMessageContaining("expired on");
-                assertThat(wait).failsWithin(RealClock.TIMEOUT).withThrowableThat().withMessageContaining("expired on");
+                assertThat(wait)
+                        .failsWithin(RealClock.TIMEOUT)
+                        .withThrowableThat()
+                        .withMessageContaining("expired on");
 
                 ReplicatedMap.of(renewed, "map").put("key", new byte[] {1});
                 assertThat(lasting.next(RealClock.TIMEOUT)).isPresent();

@@ -36,19 +36,21 @@ final class CredentialRejections {
      *
      * @return the failure for the pending calls, or null if they should keep waiting
      */
-    @Nullable NotDoneException onFailure(
-            String address, CloseReason reason, KnownAddresses addresses, long nowNanos) {
+    @Nullable NotDoneException onFailure(String address, CloseReason reason, KnownAddresses addresses, long nowNanos) {
         if (round.isEmpty()) {
             roundStartNanos = nowNanos;
         }
         if (addresses.isRemoved(address) || (round.isEmpty() && !isRejection(reason))) {
             return null;
         }
-        List<String> current = addresses.all().stream().filter(each -> !addresses.isRemoved(each)).toList();
+        List<String> current = addresses.all().stream()
+                .filter(each -> !addresses.isRemoved(each))
+                .toList();
         round.put(address, reason);
         round.keySet().retainAll(current);
-        List<CloseReason> rejections =
-                round.values().stream().filter(CredentialRejections::isRejection).toList();
+        List<CloseReason> rejections = round.values().stream()
+                .filter(CredentialRejections::isRejection)
+                .toList();
         if (rejections.isEmpty()) {
             reset();
             return null;

@@ -61,7 +61,7 @@ final class GroupLookup {
     private final Map<String, String> errors = new LinkedHashMap<>();
 
     private EventLoop.Timer timer = () -> {};
-    
+
     /** The first denial by a given host or a member's host. Any other address may now belong to an unrelated host. */
     private @Nullable AccessDeniedException denial;
 
@@ -301,7 +301,8 @@ final class GroupLookup {
         }
         // A client that knows the group's members learns this from its own connections to them.
         if (isCertificateRejected && responses.isEmpty() && tried.isEmpty()) {
-            return failed(FailureCause.certificateRejected(String.join("", errors.values()).strip()));
+            return failed(FailureCause.certificateRejected(
+                    String.join("", errors.values()).strip()));
         }
         List<String> stopped = hostsWith(located -> located.hasReplica() && located.cluster() == null);
         Map<ClusterId, List<String>> successors = successors();

@@ -28,8 +28,18 @@ public record HostDetails(
         AccessStatus access,
         CallerScope scope) {
     /** What is assumed of an older host. */
-    public static final HostDetails NONE =
-            new HostDetails(false, 0, false, Origin.NONE, Optional.empty(), "", false, false, 0, AccessStatus.OFF, CallerScope.ADMINISTERS_FLEET);
+    public static final HostDetails NONE = new HostDetails(
+            false,
+            0,
+            false,
+            Origin.NONE,
+            Optional.empty(),
+            "",
+            false,
+            false,
+            0,
+            AccessStatus.OFF,
+            CallerScope.ADMINISTERS_FLEET);
 
     public boolean hasMoved() {
         return !formerAddress.isEmpty();

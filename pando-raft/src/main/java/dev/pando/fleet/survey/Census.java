@@ -123,7 +123,8 @@ public final class Census {
 
     /** Returns whether a host's access policy may hide groups from the caller. */
     public boolean isFiltered() {
-        return denial != null || found().stream().anyMatch(host -> host.details().isFiltered());
+        return denial != null
+                || found().stream().anyMatch(host -> host.details().isFiltered());
     }
 
     void fail(String address, String why) {

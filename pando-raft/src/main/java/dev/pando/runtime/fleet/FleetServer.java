@@ -297,7 +297,10 @@ final class FleetServer {
     private CompletableFuture<Request.Directory> read(Request.Read request, CallerView view) {
         return confirm()
                 .thenApply(isCurrent -> view.directory(
-                        request, agent.describe().orElseGet(() -> agent.metadata().describe()), agent.state(), isCurrent));
+                        request,
+                        agent.describe().orElseGet(() -> agent.metadata().describe()),
+                        agent.state(),
+                        isCurrent));
     }
 
     private CompletableFuture<Boolean> confirm() {

@@ -173,10 +173,7 @@ final class AdminServer implements Transport.Acceptor {
                     () -> channel.respond(
                             Async.<HostPacket>start(() -> serveEncoded(Request.decode(message.bytes()), channel))));
         } else if (packet instanceof HostPacket.ListReplicas list) {
-            enqueue(
-                    listingLoop,
-                    channel,
-                    () -> channel.respond(reports.pageAfter(list.after(), List.of(), caller)));
+            enqueue(listingLoop, channel, () -> channel.respond(reports.pageAfter(list.after(), List.of(), caller)));
         } else if (packet instanceof HostPacket.Operate operate) {
             waiting.put(channel, operate.group());
             enqueue(loop, channel, () -> operations.submit(operate, caller, channel::respond));

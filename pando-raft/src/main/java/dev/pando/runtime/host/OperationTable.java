@@ -61,8 +61,8 @@ final class OperationTable {
 
     private void start(Id id, Operate request, HostCaller caller) {
         try {
-            CompletableFuture<?> unused =
-                    run.apply(request, caller).whenComplete((result, failure) -> loop.execute(() -> finish(id, failure)));
+            CompletableFuture<?> unused = run.apply(request, caller)
+                    .whenComplete((result, failure) -> loop.execute(() -> finish(id, failure)));
         } catch (RuntimeException rejected) {
             finish(id, rejected);
         }

@@ -146,7 +146,8 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
     /** The cause of a halt can quote a command. */
     private static String problemFor(HostCaller caller, String group, LocalMember member) {
         Readiness readiness = member.readiness();
-        if (readiness.state() == Readiness.State.HALTED && !caller.may(Permission.onWholeGroup(AccessRole.READ, group))) {
+        if (readiness.state() == Readiness.State.HALTED
+                && !caller.may(Permission.onWholeGroup(AccessRole.READ, group))) {
             return "A state machine has halted. Seeing the cause needs the role 'read' on " + group + "/*.";
         }
         return problemOf(readiness);

@@ -48,7 +48,8 @@ record HaltCalls(NodeContext node, SkipHandler skips, MemberLoops loops, MemberC
                 cause -> new OutcomeUnknownException(Failures.withStopCause(
                         "The member was closed before the request completed; it may still take effect.", cause)));
         node.loop().execute(() -> request.get()
-                .whenComplete((result, failure) -> loops.callbacks.execute(() -> Futures.complete(done, null, failure))));
+                .whenComplete(
+                        (result, failure) -> loops.callbacks.execute(() -> Futures.complete(done, null, failure))));
         return done;
     }
 }

@@ -359,7 +359,8 @@ final class JoinProcedure {
 
         @Override
         public void closed(Connection old, CloseReason reason) {
-            boolean isFinal = reason.refusal() == Verdict.Code.OPTIONS || reason.refusal() == Verdict.Code.LEVEL
+            boolean isFinal = reason.refusal() == Verdict.Code.OPTIONS
+                    || reason.refusal() == Verdict.Code.LEVEL
                     || reason.refusal() == Verdict.Code.DENIED;
             if (isFinal && !isFinished) {
                 stop();

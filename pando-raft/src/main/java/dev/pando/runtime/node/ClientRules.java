@@ -65,8 +65,18 @@ final class ClientRules {
             rule(Transfer.class, ADMIN, Scope.WHOLE_GROUP, Transfer::requestId, ClientRules::describe),
             rule(Leave.class, ADMIN, Scope.WHOLE_GROUP, Leave::requestId, p -> "leave cluster"),
             rule(Skip.class, ADMIN, Scope.WHOLE_GROUP, Skip::requestId, p -> "skip entry " + p.index()),
-            rule(ForceSkip.class, ADMIN, Scope.WHOLE_GROUP, ForceSkip::requestId, p -> "force skip of entry " + p.index()),
-            rule(PostponeDeadline.class, ADMIN, Scope.WHOLE_GROUP, PostponeDeadline::requestId, p -> "postpone deadline at entry " + p.index()),
+            rule(
+                    ForceSkip.class,
+                    ADMIN,
+                    Scope.WHOLE_GROUP,
+                    ForceSkip::requestId,
+                    p -> "force skip of entry " + p.index()),
+            rule(
+                    PostponeDeadline.class,
+                    ADMIN,
+                    Scope.WHOLE_GROUP,
+                    PostponeDeadline::requestId,
+                    p -> "postpone deadline at entry " + p.index()),
             rule(Compact.class, ADMIN, Scope.WHOLE_GROUP, Compact::requestId, ClientRules::describe));
 
     private ClientRules() {}

@@ -235,11 +235,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
      * @param wrapped the connection, or the wrapper that the node uses for it
      */
     private static ConnectionHandler handler(
-            RaftNode target,
-            RemotePrincipal caller,
-            Connection wrapped,
-            ClientShare share,
-            Receiver receiver) {
+            RaftNode target, RemotePrincipal caller, Connection wrapped, ClientShare share, Receiver receiver) {
         return LoopHandlers.on(target.loop(), new ConnectionHandler() {
             @Override
             public void opened(Connection opened, Verdict.Welcome welcome) {

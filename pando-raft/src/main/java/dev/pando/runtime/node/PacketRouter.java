@@ -286,7 +286,8 @@ final class PacketRouter {
         Client client = clients.get(connection);
         components.requests.handle(
                 packet,
-                response -> node.respond(connection, client == null ? response : gate.redact(client.caller(), response)));
+                response ->
+                        node.respond(connection, client == null ? response : gate.redact(client.caller(), response)));
     }
 
     private void leave(Connection connection, Packet.Leave request) {

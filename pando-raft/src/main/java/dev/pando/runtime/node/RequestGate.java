@@ -145,9 +145,8 @@ final class RequestGate {
         if (!access.isEnabled() && role != AccessRole.ADMIN) {
             return append;
         }
-        boolean isAllowed = holds(client, append, role)
-                ? checkPayloads(client, append, role)
-                : checkInOrder(client, append);
+        boolean isAllowed =
+                holds(client, append, role) ? checkPayloads(client, append, role) : checkInOrder(client, append);
         if (!isAllowed) {
             return null;
         }

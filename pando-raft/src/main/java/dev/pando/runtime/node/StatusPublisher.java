@@ -269,8 +269,8 @@ public final class StatusPublisher {
         LoopState last = loopState;
         List<Status.MemberStatus> members =
                 last.members.stream().map(StatusPublisher::withoutProgress).toList();
-        loopState =
-                new LoopState(0, last.term, Optional.empty(), last.rosterIndex, members, obstacle, 0, 0, last.versions, Map.of());
+        loopState = new LoopState(
+                0, last.term, Optional.empty(), last.rosterIndex, members, obstacle, 0, 0, last.versions, Map.of());
         readiness.stopped(obstacle);
         Term ended = new Term(last.term, Optional.empty());
         if (!ended.equals(term)) {

@@ -39,7 +39,12 @@ final class StatusRedaction {
             return status;
         }
         return new Packet.MachineStatus(
-                status.machine(), status.state(), status.haltedIndex(), HIDDEN, status.activeVersion(), status.awaited());
+                status.machine(),
+                status.state(),
+                status.haltedIndex(),
+                HIDDEN,
+                status.activeVersion(),
+                status.awaited());
     }
 
     private static Packet.MemberEvent redact(Packet.MemberEvent event) {

@@ -391,7 +391,8 @@ final class PeerConnection implements ConnectionHandler {
 
     /** Whether the rejection lasts until an operator changes a version or an option. */
     private static boolean needsOperator(CloseReason reason) {
-        return reason.refusal() == Verdict.Code.LEVEL || reason.refusal() == Verdict.Code.OPTIONS
+        return reason.refusal() == Verdict.Code.LEVEL
+                || reason.refusal() == Verdict.Code.OPTIONS
                 || reason.refusal() == Verdict.Code.DENIED;
     }
 

@@ -120,8 +120,18 @@ final class ScriptedFleet implements Hosts {
         Lineage lineage = Lineage.of(fleet, false, unrelated.contains(host) ? List.of() : PREDECESSORS);
         Optional<HostFence> fence = Optional.ofNullable(fences.get(host));
         int trashed = trash.containsKey(host) ? 1 : 0;
-        HostDetails details =
-                new HostDetails(true, 1, false, Origin.NONE, fence, "", unknown.contains(host), true, trashed, AccessStatus.OFF, CallerScope.ADMINISTERS_FLEET);
+        HostDetails details = new HostDetails(
+                true,
+                1,
+                false,
+                Origin.NONE,
+                fence,
+                "",
+                unknown.contains(host),
+                true,
+                trashed,
+                AccessStatus.OFF,
+                CallerScope.ADMINISTERS_FLEET);
         return new HostInfo(
                 host,
                 idOf(host),

@@ -25,7 +25,10 @@ final class OperationTableTest {
     /** Returns the responses that this attempt receives, now and later. */
     private List<Operated> submit(long id) {
         List<Operated> responses = new ArrayList<>();
-        table.submit(new Operate(id, Operation.START, "g", ClusterId.UNKNOWN, null, List.of()), HostCaller.HOST, responses::add);
+        table.submit(
+                new Operate(id, Operation.START, "g", ClusterId.UNKNOWN, null, List.of()),
+                HostCaller.HOST,
+                responses::add);
         return responses;
     }
 

@@ -50,7 +50,10 @@ final class ClientRulesTest {
             new Case(new Packet.Append(3, 1, 1, false, 0, List.of(new byte[1])), AccessRole.WRITE, true),
             new Case(new Packet.Retire(1, "own", true), AccessRole.ADMIN, false),
             new Case(new Packet.Retire(1, "other", false), AccessRole.ADMIN, true),
-            new Case(new Packet.Reconfigure(1, Reconfiguration.of(new Change.Remove(OTHER)), true), AccessRole.ADMIN, true),
+            new Case(
+                    new Packet.Reconfigure(1, Reconfiguration.of(new Change.Remove(OTHER)), true),
+                    AccessRole.ADMIN,
+                    true),
             new Case(new Packet.Transfer(1, OTHER, true), AccessRole.ADMIN, true),
             new Case(new Packet.Skip(1, 1), AccessRole.ADMIN, true),
             new Case(new Packet.ForceSkip(1, 1), AccessRole.ADMIN, true),
@@ -68,7 +71,8 @@ final class ClientRulesTest {
 
     @Test
     void everyRuleHasACase() {
-        List<Class<?>> tried = CASES.stream().<Class<?>>map(each -> each.packet().getClass()).toList();
+        List<Class<?>> tried =
+                CASES.stream().<Class<?>>map(each -> each.packet().getClass()).toList();
 
         assertThat(Packet.class.getPermittedSubclasses())
                 .allSatisfy(type -> assertThat(ClientRules.of(type) != null).isEqualTo(tried.contains(type)));
@@ -90,9 +94,12 @@ final class ClientRulesTest {
         try (Member member = options.start("127.0.0.1:0")) {
             assertThat(admitted(member, "unlisted")).isEmpty();
             for (AccessRole role : AccessRole.values()) {
-                List<Case> ofRole = CASES.stream().filter(each -> role.includes(each.role())).toList();
+                List<Case> ofRole = CASES.stream()
+                        .filter(each -> role.includes(each.role()))
+                        .toList();
                 assertThat(admitted(member, "own/" + role))
-                        .isEqualTo(ofRole.stream().filter(each -> !each.needsAll()).toList());
+                        .isEqualTo(
+                                ofRole.stream().filter(each -> !each.needsAll()).toList());
                 assertThat(admitted(member, "all/" + role)).isEqualTo(ofRole);
             }
         }
@@ -106,7 +113,8 @@ final class ClientRulesTest {
         try (Transport transport = new TcpTransport(options)) {
             for (Case each : CASES) {
                 Exchange exchange = new Exchange(each.packet(), new CompletableFuture<>());
-                Connection connection = transport.connect(member.self().address(), Hello.client(ClusterId.UNKNOWN), exchange);
+                Connection connection =
+                        transport.connect(member.self().address(), Hello.client(ClusterId.UNKNOWN), exchange);
                 boolean isDenied = exchange.isDenied().get(RealClock.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 connection.close();
                 if (!isDenied) {

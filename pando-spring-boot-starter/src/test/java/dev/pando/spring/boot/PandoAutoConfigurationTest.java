@@ -69,7 +69,8 @@ final class PandoAutoConfigurationTest {
         ApplicationContextRunner guarded =
                 application().withPropertyValues("pando.found=true", "pando.access-file=" + file);
 
-        guarded.run(context -> assertThat(context.getBean(Member.class).status().access().mode())
+        guarded.run(context -> assertThat(
+                        context.getBean(Member.class).status().access().mode())
                 .isEqualTo(AccessStatus.Mode.ENFORCE));
         guarded.withBean(Authorizer.class, () -> (principal, role, group, machine) -> true)
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("pando.access-file"));
@@ -81,7 +82,8 @@ final class PandoAutoConfigurationTest {
                 .withPropertyValues("pando.found=true")
                 .withBean(RaftOptions.class, () -> Raft.options().ephemeral())
                 .withBean(Authorizer.class, () -> (principal, role, group, machine) -> false)
-                .run(context -> assertThat(context.getBean(Member.class).status().access().mode())
+                .run(context -> assertThat(
+                                context.getBean(Member.class).status().access().mode())
                         .isEqualTo(AccessStatus.Mode.CUSTOM));
     }
 

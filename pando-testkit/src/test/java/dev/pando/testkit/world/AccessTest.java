@@ -101,7 +101,9 @@ final class AccessTest {
     }
 
     private void assertDenied(CompletableFuture<?> call, String text) {
-        assertThat(cluster.failureOf(call)).isInstanceOf(AccessDeniedException.class).hasMessageContaining(text);
+        assertThat(cluster.failureOf(call))
+                .isInstanceOf(AccessDeniedException.class)
+                .hasMessageContaining(text);
     }
 
     @Test
@@ -112,7 +114,8 @@ final class AccessTest {
             Map<String, CompletableFuture<String>> calls = new LinkedHashMap<>();
             for (int round = 0; round < 40; round++) {
                 for (int i = cluster.random().nextInt(8); i > 0; i--) {
-                    String kind = List.of("a", "a", "b", "b", "#").get(cluster.random().nextInt(5));
+                    String kind = List.of("a", "a", "b", "b", "#")
+                            .get(cluster.random().nextInt(5));
                     String command = kind + calls.size() + ";";
                     calls.put(command, client.submit(kind.equals("b") ? B : A, command));
                 }
@@ -152,7 +155,9 @@ final class AccessTest {
         for (int i = 0; i < calls.size(); i++) {
             Throwable failure = failures.get(i);
             if (failure == null) {
-                assertThat(indexes).as("seed %d", seed).containsEntry(i, calls.get(i).join().index());
+                assertThat(indexes)
+                        .as("seed %d", seed)
+                        .containsEntry(i, calls.get(i).join().index());
             } else if (!(failure instanceof OutcomeUnknownException)) {
                 assertThat(failure).as("seed %d", seed).isInstanceOf(AccessDeniedException.class);
                 assertThat(indexes).as("seed %d", seed).doesNotContainKey(i);
@@ -222,7 +227,9 @@ final class AccessTest {
                 .toList();
 
         assertThat(cluster.millisUntil(client.submit(A, "1"))).isLessThan(3_000);
-        assertThat(calls).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(1_980);
+        assertThat(calls)
+                .filteredOn(CompletableFuture::isCompletedExceptionally)
+                .hasSize(1_980);
     }
 
     private CompletableFuture<String> submitAndLoseTheResponse() {
@@ -284,7 +291,8 @@ final class AccessTest {
                 new Packet.Append(7, 1, 1, false, OperatorEntries.MACHINE, payloads, own));
 
         assertThat(requester.responses())
-                .extracting(response -> ((Packet.AppendRefused) response).refusal().code())
+                .extracting(
+                        response -> ((Packet.AppendRefused) response).refusal().code())
                 .isEqualTo(Collections.nCopies(4, Packet.Refusal.Code.DENIED));
     }
 

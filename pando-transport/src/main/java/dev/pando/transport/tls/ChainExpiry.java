@@ -31,7 +31,8 @@ public record ChainExpiry(String subject, long epochMs) {
                 first = certificate;
             }
         }
-        return new ChainExpiry(first.getSubjectX500Principal().toString(), endOf(first).toEpochMilli());
+        return new ChainExpiry(
+                first.getSubjectX500Principal().toString(), endOf(first).toEpochMilli());
     }
 
     private static Instant endOf(X509Certificate certificate) {

@@ -60,7 +60,8 @@ public final class PeerRoles {
     }
 
     public Principal principalOf(X509Certificate certificate) {
-        return new Principal(principalName(certificate), certificate.getSerialNumber().toString(16), isMember(certificate));
+        return new Principal(
+                principalName(certificate), certificate.getSerialNumber().toString(16), isMember(certificate));
     }
 
     /** Returns whether the certificate's holder may connect at all, as a client or a member. */

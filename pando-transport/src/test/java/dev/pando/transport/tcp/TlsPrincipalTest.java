@@ -59,7 +59,8 @@ final class TlsPrincipalTest {
 
     private Transport transport(TestAuthority.Issued issued) {
         String name = "peer-" + transports.size();
-        Transport transport = new TcpTransport(TcpOptions.builder().tls(issued.in(directory, name, CA)).build());
+        Transport transport = new TcpTransport(
+                TcpOptions.builder().tls(issued.in(directory, name, CA)).build());
         transports.add(transport);
         return transport;
     }
@@ -120,16 +121,19 @@ final class TlsPrincipalTest {
         TlsOptions tls = TlsOptions.of(context(CA.member()));
         Transport self = new TcpTransport(TcpOptions.builder().tls(tls).build());
         transports.add(self);
-        int port = self.listen("127.0.0.1:0", new RecordingAcceptor(LoopbackServer.WELCOME)).port();
+        int port = self.listen("127.0.0.1:0", new RecordingAcceptor(LoopbackServer.WELCOME))
+                .port();
         Instant midlife = Instant.now().minus(Duration.ofDays(1)).plusSeconds(7);
         TestAuthority.Issued brief = CA.issue(TestAuthority.keys("EC", 256), midlife);
         SSLContext resuming = context(brief);
         assertThat(handshake(resuming, port)).isInstanceOf(Verdict.Welcome.class);
         dial(transport(brief), self, CLIENT);
 
-        assertThat(closeReason(Await.next(acceptor.accepted()).handler()).detail()).contains("expired on");
+        assertThat(closeReason(Await.next(acceptor.accepted()).handler()).detail())
+                .contains("expired on");
         assertThat(handshake(resuming, port))
-                .isInstanceOfSatisfying(Verdict.Refusal.class, refusal -> assertThat(refusal.reason()).contains("expired on"));
+                .isInstanceOfSatisfying(Verdict.Refusal.class, refusal -> assertThat(refusal.reason())
+                        .contains("expired on"));
     }
 
     /** Uses a JDK socket, which resumes sessions, unlike the transport. */
@@ -181,7 +185,8 @@ final class TlsPrincipalTest {
             assertThat(closeReason(handler).detail()).contains("the peer's certificate", "expired on");
         }
         for (Transport peer : peers) {
-            assertThat(closeReason(dial(peer, self, CLIENT)).detail()).contains("This side's certificate", "expired on");
+            assertThat(closeReason(dial(peer, self, CLIENT)).detail())
+                    .contains("This side's certificate", "expired on");
         }
     }
 }

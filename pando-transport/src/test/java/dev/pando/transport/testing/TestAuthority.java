@@ -83,7 +83,8 @@ public final class TestAuthority {
 
     private Issued issueTo(X500Name subject, String... alternatives) {
         KeyPair owner = keys("EC", 256);
-        X509CertificateHolder leaf = certificate(owner, subject, Instant.now(), new BasicConstraints(false), alternatives);
+        X509CertificateHolder leaf =
+                certificate(owner, subject, Instant.now(), new BasicConstraints(false), alternatives);
         return new Issued(pem(leaf), pem(owner.getPrivate()), owner);
     }
 

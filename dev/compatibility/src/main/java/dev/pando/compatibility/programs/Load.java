@@ -52,12 +52,12 @@ public final class Load {
     static void run(Function<String, CompletableFuture<Long>> write, long first)
             throws IOException, InterruptedException {
         Load load = new Load(write, first);
-            ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-            timer.scheduleWithFixedDelay(load::writeBatch, 0, DELAY_MS, TimeUnit.MILLISECONDS);
-            System.in.transferTo(OutputStream.nullOutputStream());
-            timer.shutdown();
-            if (!timer.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                throw new IllegalStateException("The last writes were not acknowledged within " + TIMEOUT + ".");
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        timer.scheduleWithFixedDelay(load::writeBatch, 0, DELAY_MS, TimeUnit.MILLISECONDS);
+        System.in.transferTo(OutputStream.nullOutputStream());
+        timer.shutdown();
+        if (!timer.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            throw new IllegalStateException("The last writes were not acknowledged within " + TIMEOUT + ".");
         }
     }
 
