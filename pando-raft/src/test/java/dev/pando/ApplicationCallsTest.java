@@ -44,6 +44,8 @@ final class ApplicationCallsTest {
             new Row("Codec.decode proposal", Effect.FAILS_CALL, ApplicationCallsTest::submit),
             new Row("Codec.requiredProtocolLevel", Effect.FAILS_CALL, ApplicationCallsTest::submit),
             new Row("Codec.requiredVersion", Effect.FAILS_CALL, ApplicationCallsTest::submit),
+            new Row("Codec.requiredRole", Effect.FAILS_CALL, ApplicationCallsTest::submitThroughClient),
+            new Row("Authorizer.allows", Effect.FAILS_CALL, ApplicationCallsTest::submitThroughClient),
             new Row("Codec.decode result", Effect.FAILS_CALL, ApplicationCallsTest::submitThroughClient),
             new Row("StateMachine.query", Effect.FAILS_CALL, ApplicationCallsTest::query),
             new Row("Queryable.read", Effect.FAILS_CALL, ApplicationCallsTest::awaitRead),
@@ -76,6 +78,7 @@ final class ApplicationCallsTest {
     /** Methods that only the application calls, or that override one in the table. */
     private static final Set<String> NOT_HOOKS = Set.of(
             "Codec.withRequiredVersion",
+            "Codec.withRequiredRole",
             "CompactionPolicy.orAfter",
             "ConcurrentQueryable.read",
             "FileStateMachine.snapshot",
@@ -170,6 +173,7 @@ final class ApplicationCallsTest {
                         ConcurrentQueryable.class,
                         ConcurrentQueryable.Read.class,
                         Codec.class,
+                        Authorizer.class,
                         CompactionPolicy.class)
                 .flatMap(type -> Arrays.stream(type.getDeclaredMethods()))
                 .filter(method -> Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers()))

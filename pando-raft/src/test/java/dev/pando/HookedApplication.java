@@ -45,6 +45,14 @@ final class HookedApplication {
                     hit("CompactionPolicy.isDue");
                     return false;
                 });
+        if (hook.equals("Codec.requiredRole") || hook.equals("Authorizer.allows")) {
+            options = options.authorizer((principal, role, group, machine) -> {
+                if (role == AccessRole.WRITE) {
+                    hit("Authorizer.allows");
+                }
+                return true;
+            });
+        }
         return hook.startsWith("FileStateMachine")
                 ? options.machineInDirectory(type, context -> new InFiles())
                 : options.machine(type, () -> new OnHeap(hook.startsWith("View")));
@@ -88,6 +96,12 @@ final class HookedApplication {
         public int requiredVersion(Long command) {
             hit("Codec.requiredVersion");
             return Codec.super.requiredVersion(command);
+        }
+
+        @Override
+        public AccessRole requiredRole(byte[] request, AccessRole usual) {
+            hit("Codec.requiredRole");
+            return usual;
         }
 
         @Override

@@ -3,6 +3,7 @@ package dev.pando.access;
 import dev.pando.AccessRole;
 import dev.pando.AccessStatus;
 import dev.pando.Authorizer;
+import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.transport.Principal;
 import java.util.Collections;
@@ -183,7 +184,7 @@ public final class AccessControl {
         } catch (Throwable e) { // application code may also throw checked exceptions and errors
             long count = authorizerFailures.incrementAndGet();
             if (Long.bitCount(count) == 1) { // callers can repeat the failure, so the interval doubles
-                LOG.error("The authorizer failed, so the request is denied. Failures so far: {}.", count, e);
+                LOG.error("The authorizer failed, so the request is denied. Failures so far: {}.", count, Failures.contained(e));
             }
             return false;
         }
