@@ -107,7 +107,8 @@ final class ContextProbe implements X509TrustManager {
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded));
             return new SingleKeyManager(List.of(certificate), keys.getPrivate());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("This Java runtime does not support ECDSA: " + Failures.messageOf(e), e);
+            throw new IllegalStateException(
+                    "Checking the SSLContext needs ECDSA: " + Failures.messageOf(e) + RuntimeAlgorithms.hint() + ".", e);
         }
     }
 

@@ -39,6 +39,7 @@ final class PrivateKeys {
                 .findFirst()
                 .orElseThrow(() -> new UnusableFileException(path
                         + " contains no private key: expected a block that begins with -----BEGIN PRIVATE KEY-----."));
+        RuntimeAlgorithms.require(path, publicKey);
         PrivateKey key = decode(path, block, publicKey);
         checkPair(path, key, publicKey);
         return key;

@@ -12,6 +12,10 @@ public final class TlsErrors {
 
     /** Returns the reason as a clause to follow a colon, without a final period. */
     public static String describe(SSLException failure) {
+        return reason(failure) + RuntimeAlgorithms.hint();
+    }
+
+    private static String reason(SSLException failure) {
         for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException certificate) {
                 return Failures.messageOf(certificate);
