@@ -106,7 +106,7 @@ spec:
                 command:
                   - sh
                   - -c
-                  - PANDO_JVM=-Xmx128m pando groups wait-to-stop "$PANDO_ADVERTISE" --via "$PANDO_ADVERTISE" --timeout 30s && sleep 15
+                  - unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; PANDO_JVM=-Xmx128m pando groups wait-to-stop "$PANDO_ADVERTISE" --via "$PANDO_ADVERTISE" --timeout 30s && sleep 15
           # A host serves no HTTP until it has replayed its journal and resumed its replicas. Allow 30 minutes for that.
           startupProbe:
             httpGet: {path: /health/live, port: http, scheme: HTTPS}

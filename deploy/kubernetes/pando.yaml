@@ -125,7 +125,7 @@ spec:
                 command:
                   - sh
                   - -c
-                  - PANDO_JVM=-Xmx128m pando status --wait-to-stop "$PANDO_ADVERTISE" --timeout 30s && sleep 15
+                  - unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; PANDO_JVM=-Xmx128m pando status --wait-to-stop "$PANDO_ADVERTISE" --timeout 30s && sleep 15
           # A new member serves no HTTP until it has found its peers and caught up. Allow 30 minutes for that.
           startupProbe:
             httpGet: {path: /health/live, port: http, scheme: HTTPS}

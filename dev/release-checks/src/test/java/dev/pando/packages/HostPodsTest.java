@@ -171,7 +171,9 @@ final class HostPodsTest {
                 .map(word -> word.replaceAll("sleep \\d+", "true"))
                 .toList();
         Map<String, String> environment = environment(number);
-        environment.put("PANDO_JVM", "-javaagent:only-for-the-host.jar");
+        for (String variable : List.of("PANDO_JVM", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+            environment.put(variable, "-javaagent:only-for-the-host.jar");
+        }
         return pods.start(number, hook, environment);
     }
 

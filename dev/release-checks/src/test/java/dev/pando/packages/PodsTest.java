@@ -84,7 +84,9 @@ final class PodsTest {
                 .map(word -> word.replaceAll("sleep \\d+", "true"))
                 .toList();
         Map<String, String> environment = environment(number);
-        environment.put("PANDO_JVM", "-javaagent:only-for-the-member.jar");
+        for (String variable : List.of("PANDO_JVM", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+            environment.put(variable, "-javaagent:only-for-the-member.jar");
+        }
         return pods.start(number, hook, environment);
     }
 
