@@ -2,37 +2,73 @@ package dev.pando.cli;
 
 import dev.pando.cli.recipes.CounterCommand;
 import dev.pando.cli.recipes.QueueCommand;
+import dev.pando.cli.support.Typos;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Suggests what a mistyped argument may have meant. */
 final class CommandSuggestions {
+    /** Words that different tools use for the same command or option. */
+    private static final List<Set<String>> SYNONYMS = List.of(
+            Set.of("offer", "put", "push", "enqueue", "send", "add", "set"),
+            Set.of("take", "get", "pop", "poll", "dequeue", "receive"),
+            Set.of("done", "ack", "complete"),
+            Set.of("give-back", "nack", "release", "unlock"),
+            Set.of("add", "inc", "incr", "increment", "decr", "decrement"),
+            Set.of("status", "size", "length", "stats", "info", "health"),
+            Set.of("list", "ls", "keys", "status"),
+            Set.of("delete", "del", "rm"),
+            Set.of("--ttl", "--lease", "--expire"),
+            Set.of("--wait", "--nonblock", "--no-wait"),
+            Set.of("--via", "--endpoints", "--server"));
+
     private CommandSuggestions() {}
 
     /**
-     * Returns picocli's suggestions, preceded by any command that has the same letters. picocli compares pairs of
-     * letters, so among many commands it misses one with two letters swapped. An extra parameter of a queue or counter
-     * command is probably the recipe's name.
+     * Returns the synonyms of the unknown word, or else the names with the fewest typos, or else picocli's suggestions.
+     * picocli compares only the first letters of options. An extra parameter of a queue or counter command is probably
+     * the recipe's name.
      */
     static List<String> of(UnmatchedArgumentException error) {
         Object command = error.getCommandLine().getCommand();
         if (!error.isUnknownOption() && (command instanceof QueueCommand || command instanceof CounterCommand)) {
             return List.of(command instanceof QueueCommand ? "--queue NAME" : "--counter NAME");
         }
-        Stream<String> reordered = error.getCommandLine().getSubcommands().keySet().stream()
-                .filter(name -> error.getUnmatched().stream().limit(1).anyMatch(typed -> isReordering(typed, name)));
-        return Stream.concat(reordered, error.getSuggestions().stream())
-                .distinct()
-                .limit(Math.max(1, error.getSuggestions().size()))
+        if (error.getUnmatched().isEmpty()) {
+            return List.of();
+        }
+        String typed = error.getUnmatched().get(0).split("=", 2)[0];
+        List<String> names = names(error.getCommandLine(), error.isUnknownOption());
+        return Stream.of(synonyms(typed, names), nearest(typed, names), error.getSuggestions())
+                .filter(suggestions -> !suggestions.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    private static List<String> names(CommandLine command, boolean ofOptions) {
+        if (!ofOptions) {
+            return List.copyOf(command.getSubcommands().keySet());
+        }
+        return command.getCommandSpec().options().stream()
+                .filter(option -> !option.hidden())
+                .map(option -> option.longestName())
                 .toList();
     }
 
-    private static boolean isReordering(String typed, String name) {
-        return typed.chars()
-                .sorted()
-                .boxed()
-                .toList()
-                .equals(name.chars().sorted().boxed().toList());
+    private static List<String> synonyms(String typed, List<String> names) {
+        return names.stream()
+                .filter(name -> SYNONYMS.stream().anyMatch(words -> words.contains(typed) && words.contains(name)))
+                .toList();
+    }
+
+    private static List<String> nearest(String typed, List<String> names) {
+        int allowedTypos = typed.replace("-", "").length() > 4 ? 2 : 1;
+        int fewestTypos = names.stream().mapToInt(name -> Typos.distance(typed, name)).reduce(allowedTypos, Math::min);
+        return names.stream()
+                .filter(name -> Typos.distance(typed, name) == fewestTypos)
+                .toList();
     }
 }

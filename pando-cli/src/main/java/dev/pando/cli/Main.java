@@ -113,6 +113,7 @@ public final class Main implements Runnable {
                 .setExpandAtFiles(false) // ArgumentFiles does that
                 .setToggleBooleanFlags(true) // or a flag means the opposite of a configured value, even of true
                 .setUsageHelpWidth(HELP_COLUMNS)
+                .setExecutionStrategy(new OutputCheck(commands.getExecutionStrategy(), environment))
                 .setParameterExceptionHandler((error, args) -> reportUsageError(error, environment))
                 .setExecutionExceptionHandler((error, command, parsed) -> reportFailure(error, command, environment));
         Counts.register(commands);
@@ -190,6 +191,9 @@ public final class Main implements Runnable {
     private static int reportFailure(Exception error, CommandLine command, CliContext environment) {
         environment.out().flush();
         ErrorReport failure = ErrorReport.of(error);
+        if (failure.exitCode() == ExitCode.CLOSED_PIPE) {
+            return failure.exitCode().code(); // without a message, like a process that SIGPIPE ends
+        }
         boolean isConnectionError =
                 failure.exitCode() == ExitCode.UNREACHABLE || ErrorReport.unwrapped(error) instanceof JoinException;
         String message = Settings.withOrigins(

@@ -34,9 +34,6 @@ import picocli.CommandLine.Spec;
                     + " the first that fails. A `get` of a key that has no value counts as a failure, with code 1."
         })
 final class ShellCommand implements Callable<Integer> {
-    /** Set by the {@code pando} script when standard input and output are a terminal. */
-    private static final String INTERACTIVE_PROPERTY = "pando.interactive";
-
     private static final String PROMPT = "pando> ";
 
     private final CliContext environment;
@@ -63,7 +60,7 @@ final class ShellCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         try (Shell shell = new Shell(environment, client, map, sharedOptions())) {
-            return Boolean.getBoolean(INTERACTIVE_PROPERTY) ? runInteractive(shell) : runScript(shell);
+            return environment.isInteractive() ? runInteractive(shell) : runScript(shell);
         }
     }
 

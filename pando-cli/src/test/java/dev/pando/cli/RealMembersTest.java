@@ -81,8 +81,7 @@ final class RealMembersTest {
 
             assertThat(cli.run("status", "--via", seed.address(), "--json")).isZero();
             assertThat(Json.parse(cli.out()).path("members")).hasSize(1);
-            assertThat(resume("2")).isNotZero();
-            // MemberMessages in pando-lab has a copy of this text.
+            assertThat(resume("2")).isEqualTo(5);
             assertThat(cli.err().lines().toList())
                     .last()
                     .asString()

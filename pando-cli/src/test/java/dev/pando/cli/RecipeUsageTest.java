@@ -49,6 +49,14 @@ final class RecipeUsageTest {
             lock n --                          | missing COMMAND after --
             queue offer jobs x                 | --queue NAME
             queue done jobs 42                 | --queue NAME
+            lock n --tll 5s -- true            | Did you mean `--ttl`?
+            lock n --wiat=5s -- true           | Did you mean `--wait`?
+            lock release n                     | `pando unlock NAME TOKEN`
+            queue take --lease 5s              | Did you mean `--ttl`?
+            queue take --ttl 0                 | --ttl must be at least 1ms
+            queue renew 1 --ttl 0              | --ttl must be at least 1ms
+            queue pop                          | Did you mean `take`?
+            counter incr                       | Did you mean `add`?
             counter get ids                    | --counter NAME
             counter add ids 5                  | --counter NAME
             """)
@@ -71,6 +79,13 @@ final class RecipeUsageTest {
     void helpListsTheExitCodesOfACommandThatCannotStart(String line) {
         assertThat(cli.run(line.split(" "))).isZero();
         assertThat(cli.out()).contains("Usage:", " 126 ", " 127 ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"locks ls", "elect ls"})
+    void emptyResultForANameLikeASubcommandGetsAHint(String line) {
+        cli.run(line.split(" "));
+        assertThat(cli.err()).contains("'ls' is read as a name", "`pando locks` lists");
     }
 
     @Test

@@ -5,6 +5,7 @@ import dev.pando.access.PolicyParser;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -65,6 +67,13 @@ final class TokenCommand implements Callable<Integer> {
                     .put("line", line)));
         } else {
             environment.println(line);
+        }
+        Optional<ErrorReport> failure = environment.flushOutput();
+        if (failure.isPresent()) {
+            Files.delete(file); // or a retry would fail because the file exists
+            throw failure.get().toException("no token was created");
+        }
+        if (!json) {
             environment.err().println("wrote the token of " + principal + " to " + file);
         }
         return ExitCode.OK.code();

@@ -6,6 +6,7 @@ import dev.pando.cli.options.Shards;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.FollowingCommand;
 import dev.pando.recipes.MapEvent;
 import dev.pando.recipes.MapSubscription;
 import dev.pando.recipes.MapValue;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "On a sharded map, order and versions hold within each shard, and thus for each key.",
             "With --json: one object per change, with event, key, version and the other fields of `get`."
         })
-public final class WatchCommand extends MapCommand {
+public final class WatchCommand extends MapCommand implements FollowingCommand {
     /** How long one call waits for an event. The command then waits again. */
     private static final Duration WAIT = Duration.ofHours(1);
 
@@ -53,6 +54,11 @@ public final class WatchCommand extends MapCommand {
 
     public WatchCommand(CliContext environment, MapAccess access) {
         super(environment, access);
+    }
+
+    @Override
+    public boolean follows() {
+        return true;
     }
 
     @Override

@@ -65,7 +65,7 @@ final class ForegroundMember {
     }
 
     private void printEvent(String event) {
-        environment.println(options.json() ? json(event) : text(event));
+        environment.printEvent(options.json() ? json(event) : text(event));
     }
 
     private String text(String event) {

@@ -96,7 +96,7 @@ public final class HostCommand implements Callable<Integer> {
         if (http != null) {
             line.put("http", http.toString());
         }
-        environment.println(json ? Json.line(line) : text);
+        environment.printEvent(json ? Json.line(line) : text);
     }
 
     private String data() {

@@ -78,7 +78,10 @@ public final class DumpCommand implements Callable<Integer> {
     }
 
     private final class Printer implements LogVisitor {
+        private static final int LINES_PER_FLUSH = 1_024;
+
         private boolean isIntact = true;
+        private long lines;
 
         @Override
         public void entry(LogEntry entry) {
@@ -124,6 +127,10 @@ public final class DumpCommand implements Callable<Integer> {
 
         private void print(String line) {
             environment.out().println(line);
+            lines++;
+            if (lines % LINES_PER_FLUSH == 0) {
+                environment.requireOutput("the dump is incomplete");
+            }
         }
     }
 }

@@ -72,6 +72,11 @@ public abstract class DataCommand implements Callable<Integer> {
         environment.out().println(Json.line(line));
     }
 
+    /** Points out a likely mistake on standard error. The command continues. */
+    protected final void hint(String text) {
+        environment.err().println(spec.qualifiedName().strip() + ": " + text);
+    }
+
     protected final ParameterException usageError(String message) {
         return new ParameterException(spec.commandLine(), message);
     }
@@ -84,6 +89,9 @@ public abstract class DataCommand implements Callable<Integer> {
 
     /** Reads a value from standard input, up to the cluster's maximum entry size. */
     protected final byte[] readValue(int maxBytes) throws IOException {
+        if (environment.isInteractive()) {
+            hint("reading the value from standard input; end it with Ctrl+D");
+        }
         byte[] bytes = environment.in().readNBytes(maxBytes + 1);
         if (bytes.length > maxBytes) {
             throw new CommandException(String.format(

@@ -57,7 +57,8 @@ public final class ElectCommand extends HoldCommand {
             throw usageError("--wait and --ttl require CANDIDATE");
         }
         LockHolder leader = open().holder(name)
-                .orElseThrow(() -> new CommandException(ExitCode.NOT_FOUND, "'" + name + "' has no leader"));
+                .orElseThrow(() -> new CommandException(ExitCode.NOT_FOUND, "'" + name + "' has no leader"
+                        + LockHints.forName(name).map(text -> ". " + text).orElse("")));
         report(() -> json(name, leader.owner(), leader.token()), leader.owner());
     }
 }

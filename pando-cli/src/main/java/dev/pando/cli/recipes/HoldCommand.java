@@ -71,6 +71,9 @@ public abstract class HoldCommand extends LockTableCommand {
             throw usageError("--ttl must be at least 100ms");
         }
         List<String> command = childCommand(name, words);
+        if (command.isEmpty()) {
+            LockHints.forName(name).ifPresent(text -> hint(text + ". Holding '" + name + "' until interrupted."));
+        }
         ReplicatedLock locks = open();
         if (environment.terminal() && maxWait == null) {
             locks.holder(name).ifPresent(holder -> environment
@@ -86,7 +89,7 @@ public abstract class HoldCommand extends LockTableCommand {
                             "'" + name + "' did not become free within --wait; `pando locks` shows its holder"))) {
                 if (json || command.isEmpty()) {
                     report(() -> json(name, owner, lock.token()), lock.token());
-                    environment.out().flush();
+                    environment.requireOutput("the lock is not kept");
                 }
                 exitCode = supervisor.supervise(HeldLock.of(lock), command);
             } catch (InterruptedOperationException e) {
@@ -101,7 +104,8 @@ public abstract class HoldCommand extends LockTableCommand {
         int start = typed.indexOf(END_OF_OPTIONS) + 1;
         int namesAfter = (start == 0 ? 0 : typed.size() - start) - words.size();
         if (namesAfter < 0) {
-            throw usageError("write -- before the command, and Pando's options before the --");
+            throw usageError("write -- before the command, and Pando's options before the --"
+                    + LockHints.forName(name).map(text -> ". " + text).orElse(""));
         }
         if (start == typed.size()) {
             throw usageError("missing COMMAND after --");

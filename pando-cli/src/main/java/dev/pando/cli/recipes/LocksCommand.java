@@ -32,6 +32,9 @@ public final class LocksCommand extends LockTableCommand {
     protected void run() {
         ReplicatedLock locks = open();
         List<LockStatus> page = locks.list(prefix, null, PAGE_SIZE);
+        if (page.isEmpty()) {
+            LockHints.forName(prefix).ifPresent(this::hint);
+        }
         while (!page.isEmpty() && !environment.out().checkError()) {
             for (LockStatus lock : page) {
                 report(

@@ -1,11 +1,13 @@
 package dev.pando.cli.recipes;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.RaftException;
 import dev.pando.cli.options.DurationConverter;
 import dev.pando.cli.options.PathConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.ParentCommand;
 import dev.pando.cli.support.Recipe;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,6 +41,12 @@ public abstract class QueueCommand extends RecipeCommand {
 
     final ReplicatedQueue open() {
         return ReplicatedQueue.of(client(), choose(Recipe.QUEUE, names));
+    }
+
+    final void checkTtl(Duration ttl) {
+        if (ttl.compareTo(Duration.ofMillis(1)) < 0) {
+            throw usageError("--ttl must be at least 1ms");
+        }
     }
 
     static ObjectNode json(QueueItem item) {
@@ -148,6 +157,7 @@ public abstract class QueueCommand extends RecipeCommand {
             description = {
                 "Takes the first item for a lease, or exits with 8 if there is none.",
                 "Prints a line with the token, and then the item as `pando get` prints a value.",
+                "An item that cannot be printed goes back to the queue.",
                 "With --json: id, takes, value (valueBase64 if not UTF-8) and token."
             })
     private static final class Take extends QueueCommand {
@@ -170,12 +180,37 @@ public abstract class QueueCommand extends RecipeCommand {
 
         @Override
         protected void run() {
-            QueueItem item = (maxWait.isZero() ? open().take(lease.ttl) : open().take(lease.ttl, maxWait))
+            checkTtl(lease.ttl);
+            ReplicatedQueue queue = open();
+            QueueItem item = (maxWait.isZero() ? queue.take(lease.ttl) : queue.take(lease.ttl, maxWait))
                     .orElseThrow(() -> new CommandException(ExitCode.NOT_FOUND, "no item is ready"));
             report(() -> json(item).put("token", item.token()), item.token());
             if (!json) {
                 environment.out().writeBytes(item.bytes());
                 environment.out().print(raw ? "" : "\n");
+            }
+            Optional<ErrorReport> failure = environment.flushOutput();
+            if (failure.isPresent()) {
+                giveBack(queue, item, failure.get());
+                throw failure.get().toException("item " + item.id() + " went back to the queue");
+            }
+        }
+
+        /** Requeues the item if this was its last delivery, or a worker with a full disk would empty the queue. */
+        private static void giveBack(ReplicatedQueue queue, QueueItem item, ErrorReport outputFailure) {
+            try {
+                queue.giveBack(item.token());
+                long limit = queue.status().deliveryLimit();
+                if (limit > 0 && item.takes() >= limit) {
+                    queue.requeue(item.id());
+                }
+            } catch (RaftException e) {
+                throw new CommandException(
+                        ExitCode.FAILED,
+                        outputFailure.message() + ". Item " + item.id() + " returns when its lease ends, or is a dead"
+                                + " letter if this was its last delivery, because giving it back failed: "
+                                + ErrorReport.of(e).message(),
+                        e);
             }
         }
     }
@@ -193,6 +228,7 @@ public abstract class QueueCommand extends RecipeCommand {
 
         @Override
         boolean change(long token) {
+            checkTtl(lease.ttl);
             return open().renew(token, lease.ttl);
         }
     }

@@ -9,6 +9,7 @@ import dev.pando.cli.output.Colours;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.StatusReport;
 import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.FollowingCommand;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Option;
                     + " (highest supported). The status and each member also have access, with mode, hash, problem"
                     + " and denials. Unknown values are null. See docs/operations/monitoring.md."
         })
-public final class StatusCommand extends RemoteCommand {
+public final class StatusCommand extends RemoteCommand implements FollowingCommand {
     /** Moves the cursor to the top left. Overwriting each line instead of clearing the screen avoids flicker. */
     private static final String HOME = "\u001b[H";
 
@@ -59,6 +60,11 @@ public final class StatusCommand extends RemoteCommand {
 
     public StatusCommand(CliContext environment) {
         super(environment);
+    }
+
+    @Override
+    public boolean follows() {
+        return interval != null;
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.pando.PandoClient;
 import dev.pando.cli.options.Counts;
 import dev.pando.cli.output.EntryPrinter;
 import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.FollowingCommand;
 import java.io.PrintStream;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Option;
                     + " (data, config, noop, session) and payload (payloadBase64 if not UTF-8)."
                     + " Timers, skips and rejected commands have a note."
         })
-public final class TailCommand extends RemoteCommand {
+public final class TailCommand extends RemoteCommand implements FollowingCommand {
     /** How many entries {@code --follow} prints at most between checks of standard output. */
     private static final int CHECK_INTERVAL = 1_024;
 
@@ -52,6 +53,11 @@ public final class TailCommand extends RemoteCommand {
 
     public TailCommand(CliContext environment) {
         super(environment);
+    }
+
+    @Override
+    public boolean follows() {
+        return follow;
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.options.ConnectionOptions;
 import dev.pando.cli.options.NetworkOptions;
 import dev.pando.cli.options.OfflineOptions;
+import dev.pando.cli.support.Typos;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -200,7 +201,7 @@ public final class SettingKeys {
                                 options.keySet().stream()
                                         .filter(key -> Math.abs(key.length() - name.length()) <= allowedTypos
                                                 && contains(key)))
-                        .filter(key -> distance(name, key) <= allowedTypos);
+                        .filter(key -> Typos.distance(name, key) <= allowedTypos);
     }
 
     /** Like {@link #misspelling}, but also accepts a key that starts or ends the same way. */
@@ -213,29 +214,7 @@ public final class SettingKeys {
 
     private static Optional<String> nearest(String name, Stream<String> keys) {
         return keys.min(
-                Comparator.<String>comparingInt(key -> distance(name, key)).thenComparing(Comparator.naturalOrder()));
-    }
-
-    /** Returns the edit distance, in which swapping two adjacent characters is one edit. */
-    private static int distance(String from, String to) {
-        int[][] edits = new int[from.length() + 1][to.length() + 1];
-        for (int i = 0; i <= from.length(); i++) {
-            for (int j = 0; j <= to.length(); j++) {
-                if (i == 0 || j == 0) {
-                    edits[i][j] = i + j;
-                    continue;
-                }
-                int replaced = edits[i - 1][j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
-                edits[i][j] = Math.min(replaced, Math.min(edits[i - 1][j], edits[i][j - 1]) + 1);
-                if (i > 1
-                        && j > 1
-                        && from.charAt(i - 1) == to.charAt(j - 2)
-                        && from.charAt(i - 2) == to.charAt(j - 1)) {
-                    edits[i][j] = Math.min(edits[i][j], edits[i - 2][j - 2] + 1);
-                }
-            }
-        }
-        return edits[from.length()][to.length()];
+                Comparator.<String>comparingInt(key -> Typos.distance(name, key)).thenComparing(Comparator.naturalOrder()));
     }
 
     private static String nameOf(OptionSpec option) {

@@ -1,13 +1,12 @@
 package dev.pando.cli.support;
 
-import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,8 @@ public record CliContext(
     /** Set by the {@code pando} script, which can detect a terminal. */
     private static final String TERMINAL_PROPERTY = "pando.terminal";
 
-    private static final int OUT_BUFFER_BYTES = 1 << 16;
+    /** Set by the {@code pando} script when standard input and output are a terminal. */
+    private static final String INTERACTIVE_PROPERTY = "pando.interactive";
 
     public CliContext {
         err = err instanceof ErrorStream ? err : new ErrorStream(err);
@@ -47,8 +47,8 @@ public record CliContext(
      * output stream that is a terminal escapes control characters.
      */
     public static CliContext ofThisProcess() {
-        OutputStream buffered = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), OUT_BUFFER_BYTES);
-        PrintStream out = new PrintStream(buffered, false, StandardCharsets.UTF_8);
+        PrintStream out =
+                new StandardOutput(new FileOutputStream(FileDescriptor.out), StandardStream.OUT::isBlockingPipe);
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         boolean terminal = Boolean.getBoolean(TERMINAL_PROPERTY);
         return new CliContext(
@@ -70,6 +70,11 @@ public record CliContext(
         return terminal && !errorStream().isFormatted();
     }
 
+    /** Returns whether standard input and standard output are both a terminal. */
+    public boolean isInteractive() {
+        return Boolean.getBoolean(INTERACTIVE_PROPERTY);
+    }
+
     /** Returns standard error, to set its format. */
     public ErrorStream errorStream() {
         return (ErrorStream) err;
@@ -84,6 +89,30 @@ public record CliContext(
     public void println(String line) {
         out.println(line);
         out.flush();
+    }
+
+    /** Prints an event of a member or host. If that fails, logs the event as an error, and the server keeps running. */
+    public void printEvent(String line) {
+        out.println(line);
+        flushOutput().ifPresent(failure -> error("pando: " + failure.message() + "; the line was: " + line, null));
+    }
+
+    /** Flushes standard output, and returns the failure if any write to it has failed. */
+    public Optional<ErrorReport> flushOutput() {
+        boolean hasFailed = out.checkError();
+        return hasFailed ? Optional.of(StandardOutput.failureOf(unescapedOut())) : Optional.empty();
+    }
+
+    /**
+     * Flushes standard output, and fails the command if any write to it has failed.
+     *
+     * @param consequence the end of the error message
+     */
+    public void requireOutput(String consequence) {
+        Optional<ErrorReport> failure = flushOutput();
+        if (failure.isPresent()) {
+            throw failure.get().toException(consequence);
+        }
     }
 
     /** Returns whether standard output itself is a terminal, whatever the other streams are. */

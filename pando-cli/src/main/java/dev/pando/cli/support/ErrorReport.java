@@ -8,6 +8,7 @@ import dev.pando.QuotaExceededException;
 import dev.pando.RaftException;
 import dev.pando.RemovedException;
 import dev.pando.StorageFailedException;
+import dev.pando.internal.FailureCause;
 import dev.pando.storage.CorruptLogException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,6 +30,11 @@ public record ErrorReport(ExitCode exitCode, String message) {
     public static ErrorReport of(Throwable error) {
         Throwable cause = unwrapped(error);
         return new ErrorReport(exitCode(cause), oneLine(message(cause)));
+    }
+
+    /** Returns an exception that fails a command with this error, followed by its consequence. */
+    public CommandException toException(String consequence) {
+        return new CommandException(exitCode, message + "; " + consequence);
     }
 
     /** Strips the wrapper exceptions that futures and streams add. */
@@ -66,7 +72,7 @@ public record ErrorReport(ExitCode exitCode, String message) {
         if (error instanceof QuotaExceededException) {
             return ExitCode.QUOTA_EXCEEDED;
         }
-        if (error instanceof RemovedException) {
+        if (error instanceof RemovedException || FailureCause.is(error, FailureCause.Kind.MEMBER_REMOVED)) {
             return ExitCode.REMOVED;
         }
         if (error instanceof StorageFailedException) {

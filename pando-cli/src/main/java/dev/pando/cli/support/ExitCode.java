@@ -10,7 +10,7 @@ public enum ExitCode {
     USAGE(2, "invalid options or arguments"),
     UNKNOWN(3, "outcome unknown; the operation may have taken effect (at most once), or may still do so"),
     UNREACHABLE(4, "no member or no leader responded; retry"),
-    REMOVED(5, "the member learned that it was removed from its cluster; later starts with its data exit with 1"),
+    REMOVED(5, "the member was removed from its cluster, or was started again after it had left or been removed"),
     STORAGE(6, "the member stopped because a write or fsync failed; fix the disk, then resume it"),
     DAMAGED(7, "the member stopped because data it needs is corrupt; resume it to repair the data"),
     NOT_FOUND(8, "the key has no value, the queue has no such item, or the election has no leader"),
@@ -19,7 +19,8 @@ public enum ExitCode {
     LOCK_LOST(11, "the lock or the leadership was lost; a command that ran under it was ended"),
     ACCESS_DENIED(12, "the access policy denies the request; standard error names the missing role"),
     COMMAND_NOT_EXECUTABLE(126, "the command given to lock or elect is not executable"),
-    COMMAND_NOT_FOUND(127, "the command given to lock or elect was not found");
+    COMMAND_NOT_FOUND(127, "the command given to lock or elect was not found"),
+    CLOSED_PIPE(141, "the reader closed standard output before the result was written, as `head` does");
 
     private final int code;
     private final String meaning;

@@ -17,6 +17,14 @@ enum StandardStream {
 
     private static final Pattern LINUX_TERMINAL = Pattern.compile("/dev/(pts/|tty|console|hvc).*");
 
+    // Bits of a file's mode, from sys/stat.h.
+    private static final int TYPE_MASK = 0xf000;
+    private static final int TYPE_PIPE = 0x1000;
+    private static final int TYPE_SOCKET = 0xc000;
+
+    private static final int LINUX_O_NONBLOCK = 0x800;
+    private static final String FLAGS_FIELD = "flags:";
+
     private final int descriptor;
 
     StandardStream(int descriptor) {
@@ -30,6 +38,31 @@ enum StandardStream {
         } catch (IOException | UnsupportedOperationException e) {
             return isTerminalAccordingToShell();
         }
+    }
+
+    /**
+     * Returns whether the stream is a blocking pipe or socket, where a write fails only if the reader is gone. Java does
+     * not reveal a failed write's error number.
+     */
+    boolean isBlockingPipe() {
+        try {
+            int mode = (Integer) Files.getAttribute(Path.of("/dev/fd/" + descriptor), "unix:mode");
+            int type = mode & TYPE_MASK;
+            return (type == TYPE_PIPE || type == TYPE_SOCKET) && !isNonBlocking();
+        } catch (IOException | UnsupportedOperationException e) {
+            return false;
+        }
+    }
+
+    private boolean isNonBlocking() throws IOException {
+        Path info = Path.of("/proc/self/fdinfo/" + descriptor);
+        if (!Files.exists(info)) {
+            return false;
+        }
+        return Files.readAllLines(info).stream()
+                .filter(line -> line.startsWith(FLAGS_FIELD))
+                .map(line -> line.substring(FLAGS_FIELD.length()).strip())
+                .anyMatch(octal -> (Long.parseLong(octal, 8) & LINUX_O_NONBLOCK) != 0);
     }
 
     /** Asks a child process that inherits the stream. For systems without {@code /proc}, such as macOS. */

@@ -7,7 +7,6 @@ import dev.pando.Status;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.lab.process.Await;
 import dev.pando.lab.process.Cluster;
-import dev.pando.lab.process.MemberMessages;
 import dev.pando.lab.process.MemberProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -126,13 +125,8 @@ final class DisturbedLeave {
         if (exitCode < 0) {
             throw leaver.failure("left but did not exit");
         }
-        if (exitCode != ExitCode.OK.code() && exitCode != ExitCode.REMOVED.code() && !wasRemovalPersisted()) {
+        if (exitCode != ExitCode.OK.code() && exitCode != ExitCode.REMOVED.code()) {
             throw leaver.failure("left but exited with code " + exitCode);
         }
-    }
-
-    /** Whether the restart was rejected because the member had persisted its removal before it was killed. */
-    private boolean wasRemovalPersisted() {
-        return leaver.lastErrorLine().contains(MemberMessages.ALREADY_REMOVED);
     }
 }

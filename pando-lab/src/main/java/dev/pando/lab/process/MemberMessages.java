@@ -8,8 +8,5 @@ public final class MemberMessages {
     /** Logged while the member's disk is full. */
     public static final String DISK_FULL = "Free some disk space to continue";
 
-    /** Printed as the last line when a member is restarted after it has persisted its own removal. */
-    public static final String ALREADY_REMOVED = "was removed from its cluster, or left it";
-
     private MemberMessages() {}
 }

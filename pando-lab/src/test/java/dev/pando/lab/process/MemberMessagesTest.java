@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** {@link MemberMessages#ALREADY_REMOVED} needs a running cluster, so {@code RealMembersTest} checks it. */
 final class MemberMessagesTest {
 
     @Test
