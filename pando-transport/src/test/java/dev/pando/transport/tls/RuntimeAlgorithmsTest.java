@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("real-clock")
 @EnabledForJreRange(max = JRE.JAVA_21)
-final class MinimalRuntimeTest {
+final class RuntimeAlgorithmsTest {
     private static final String PASSWORD = "secret";
 
     @Test
