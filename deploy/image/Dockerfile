@@ -1,12 +1,13 @@
 # Container image of the pando CLI. Run `mvn package` first, then:
 #   docker build --file deploy/image/Dockerfile --tag pando:0.4.0 .
-FROM eclipse-temurin:17-jre
+# The health check in compose.yaml needs the base's bash and openssl.
+FROM eclipse-temurin:17.0.21_9-jre-noble@sha256:126f3add9bca0182433e1a4a909bbd29de1329e93a90d5f1b3da28cbeff2bc75
 
 # ADD unpacks the archive. If the ln fails, deploy/target holds several versions: run `mvn clean package`.
 ADD deploy/target/pando-*.tar.gz /opt/
-RUN ln -sT /opt/pando-* /opt/pando && ln -s /opt/pando/bin/pando /usr/bin/pando \
+RUN ln -s /opt/pando-* /opt/pando && ln -s /opt/pando/bin/pando /usr/bin/pando \
     && PANDO_CDS=install pando version \
-    && install --directory --owner=10240 --group=10240 --mode=700 /var/lib/pando
+    && mkdir -m 700 /var/lib/pando && chown 10240:10240 /var/lib/pando
 USER 10240:10240
 WORKDIR /var/lib/pando
 VOLUME /var/lib/pando
