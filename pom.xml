@@ -680,13 +680,61 @@
                     </requireReleaseVersion>
                     <requireReleaseDeps/>
                     <requireProperty>
+                      <property>project.model.name</property>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires name in ${project.file}.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.description</property>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires description in ${project.file}.</message>
+                    </requireProperty>
+                    <requireProperty>
                       <property>project.url</property>
-                      <message>A release needs the project's home page: set url in pom.xml.</message>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires url in ${project.file}.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.licenses[0].name</property>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires licenses/license/name in ${project.file}.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.licenses[0].url</property>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires licenses/license/url in ${project.file}.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.developers[0].name</property>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires developers/developer/name in ${project.file}.</message>
                     </requireProperty>
                     <requireProperty>
                       <property>project.scm.url</property>
-                      <message>A release needs the source repository: set scm in pom.xml.</message>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires scm/url in ${project.file}.</message>
                     </requireProperty>
+                    <requireProperty>
+                      <property>project.scm.connection</property>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires scm/connection in ${project.file}.</message>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+              <execution>
+                <id>enforce-sources-and-javadoc</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <inherited>false</inherited>
+                <configuration>
+                  <rules>
+                    <requireActiveProfile>
+                      <profiles>packages</profiles>
+                      <message>Maven Central requires sources and Javadoc jars: use -Ppackages,release.</message>
+                    </requireActiveProfile>
                   </rules>
                 </configuration>
               </execution>

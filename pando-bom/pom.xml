@@ -92,11 +92,70 @@
   </build>
 
   <profiles>
-    <!-- Repeats the parent POM's signing, because registries reject unsigned artifacts. -->
+    <!-- Repeats the parent POM's checks and signing, because registries reject incomplete or unsigned artifacts. -->
     <profile>
       <id>release</id>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.6.2</version>
+            <executions>
+              <execution>
+                <id>enforce-release-requirements</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireReleaseVersion>
+                      <message>A release version must not end in -SNAPSHOT: see docs/releasing.md.</message>
+                    </requireReleaseVersion>
+                    <requireProperty>
+                      <property>project.model.name</property>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires name in ${project.file}.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.description</property>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires description in ${project.file}.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.url</property>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires url in ${project.file}.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.licenses[0].name</property>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires licenses/license/name in ${project.file}.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.licenses[0].url</property>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires licenses/license/url in ${project.file}.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.developers[0].name</property>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires developers/developer/name in ${project.file}.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.scm.url</property>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires scm/url in ${project.file}.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.scm.connection</property>
+                      <regex>(?s).+</regex>
+                      <message>Maven Central requires scm/connection in ${project.file}.</message>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-gpg-plugin</artifactId>
             <version>3.2.8</version>
