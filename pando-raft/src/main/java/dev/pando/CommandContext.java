@@ -24,7 +24,8 @@ public interface CommandContext {
 
     /**
      * Returns the replicated time in milliseconds, for uses such as expiry. Replicated time never decreases, advances
-     * only while the cluster has a leader, and is unrelated to wall-clock time.
+     * only while the cluster has a leader, and is unrelated to wall-clock time. Under one leader, it follows that
+     * leader's monotonic clock.
      */
     long timeMs();
 

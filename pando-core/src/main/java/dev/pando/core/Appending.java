@@ -95,11 +95,10 @@ final class Appending {
 
     /**
      * Returns the replicated time: the time of the last entry at the election plus the time elapsed since. It never
-     * decreases along the log. The first tick is not counted because it may come right after the election; otherwise
-     * many short leaderships would add up to more than the real elapsed time.
+     * decreases along the log. Rounding down keeps many short leaderships from adding up to more than the elapsed time.
      */
     long timeMs(LeaderState leader) {
-        long passedMs = Math.max(0, leader.ticks - 1) * state.options.tickMs();
+        long passedMs = (state.clockNanos - leader.electedNanos) / 1_000_000;
         return Math.max(state.log.lastTimeMs(), leader.baseTimeMs + passedMs);
     }
 }

@@ -3,7 +3,7 @@ package dev.pando.core;
 /**
  * Settings of the Raft core. Time is counted in ticks.
  *
- * @param tickMs the length of a tick in milliseconds; used only to compute replicated time
+ * @param tickMs the length of a tick in milliseconds; the core itself only counts ticks
  * @param electionTicks the election timeout. Followers start an election, in turn, after this long without contact from
  *     a leader (§3.4). A leader steps down after this long without a majority (§6.2)
  * @param heartbeatTicks the longest interval between a leader's requests to a follower

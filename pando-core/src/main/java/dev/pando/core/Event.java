@@ -31,7 +31,7 @@ public sealed interface Event {
 
     /**
      * Ticks were withheld because the member was quiescent, and resume now. Must precede every event that arrived
-     * meanwhile, except {@link Unreachable}. It advances only clocks: the next {@link Tick} acts on them.
+     * meanwhile, except {@link Unreachable}. It only counts ticks: the next {@link Tick} acts on them.
      *
      * @param ticks the whole ticks that have elapsed since the last one
      * @param silentTicks for the members that were known to be alive meanwhile, the ticks since that was last known. A

@@ -20,11 +20,11 @@ final class LeaderState extends RoleState {
     /** The replicated time at the election. */
     final long baseTimeMs;
 
+    /** The value of {@link MemberState#clockNanos} at the election. */
+    final long electedNanos;
+
     /** The replication targets: all other servers of the configuration, and removed ones until they are notified. */
     final SortedMap<MemberId, Progress> followers = new TreeMap<>();
-
-    /** Ticks since the election. */
-    long ticks;
 
     /** Ticks since heartbeats were last due. */
     int heartbeatElapsedTicks;
@@ -67,10 +67,11 @@ final class LeaderState extends RoleState {
      */
     record ReadBatch(long round, long index, List<Long> requestIds) {}
 
-    LeaderState(long term, long firstIndex, long baseTimeMs) {
+    LeaderState(long term, long firstIndex, long baseTimeMs, long electedNanos) {
         this.term = term;
         this.firstIndex = firstIndex;
         this.baseTimeMs = baseTimeMs;
+        this.electedNanos = electedNanos;
     }
 
     boolean isPromotable(MemberId learner) {
@@ -83,9 +84,8 @@ final class LeaderState extends RoleState {
 
     @Override
     LeaderState copy() {
-        LeaderState copy = new LeaderState(term, firstIndex, baseTimeMs);
+        LeaderState copy = new LeaderState(term, firstIndex, baseTimeMs, electedNanos);
         followers.forEach((id, progress) -> copy.followers.put(id, progress.copy()));
-        copy.ticks = ticks;
         copy.heartbeatElapsedTicks = heartbeatElapsedTicks;
         copy.round = round;
         copy.isLeaseWanted = isLeaseWanted;
@@ -105,8 +105,8 @@ final class LeaderState extends RoleState {
             term,
             firstIndex,
             baseTimeMs,
+            electedNanos,
             followers,
-            ticks,
             heartbeatElapsedTicks,
             round,
             isLeaseWanted,

@@ -38,6 +38,9 @@ final class MemberState extends ByValue {
     /** How many terms the next election skips, or 0 once this member has campaigned or followed a leader. */
     int termGap;
 
+    /** The last reading of the member's monotonic clock. Only differences have a meaning. Not persisted. */
+    long clockNanos;
+
     MemberState(
             CoreOptions options, long group, MemberId self, HardState hardState, StoredLog stored, long randomSeed) {
         this.options = options;
@@ -70,6 +73,7 @@ final class MemberState extends ByValue {
         installedIndex = other.installedIndex;
         lackingIndex = other.lackingIndex;
         termGap = other.termGap;
+        clockNanos = other.clockNanos;
     }
 
     MemberState copy() {
@@ -136,7 +140,8 @@ final class MemberState extends ByValue {
             isToldOfRemoval,
             installedIndex,
             lackingIndex,
-            termGap
+            termGap,
+            clockNanos
         };
     }
 }

@@ -100,6 +100,11 @@ public final class RaftCore {
         return new RaftCore(state.copyWithTimerStarted(randomSeed));
     }
 
+    /** Supplies the monotonic time of the next events. It determines only replicated time: timeouts count ticks. */
+    public void setClock(long nowNanos) {
+        state.clockNanos = nowNanos;
+    }
+
     /** Processes one event. Its output is part of the next {@link #ready()}. */
     public void step(Event event) {
         if (event instanceof Event.Received received) {
@@ -234,7 +239,6 @@ public final class RaftCore {
             elections.tick();
             return;
         }
-        leader.ticks++;
         replication.tick(leader);
         if (!replication.isQuorumActive(leader)) {
             roles.becomeFollower(); // §6.2
@@ -249,7 +253,6 @@ public final class RaftCore {
         LeaderState leader = state.leading();
         MemberId followed = state.leader();
         if (leader != null) {
-            leader.ticks += woke.ticks();
             for (Progress progress : leader.followers.values()) {
                 progress.silentTicks = woke.silentTicksOf(progress.member, progress.silentTicks);
             }
@@ -444,8 +447,8 @@ public final class RaftCore {
     }
 
     /**
-     * Returns the replicated time in milliseconds: the current time on the leader, and elsewhere the time of the last
-     * entry, which may still be truncated.
+     * Returns the replicated time in milliseconds: as of {@link #setClock} on the leader, and elsewhere the time of the
+     * last entry, which may still be truncated.
      */
     public long replicatedTimeMs() {
         LeaderState leader = state.leading();

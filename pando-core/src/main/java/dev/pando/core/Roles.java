@@ -111,7 +111,7 @@ final class Roles {
     /** Becomes the leader after winning an election (§3.4). */
     LeaderState becomeLeader() {
         RaftLog log = state.log;
-        LeaderState leader = new LeaderState(state.term(), log.lastIndex() + 1, log.lastTimeMs());
+        LeaderState leader = new LeaderState(state.term(), log.lastIndex() + 1, log.lastTimeMs(), state.clockNanos);
         for (Server server : state.configuration().servers()) {
             addFollower(leader, server.id());
         }

@@ -337,15 +337,17 @@ class ReplicationPaperTest {
     @Nested
     class Section3_9_timing {
         @Test
-        void replicatedTimePassesWithTheLeadersTicksAndNeverFalls() {
+        void replicatedTimePassesWithTheLeadersClockAndNeverFalls() {
             List<LogEntry> log = List.of(config(1, 1, 500, voters(A)), data(2, 1, 700, "x"));
             Member member = Member.of(OPTIONS, A, new HardState(1, null), 2, log);
             assertThat(member.core.replicatedTimeMs()).isEqualTo(700);
+            long electedNanos = Long.MAX_VALUE - 5; // the clock may overflow
+            member.core.setClock(electedNanos);
             member.elect();
             assertThat(member.core.replicatedTimeMs()).isEqualTo(700);
-            member.tick(1); // the first tick may come right after the election
+            member.tick(4);
             assertThat(member.core.replicatedTimeMs()).isEqualTo(700);
-            member.tick(3);
+            member.core.setClock(electedNanos + 30_999_999);
             assertThat(member.core.replicatedTimeMs()).isEqualTo(730);
             member.propose("y");
             assertThat(member.drain().persist()).isEqualTo(persist(null, 2, data(4, 2, 730, "y")));

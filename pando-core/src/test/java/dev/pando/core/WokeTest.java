@@ -17,12 +17,13 @@ class WokeTest {
     private static final long LONG = 1_000_000;
 
     @Test
-    void replicatedTimeAdvancesAsIfTheLeaderHadTicked() {
+    void quiescenceCountsOnceInReplicatedTime() {
         Member leader = Member.leading(A, B, C);
         leader.tick(1);
         leader.drain();
         long beforeMs = leader.core.replicatedTimeMs();
 
+        leader.core.setClock(LONG * OPTIONS.tickMs() * 1_000_000);
         leader.core.step(new Event.Woke(LONG, Map.of(B, 0, C, 0)));
 
         assertThat(leader.core.replicatedTimeMs()).isEqualTo(beforeMs + LONG * OPTIONS.tickMs());

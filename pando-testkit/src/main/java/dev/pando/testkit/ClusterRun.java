@@ -3,7 +3,6 @@ package dev.pando.testkit;
 import dev.pando.MemberEvent;
 import dev.pando.RaftOptions;
 import dev.pando.Status;
-import dev.pando.core.CoreOptions;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.cluster.MembershipStatus;
@@ -93,8 +92,7 @@ final class ClusterRun extends Run implements Cluster.Host {
         }
         faults = new ClusterFaults(
                 world, cluster, history, reporter, mistakeFaults, load::enlargeNextWrite, plan.workload());
-        Invariants.of(history, world.time()::nowNanos, plan.electionTimeoutMs() / CoreOptions.DEFAULT.electionTicks())
-                .forEach(history::add);
+        Invariants.of(history, world::nowWithJumpsNanos).forEach(history::add);
         Situations.detectors(history, reached, faults::isPartitioned).forEach(history::add);
         track(history, leaders);
         if (trace != Trace.NONE) {

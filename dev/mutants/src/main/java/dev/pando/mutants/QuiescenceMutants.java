@@ -1,6 +1,5 @@
 package dev.pando.mutants;
 
-import static dev.pando.mutants.SourceModule.CORE;
 import static dev.pando.mutants.SourceModule.RAFT;
 
 import java.util.List;
@@ -31,8 +30,8 @@ final class QuiescenceMutants {
                     RAFT.edit("mux/LinkReader", "heartbeat.isDiskStalled()", "false")),
             Mutant.of(
                     "quiescence-stops-replicated-time",
-                    "A waking leader does not count the time that it was quiescent.",
-                    CORE.edit("RaftCore", "leader.ticks += woke.ticks();", "")),
+                    "A quiescent leader does not count the time towards its next deadline.",
+                    RAFT.edit("runtime/node/QuiescingNode", "node.core().setClock(node.loop().nanoTime());", "")),
             Mutant.of(
                     "quiescence-misses-a-deadline",
                     "A state machine's deadline does not wake its group.",

@@ -1,6 +1,7 @@
 package dev.pando.mutants;
 
 import static dev.pando.mutants.SourceModule.CORE;
+import static dev.pando.mutants.SourceModule.RAFT;
 
 import java.util.List;
 
@@ -107,6 +108,17 @@ final class ReplicationMutants {
                             "Appending",
                             "return Math.max(state.log.lastTimeMs(), leader.baseTimeMs + passedMs);",
                             "return passedMs;")),
+            Mutant.of(
+                    "replicated-time-runs-fast",
+                    "Replicated time runs 0.01% faster than the leader's clock.",
+                    CORE.edit("Appending", "leader.electedNanos) / 1_000_000;", "leader.electedNanos) / 999_900;")),
+            Mutant.of(
+                    "replicated-time-waits-for-a-tick",
+                    "An entry gets the time of the last tick, so a lease that is granted after a pause ends early.",
+                    RAFT.edit(
+                            "runtime/node/RaftNode",
+                            "core.setClock(loop().nanoTime());",
+                            "if (event instanceof Event.Tick || !isLeader()) { core.setClock(loop().nanoTime()); }")),
             Mutant.of(
                     "p20-time-of-what-was-cut-stays",
                     "A leader continues replicated time from an entry that was truncated.",

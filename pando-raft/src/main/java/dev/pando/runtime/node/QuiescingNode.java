@@ -72,12 +72,12 @@ final class QuiescingNode implements Replica {
     /** A leader wakes an election timeout before it would remove a member, so that a live one can still respond. */
     @Override
     public long nanosUntilDeadline(long skippedTicks, long absentTicks) {
+        node.core().setClock(node.loop().nanoTime()); // no event advances the clock of a quiescent replica
         long tickMs = node.config().core().tickMs();
-        long timerMs = components.timers == null ? Long.MAX_VALUE : components.timers.msUntilDue();
+        long remainingMs = components.timers == null ? Long.MAX_VALUE : components.timers.msUntilDue();
         long removalTicks = absentTicks < 0
                 ? Long.MAX_VALUE
                 : components.unresponsiveMembers.ticksUntilDue(skippedTicks, absentTicks);
-        long remainingMs = timerMs == Long.MAX_VALUE ? timerMs : timerMs - skippedTicks * tickMs;
         if (removalTicks != Long.MAX_VALUE) {
             remainingMs = Math.min(remainingMs, (removalTicks - node.config().electionTicks()) * tickMs);
         }

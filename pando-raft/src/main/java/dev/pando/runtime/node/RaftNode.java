@@ -323,6 +323,7 @@ public final class RaftNode implements NodeContext {
         if (quiescence != null) {
             quiescence.beforeStep(event);
         }
+        core.setClock(loop().nanoTime()); // for each event, since an outdated time on a grant would shorten its lease
         observer.beforeStep(core, event);
         core.step(event);
     }

@@ -83,7 +83,7 @@ final class QuiescenceTest {
     void aBusyHostTicksTheRaftCoreAsUsualAndTheOtherComponentsAQuarterAsOften() {
         leader.isIdle = false;
         append();
-        long startMs = leader.core.replicatedTimeMs();
+        leader.coreTicks = 0;
         group.values().forEach(replica -> {
             replica.isHostBusy = true;
             replica.componentTicks = 0;
@@ -91,7 +91,7 @@ final class QuiescenceTest {
 
         runFor(40 * TICK);
 
-        assertThat(leader.core.replicatedTimeMs() - startMs).isEqualTo(40 * TICK / 1_000_000);
+        assertThat(leader.coreTicks).isEqualTo(40);
         assertThat(leader.componentTicks).isEqualTo(10);
         assertNoReplicaCampaigned();
         leader.isIdle = true;
@@ -100,18 +100,18 @@ final class QuiescenceTest {
     }
 
     @Test
-    void replicatedTimeKeepsUpWithRealTimeOverManyWakes() {
+    void countedTicksKeepUpWithRealTimeOverManyWakes() {
         append();
         long startNanos = time.nanoTime();
-        long startMs = leader.core.lastTimeMs();
+        leader.coreTicks = 0;
         for (int i = 0; i < 50; i++) {
             runFor(3 * TIMEOUT + TICK * 9 / 10);
             assertThat(quiescent()).containsExactly(true, true, true);
             append();
         }
 
-        long realMs = (time.nanoTime() - startNanos) / 1_000_000;
-        assertThat(leader.core.lastTimeMs() - startMs).isBetween(realMs - 50, realMs + 50);
+        long realTicks = (time.nanoTime() - startNanos) / TICK;
+        assertThat(leader.coreTicks).isBetween(realTicks - 1, realTicks + 1);
         assertNoReplicaCampaigned();
     }
 

@@ -45,6 +45,7 @@ final class TestReplica implements Replica {
 
     boolean isHostBusy;
     int componentTicks;
+    long coreTicks;
     int tasks;
     int wakes;
 
@@ -114,6 +115,11 @@ final class TestReplica implements Replica {
 
     void step(Event event) {
         quiescence.beforeStep(event);
+        if (event instanceof Event.Tick) {
+            coreTicks++;
+        } else if (event instanceof Event.Woke woke) {
+            coreTicks += woke.ticks();
+        }
         core.step(event);
     }
 

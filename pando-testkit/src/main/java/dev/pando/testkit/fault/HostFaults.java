@@ -47,7 +47,6 @@ public final class HostFaults extends Faults {
     @Override
     boolean inject(Injection injection) {
         return switch (injection.kind()) {
-            case CLOCK_JUMP -> jumpClock(injection);
             case CRASH_IN_REPLAY -> crashInReplay(injection);
             case TORN_JOURNAL -> tearJournal(injection);
             case JOIN,
@@ -66,12 +65,6 @@ public final class HostFaults extends Faults {
                     CORRUPT_JOURNAL -> groups.inject(injection);
             default -> injectIntoMachines(injection);
         };
-    }
-
-    private boolean jumpClock(Injection injection) {
-        boolean hasJumped = processes.inject(injection);
-        hosts.clockJumped(hasJumped ? injection.lastsNanos() : 0);
-        return hasJumped;
     }
 
     private boolean crashInReplay(Injection injection) {

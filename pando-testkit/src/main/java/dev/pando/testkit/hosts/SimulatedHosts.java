@@ -4,7 +4,6 @@ import dev.pando.Fleet;
 import dev.pando.HostOptions;
 import dev.pando.HostedGroup;
 import dev.pando.RaftOptions;
-import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.testkit.Violation;
@@ -50,9 +49,6 @@ public final class SimulatedHosts {
     private @Nullable Violation violation;
     private long lastScanNanos;
     private int tasksSinceScan;
-
-    /** The sum of all forward jumps of the hosts' clocks. */
-    private long jumpedNanos;
 
     /**
      * The arguments of {@link RaftOptions#host}.
@@ -114,11 +110,6 @@ public final class SimulatedHosts {
                 .orElseThrow();
     }
 
-    /** Records a jump of a host's clock. A quiescent leader counts it as time that has passed. */
-    public void clockJumped(long nanos) {
-        jumpedNanos += nanos;
-    }
-
     // Histories
 
     public FleetHistory fleets() {
@@ -151,9 +142,7 @@ public final class SimulatedHosts {
     GroupHistory newHistory(String name, SimulatedHost founder) {
         reached.reachedIf(latest(name) != null, Situation.GROUP_RECREATED);
         GroupHistory group = new GroupHistory(name, world, this::violated);
-        int tickMs = options.host().electionTimeoutMs() / CoreOptions.DEFAULT.electionTicks();
-        Invariants.onSharedDisk(group.history(), () -> world.nowNanos() + jumpedNanos, tickMs)
-                .forEach(group.history()::add);
+        Invariants.onSharedDisk(group.history(), world::nowWithJumpsNanos).forEach(group.history()::add);
         if (name.equals(GroupNames.METADATA)) {
             fleets.observe(group);
         } else if (founder.isUp() && founder.runtime().fleet().isPresent()) {

@@ -12,10 +12,9 @@ public final class Invariants {
     /**
      * Creates the invariant checkers for one run.
      *
-     * @param nowNanos supplies the virtual time
-     * @param tickMs the tick interval of all members
+     * @param nowNanos supplies the virtual time plus all clock jumps, which a leader counts as elapsed time
      */
-    public static List<Observer> of(ClusterHistory history, LongSupplier nowNanos, int tickMs) {
+    public static List<Observer> of(ClusterHistory history, LongSupplier nowNanos) {
         return List.of(
                 new ElectionSafety(),
                 new LeaderAppendOnly(),
@@ -37,15 +36,16 @@ public final class Invariants {
                 new DeliveryInOrder(),
                 new SessionsInSequence(),
                 new ReplicatedTimeNeverFalls(),
-                new ReplicatedTimeIsNotAhead(nowNanos, tickMs),
+                new ReplicatedTimeIsNotAhead(nowNanos),
+                new ReplicatedTimeFollowsLeadersClock(),
                 new LeaseIsExclusive(),
                 new SnapshotMatchesLog(history),
                 new LogIsMirrored(history));
     }
 
     /** Like {@link #of}, for a group on hosts. A failed write there may be another group's, and then stops no one else. */
-    public static List<Observer> onSharedDisk(ClusterHistory history, LongSupplier nowNanos, int tickMs) {
-        return of(history, nowNanos, tickMs).stream()
+    public static List<Observer> onSharedDisk(ClusterHistory history, LongSupplier nowNanos) {
+        return of(history, nowNanos).stream()
                 .filter(invariant -> !(invariant instanceof NothingIsDurableAfterAFailure))
                 .toList();
     }

@@ -9,17 +9,16 @@ import java.util.function.LongSupplier;
 
 /**
  * Checks that replicated time does not run ahead of real time. Between two committed entries it may advance by at most
- * the time since the earlier one was appended, allowing for fast clocks and tick granularity. Code that waits for a
+ * the time since the earlier one was appended, allowing for fast clocks and rounding. Code that waits for a
  * duration of replicated time can thus rely on that duration having passed.
  */
 final class ReplicatedTimeIsNotAhead extends Invariant {
     private static final double FASTEST_CLOCK = 1.2;
 
-    /** The tolerance: one partly elapsed tick, and one that fires early after a clock jump. */
-    private static final int TICKS = 2;
+    /** Entries carry whole milliseconds. */
+    private static final int ROUNDING_MS = 1;
 
     private final LongSupplier nowNanos;
-    private final int tickMs;
 
     /** The time at which each uncommitted entry was first seen. */
     private final Map<Place, Long> appendedNanos = new HashMap<>();
@@ -29,9 +28,8 @@ final class ReplicatedTimeIsNotAhead extends Invariant {
 
     private record Place(long index, long term) {}
 
-    ReplicatedTimeIsNotAhead(LongSupplier nowNanos, int tickMs) {
+    ReplicatedTimeIsNotAhead(LongSupplier nowNanos) {
         this.nowNanos = nowNanos;
-        this.tickMs = tickMs;
     }
 
     @Override
@@ -47,7 +45,7 @@ final class ReplicatedTimeIsNotAhead extends Invariant {
     @Override
     public void onCommit(MemberHistory member, LogEntry entry) {
         long now = nowNanos.getAsLong();
-        double most = FASTEST_CLOCK * (now - lastAppendedNanos) / 1e6 + TICKS * tickMs;
+        double most = FASTEST_CLOCK * (now - lastAppendedNanos) / 1e6 + ROUNDING_MS;
         check(
                 entry.timeMs() - lastMs <= most,
                 "%s commits %s, after one at %s ms that was appended %s ms ago",

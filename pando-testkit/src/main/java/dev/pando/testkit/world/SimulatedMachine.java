@@ -451,7 +451,13 @@ public final class SimulatedMachine {
 
     /** Makes the clock jump forward. */
     public void jumpClock(long nanos) {
+        world.clockJumped(nanos);
         clock.jump(nanos);
+    }
+
+    /** Reads the host's monotonic clock. */
+    public long clockNanos() {
+        return clock.nanoTime();
     }
 
     /** Restores the normal speed of the CPU, the disk and the clock. */

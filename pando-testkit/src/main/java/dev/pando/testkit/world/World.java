@@ -31,6 +31,9 @@ public final class World {
     private Platform platform = Platform.POSIX;
     private boolean areMembersSilent;
 
+    /** The sum of all forward jumps of the hosts' clocks. */
+    private long jumpedNanos;
+
     /**
      * Creates a world without machines.
      *
@@ -116,6 +119,15 @@ public final class World {
 
     public long nowNanos() {
         return time.nowNanos();
+    }
+
+    /** Returns the virtual time plus all forward jumps of the hosts' clocks. */
+    public long nowWithJumpsNanos() {
+        return nowNanos() + jumpedNanos;
+    }
+
+    void clockJumped(long nanos) {
+        jumpedNanos += nanos;
     }
 
     public MemoryNetwork network() {
