@@ -244,7 +244,8 @@ public interface Member extends AutoCloseable {
     CompletableFuture<Status> clusterStatus();
 
     /**
-     * Calls the consumer with the current term and leader, and then on each change.
+     * Calls the consumer with the current term and leader, and then on each change. A new leader may not have applied
+     * the log yet: see {@link #onLeadership}.
      *
      * <p>One thread calls all of this member's subscribers, in order, and does nothing else. A subscriber may therefore
      * call blocking methods, including {@link #close} and {@link #leave}; it delays only the other subscribers. What it
@@ -252,6 +253,22 @@ public interface Member extends AutoCloseable {
      * {@code leave} wait up to a second for the last notifications; {@link #closed} does not.
      */
     Subscription onTerm(Consumer<Term> consumer);
+
+    /**
+     * Reports whether this member leads <em>and</em> its state machines have applied all entries of earlier terms. Calls
+     * the consumer with the current value, and then on each change, on the thread of {@link #onTerm}.
+     *
+     * <p>The value becomes empty when the member stops leading or stops, and while one of its state machines is halted
+     * or being restored. Present and empty values alternate. A term that ends before the log is applied is not reported.
+     * On a raw log, the member does not wait for listeners: wait until yours has applied {@link Leadership#index}.
+     *
+     * <p>Like {@link #isLeader}, the value may be stale, so use a lock or election recipe for exclusive work.
+     *
+     * @since 0.4
+     */
+    default Subscription onLeadership(Consumer<Optional<Leadership>> consumer) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement onLeadership().");
+    }
 
     /** Calls the consumer with the current roster, and then on each change. See {@link #onTerm}. */
     Subscription onRoster(Consumer<Roster> consumer);

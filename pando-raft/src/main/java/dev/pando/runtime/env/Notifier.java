@@ -191,7 +191,7 @@ public final class Notifier {
             }
             if (!hasOverflowed) {
                 hasOverflowed = true;
-                warnings.accept("A subscriber of onTerm, onRoster or onEvent is " + MAX_QUEUED
+                warnings.accept("A subscriber of onTerm, onLeadership, onRoster or onEvent is " + MAX_QUEUED
                         + " notifications behind, so its oldest ones are being dropped. Move slow work out of the"
                         + " member's subscribers.");
             }

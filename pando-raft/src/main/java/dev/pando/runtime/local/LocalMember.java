@@ -2,6 +2,7 @@ package dev.pando.runtime.local;
 
 import dev.pando.ClientSession;
 import dev.pando.Compaction;
+import dev.pando.Leadership;
 import dev.pando.Log;
 import dev.pando.Machine;
 import dev.pando.MachineType;
@@ -290,6 +291,12 @@ public final class LocalMember implements Member, AccessControlled {
     public Subscription onTerm(Consumer<Term> consumer) {
         Objects.requireNonNull(consumer, "consumer");
         return components.statusPublisher.onTerm(consumer);
+    }
+
+    @Override
+    public Subscription onLeadership(Consumer<Optional<Leadership>> consumer) {
+        Objects.requireNonNull(consumer, "consumer");
+        return components.statusPublisher.onLeadership(consumer);
     }
 
     @Override

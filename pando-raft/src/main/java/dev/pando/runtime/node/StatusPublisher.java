@@ -1,6 +1,7 @@
 package dev.pando.runtime.node;
 
 import dev.pando.AccessStatus;
+import dev.pando.Leadership;
 import dev.pando.MachinesStatus.Versions;
 import dev.pando.Member;
 import dev.pando.Peer;
@@ -44,6 +45,7 @@ public final class StatusPublisher {
     private final AvailabilityMonitor availability;
     private final Notifier.Topic<Term> terms;
     private final Notifier.Topic<Roster> rosters;
+    private final LeadershipPublisher leadership;
 
     private volatile Term term = new Term(0, Optional.empty());
     private volatile Roster roster = new Roster(0, List.of(), List.of());
@@ -81,6 +83,7 @@ public final class StatusPublisher {
         this.availability = new AvailabilityMonitor(node, components.monitor);
         this.terms = notifier.newTopic(1);
         this.rosters = notifier.newTopic(1);
+        this.leadership = new LeadershipPublisher(node, components.machines, notifier);
         this.loopState = capture();
         terms.publish(term);
         rosters.publish(roster);
@@ -190,10 +193,15 @@ public final class StatusPublisher {
         lastIndex = node.core().lastIndex();
         commitIndex = node.commitIndex();
         appliedIndex = node.appliedIndex();
+        leadership.update();
     }
 
     public Member.Subscription onTerm(Consumer<Term> consumer) {
         return terms.subscribe(consumer);
+    }
+
+    public Member.Subscription onLeadership(Consumer<Optional<Leadership>> consumer) {
+        return leadership.subscribe(consumer);
     }
 
     public Member.Subscription onRoster(Consumer<Roster> consumer) {
@@ -272,6 +280,7 @@ public final class StatusPublisher {
         loopState = new LoopState(
                 0, last.term, Optional.empty(), last.rosterIndex, members, obstacle, 0, 0, last.versions, Map.of());
         readiness.stopped(obstacle);
+        leadership.update();
         Term ended = new Term(last.term, Optional.empty());
         if (!ended.equals(term)) {
             term = ended;

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -186,6 +187,19 @@ final class QuiescentWorkTest {
         assertThat(group.stepsDuring(55_000)).isZero();
 
         assertThat(setAlarm(group, 0) - startMs).isBetween(59_900L, 60_100L);
+    }
+
+    @Test
+    void leadershipIsReportedAndOutlastsQuiescence() {
+        QuiescentGroup group = new QuiescentGroup(3, 1, WITH_ALARM);
+        group.awaitQuiescence(group.scenario.hosts());
+        List<Boolean> leads = new ArrayList<>();
+
+        QuiescentGroup.replica(group.leader).onLeadership(leadership -> leads.add(leadership.isPresent()));
+
+        assertThat(group.stepsDuring(5_000)).isZero();
+        setAlarm(group, 0);
+        assertThat(leads).containsExactly(true);
     }
 
     @Test

@@ -1,0 +1,78 @@
+package dev.pando.runtime.node;
+
+import dev.pando.Leadership;
+import dev.pando.Member;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.env.Notifier;
+import dev.pando.runtime.health.MachineHealth;
+import dev.pando.runtime.statemachine.StateMachineRunner;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes whether this member leads and has applied the log. An applied entry of the leader's own term shows that no
+ * entry of an earlier term can follow (§3.6.2). Runs on the node's event loop.
+ */
+final class LeadershipPublisher {
+    private final NodeContext node;
+    private final @Nullable StateMachineRunner machines;
+    private final Notifier.Topic<Optional<Leadership>> topic;
+
+    /** Without a subscriber, the next tick is early enough to notice the progress of the state machines. */
+    private volatile boolean hasHadSubscriber;
+
+    /** Set while this member leads and has committed an entry of its term. The state machines may still trail. */
+    private @Nullable Leadership committed;
+
+    private @Nullable Leadership published;
+
+    LeadershipPublisher(NodeContext node, @Nullable StateMachineRunner machines, Notifier notifier) {
+        this.node = node;
+        this.machines = machines;
+        this.topic = notifier.newTopic(1);
+        topic.publish(Optional.empty());
+    }
+
+    /** Called by any thread. */
+    Member.Subscription subscribe(Consumer<Optional<Leadership>> consumer) {
+        hasHadSubscriber = true;
+        return topic.subscribe(consumer);
+    }
+
+    /** Called on each tick, after progress or a change of leader, and when the node stops. */
+    void update() {
+        boolean leads = !node.isStopped() && node.isLeader();
+        if (committed != null && (!leads || committed.term() != node.term())) {
+            committed = null;
+            publish(null);
+        }
+        if (committed == null && leads && node.hasAppliedOwnTerm()) {
+            committed = new Leadership(node.term(), node.appliedIndex());
+            if (machines != null && hasHadSubscriber) {
+                machines.whenApplied(committed.index(), this::update);
+            }
+        }
+        if (committed != null) {
+            publish(isApplied(committed.index()) ? committed : null);
+        }
+    }
+
+    /** The applied index alone does not decide, because it passes over the entries of a halted state machine. */
+    private boolean isApplied(long index) {
+        if (machines == null) {
+            return true;
+        }
+        MachineHealth.Progress progress = machines.progress();
+        boolean isHalted = progress.isHalted() || machines.haltMessage(false) != null;
+        return progress.index() >= index && !isHalted && !machines.isRestoring();
+    }
+
+    private void publish(@Nullable Leadership leadership) {
+        if (!Objects.equals(leadership, published)) {
+            published = leadership;
+            topic.publish(Optional.ofNullable(leadership));
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.registering;
+import static dev.pando.testkit.world.JournalMachine.status;
+import static dev.pando.testkit.world.JournalMachine.submit;
+import static dev.pando.testkit.world.SimulatedCluster.append;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Leadership;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** {@code Member.onLeadership} reports when a member leads and has applied the log, and when that ends. */
+final class LeadershipSignalTest {
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final List<Optional<Leadership>> signals = new ArrayList<>();
+
+    private void assertSignals(Boolean... arePresent) {
+        cluster.runFor(3_000);
+        assertThat(signals).map(Optional::isPresent).containsExactly(arePresent);
+    }
+
+    @Test
+    void theIndexOfARawLogCoversEarlierTerms() {
+        cluster.grow(2);
+        SimulatedMachine successor = cluster.othersThan(cluster.leader()).get(0);
+        member(successor).onLeadership(signals::add);
+        long index = cluster.await(append(successor, "x")).index();
+
+        cluster.await(member(successor).transferLeadershipAsync());
+
+        assertSignals(false, true);
+        assertThat(signals.get(1)).contains(new Leadership(member(successor).term().number(), index + 1));
+    }
+
+    @Test
+    void losingTheQuorumEndsTheLeadership() {
+        cluster.grow(3);
+        SimulatedMachine leader = cluster.leader();
+        member(leader).onLeadership(signals::add);
+
+        cluster.cutOff(leader, cluster.othersThan(leader));
+
+        assertSignals(true, false);
+    }
+
+    @Test
+    void aHaltSuspendsTheLeadershipUntilTheCommandIsSkipped() {
+        SimulatedMachine only = cluster.grow(1, 2, registering(List.of(A))).get(0);
+        cluster.runFor(1_000);
+        member(only).onLeadership(signals::add);
+
+        cluster.failureOf(submit(only, A, "!"));
+        assertSignals(true, false);
+
+        cluster.await(member(only).skipAsync(status(only).haltedIndex()));
+        assertSignals(true, false, true);
+    }
+}
