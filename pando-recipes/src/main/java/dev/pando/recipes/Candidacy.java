@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -93,17 +92,14 @@ public final class Candidacy implements AutoCloseable {
         Lead(long sentNanos, LockClaims.Claim claim, long token) {
             this.claim = claim;
             this.token = token;
-            this.renewer = new LeaseRenewer(leaseNanos, sentNanos + LeaseRenewer.usableNanos(leaseNanos), timer, this);
+            LockCommand.Renew renewal = new LockCommand.Renew(election, token, leaseMs);
+            long untilNanos = sentNanos + LeaseRenewer.usableNanos(leaseNanos);
+            this.renewer = new LeaseRenewer(renewal, untilNanos, locks.rounds(), timer, this);
         }
 
         @Override
-        public void renew(BiConsumer<@Nullable Boolean, @Nullable Throwable> onResponse) {
-            send(() -> locks.renewAsync(election, token, leaseMs), (isHeld, failure) -> {
-                if (!renewer.isStopped()) { // otherwise deposed in the meantime, which releases the lock
-                    recordOutcome(failure);
-                    onResponse.accept(isHeld, failure);
-                }
-            });
+        public void onOutcome(@Nullable Throwable failure) {
+            handleOnTimer(failure, () -> recordOutcome(failure));
         }
 
         @Override
@@ -141,6 +137,7 @@ public final class Candidacy implements AutoCloseable {
 
     /** Sends the first attempt on the caller's thread, so that names that are too long fail the call. */
     void begin() {
+        timer.begin();
         CompletableFuture<LockAttempt> first = attempt();
         try {
             first.getNow(null);
@@ -220,8 +217,14 @@ public final class Candidacy implements AutoCloseable {
     /** Handles a request's response on the timer thread, unless the candidacy has ended by then. */
     private <T> void onResponse(CompletableFuture<T> request, ResponseHandler<T> handler) {
         shutdown.onRequest(request);
-        CompletableFuture<?> unused = request.whenComplete((response, failure) -> timer.after(0, () -> {
+        CompletableFuture<?> unused = request.whenComplete((response, failure) -> {
             Throwable cause = failure == null ? null : Calls.cause(failure);
+            handleOnTimer(cause, () -> handler.handle(response, cause));
+        });
+    }
+
+    private void handleOnTimer(@Nullable Throwable cause, Runnable handler) {
+        timer.after(0, () -> {
             if (isClosed) {
                 return;
             }
@@ -229,9 +232,9 @@ public final class Candidacy implements AutoCloseable {
                 trouble = cause; // no retry can succeed
                 withdraw();
             } else {
-                handler.handle(response, cause);
+                handler.run();
             }
-        }));
+        });
     }
 
     private <T> void send(Supplier<CompletableFuture<T>> request, ResponseHandler<T> handler) {

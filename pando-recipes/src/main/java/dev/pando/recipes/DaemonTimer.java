@@ -1,63 +1,31 @@
 package dev.pando.recipes;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
+import java.util.Queue;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
-/**
- * A timer with its own daemon thread, which does not keep the JVM alive. The thread starts when a task is due and ends
- * after an idle second, so a call that only waits, also for its release, costs no thread. Thread-safe.
- */
+/** A timer on the real clock, which runs its tasks on the shared {@link RecipeThreads}. Thread-safe. */
 final class DaemonTimer implements LeaseTimer {
-    /** Times the delays of all timers. It runs no task itself, so a task that blocks delays only its own timer. */
-    private static final ScheduledThreadPoolExecutor DELAYS =
-            new ScheduledThreadPoolExecutor(1, daemons("pando-recipe-timer"));
+    private final RecipeThreads threads;
 
-    private static final ExecutorService SHARED = threadOnDemand("pando-recipe-tasks");
+    // Guarded by this.
 
-    static {
-        DELAYS.setRemoveOnCancelPolicy(true);
-        DELAYS.setKeepAliveTime(1, TimeUnit.SECONDS);
-        DELAYS.allowCoreThreadTimeOut(true); // the thread ends once nothing is scheduled
-    }
-
-    private final ExecutorService executor;
-
-    /** The delays that may not have passed yet. Guarded by this. */
+    /** The delays that may not have passed yet. */
     private final List<Future<?>> delays = new ArrayList<>();
 
-    /** Guarded by this. */
-    private boolean isEnded;
+    /** The due tasks that may block. The first one is running, or waits for a worker. */
+    private final Queue<Runnable> due = new ArrayDeque<>(1);
 
-    DaemonTimer(String name) {
-        this(threadOnDemand(name));
+    private boolean isActive;
+
+    DaemonTimer() {
+        this(RecipeThreads.OF_PROCESS);
     }
 
-    private DaemonTimer(ExecutorService executor) {
-        this.executor = executor;
-    }
-
-    /** Returns a timer for tasks that never block. All such timers share one thread. */
-    static DaemonTimer onSharedThread() {
-        return new DaemonTimer(SHARED);
-    }
-
-    private static ExecutorService threadOnDemand(String name) {
-        return new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons(name));
-    }
-
-    private static ThreadFactory daemons(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
+    DaemonTimer(RecipeThreads threads) {
+        this.threads = threads;
     }
 
     @Override
@@ -66,25 +34,55 @@ final class DaemonTimer implements LeaseTimer {
     }
 
     @Override
+    public synchronized void begin() {
+        threads.retain();
+        isActive = true;
+    }
+
+    @Override
     public synchronized void after(long delayNanos, Runnable task) {
-        if (isEnded) {
-            return;
+        if (delayNanos > 0) {
+            promptlyAfter(delayNanos, () -> after(0, task));
+        } else if (isActive) {
+            due.add(task);
+            if (due.size() == 1) {
+                runOnWorker(task);
+            }
         }
-        if (delayNanos <= 0) {
-            Future<?> unused = executor.submit(task);
-        } else {
+    }
+
+    private void runOnWorker(Runnable task) {
+        threads.execute(() -> {
+            try {
+                task.run();
+            } finally {
+                runNext();
+            }
+        });
+    }
+
+    private synchronized void runNext() {
+        due.remove();
+        if (!due.isEmpty()) {
+            runOnWorker(due.element());
+        }
+    }
+
+    @Override
+    public synchronized void promptlyAfter(long delayNanos, Runnable task) {
+        if (isActive) {
             delays.removeIf(Future::isDone);
-            delays.add(DELAYS.schedule(() -> after(0, task), delayNanos, TimeUnit.NANOSECONDS));
+            delays.add(threads.schedule(delayNanos, task));
         }
     }
 
     @Override
     public synchronized void end() {
-        isEnded = true;
-        if (!executor.equals(SHARED)) {
-            executor.shutdown();
+        if (isActive) {
+            isActive = false;
+            delays.forEach(delay -> delay.cancel(false));
+            delays.clear();
+            threads.release();
         }
-        delays.forEach(delay -> delay.cancel(false));
-        delays.clear();
     }
 }

@@ -15,9 +15,11 @@ import java.util.function.Function;
  * thread that locked it, and its lease is renewed until that thread unlocks it. Threads of all processes receive it in
  * order of arrival. Within a JVM, an unlock happens-before the next successful lock.
  *
- * <p>Unlike a local lock, this lock can be {@linkplain #lost lost}. From then on, {@link #token}, {@link #unlock} and the
- * locking methods throw {@link IllegalMonitorStateException} on the former holder's thread, until that thread has called
- * {@code unlock} once for each time that it locked.
+ * <p>Unlike a local lock, this lock can be {@linkplain #lost lost}. From then on, {@link #token} and
+ * {@link #unlock} throw {@link IllegalMonitorStateException} on the former holder's thread. So does an attempt to reenter
+ * the lock, unless the thread has already learned of the loss from that exception or from
+ * {@link #isHeldByCurrentThread}. Once it has, it owes no unlocks, and its next locking call acquires the lock with a new
+ * token.
  *
  * <p>The locking methods wait through elections. If they throw a {@link dev.pando.RaftException}, for example because the
  * member or client is closed, the thread does not hold the lock. This class is thread-safe.
@@ -79,11 +81,12 @@ public final class FencedLock implements Lock {
 
     private boolean acquire(Duration timeout, Function<LockAcquisition, Optional<LockHandle>> wait) {
         FencedLocks.Hold hold = locks.find(name);
-        if (hold != null) {
+        if (hold != null && !hold.isLossKnown) {
             requireNotLost(hold);
             hold.count++;
             return true;
         }
+        locks.end(name); // forgets a lost hold
         hold = locks.begin(name, timeout);
         try {
             hold.acquisition.giveUpAfter(Math.max(Durations.toMs(timeout, "timeout", 0), RESPONSE_TIMEOUT_MS));
@@ -132,7 +135,14 @@ public final class FencedLock implements Lock {
     /** Returns whether this thread holds the lock now. Returns false before another holder can begin. */
     public boolean isHeldByCurrentThread() {
         FencedLocks.Hold hold = locks.find(name);
-        return hold != null && hold.handle().isHeld();
+        if (hold == null) {
+            return false;
+        }
+        boolean isHeld = hold.handle().isHeld();
+        if (!isHeld) {
+            locks.onLossKnown(name, hold);
+        }
+        return isHeld;
     }
 
     /**
@@ -162,6 +172,7 @@ public final class FencedLock implements Lock {
     private LockHandle requireNotLost(FencedLocks.Hold hold) {
         LockHandle handle = hold.handle();
         if (!handle.isHeld()) {
+            locks.onLossKnown(name, hold);
             throw new IllegalMonitorStateException("This thread has lost the lock '" + name + "' with token "
                     + handle.token() + ", so another holder may have begun. Stop the work that the lock protects.");
         }

@@ -3,23 +3,30 @@ package dev.pando.recipes;
 import dev.pando.ClosedException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Provides the locks of a {@link ReplicatedLock} as {@link FencedLock}s. Share one instance within a process: a thread
- * reenters a lock only through the instance that it locked it with. Only locks that are held or awaited take memory.
- * This class is thread-safe.
+ * reenters a lock only through the instance that it locked it with. Only locks that are held or awaited take memory,
+ * and the last 1,024 that were lost and never unlocked. This class is thread-safe.
  *
  * @apiNote Application API.
  * @since 0.3
  */
 public final class FencedLocks implements AutoCloseable {
+    private static final int MAX_KNOWN_LOSSES = 1_024;
+
     private final ReplicatedLock locks;
     private final String owner;
     private final Duration lease;
     private final Map<Key, Hold> holds = new ConcurrentHashMap<>();
+
+    /** The lost holds whose threads know of the loss, oldest first. They may never be unlocked. Guarded by itself. */
+    private final Set<Key> knownLosses = new LinkedHashSet<>();
 
     /** Held while a request is sent and listed, so that {@link #close} misses none. Guards {@link #isClosed}. */
     private final Object requests = new Object();
@@ -34,6 +41,9 @@ public final class FencedLocks implements AutoCloseable {
 
         /** The number of unlocks that the thread owes. Only that thread uses it. */
         long count;
+
+        /** Whether the thread has learned that the lock is lost. Only that thread uses it. */
+        boolean isLossKnown;
 
         private Hold(LockAcquisition acquisition) {
             this.acquisition = acquisition;
@@ -71,14 +81,31 @@ public final class FencedLocks implements AutoCloseable {
             if (isClosed) {
                 throw closed(name);
             }
-            Hold hold = new Hold(locks.acquisition(name, owner, lease, timeout, new DaemonTimer("pando-lock " + name)));
+            Hold hold = new Hold(locks.acquisition(name, owner, lease, timeout, new DaemonTimer()));
             holds.put(new Key(name, Thread.currentThread()), hold);
             return hold;
         }
     }
 
     void end(String name) {
-        holds.remove(new Key(name, Thread.currentThread()));
+        Key key = new Key(name, Thread.currentThread());
+        synchronized (knownLosses) {
+            knownLosses.remove(key);
+            holds.remove(key);
+        }
+    }
+
+    /** Records that the current thread has learned of the loss of its hold. */
+    void onLossKnown(String name, Hold hold) {
+        hold.isLossKnown = true;
+        synchronized (knownLosses) {
+            knownLosses.add(new Key(name, Thread.currentThread()));
+            if (knownLosses.size() > MAX_KNOWN_LOSSES) {
+                Key oldest = knownLosses.iterator().next();
+                knownLosses.remove(oldest);
+                holds.remove(oldest);
+            }
+        }
     }
 
     private static ClosedException closed(String name) {

@@ -72,10 +72,10 @@ public final class LeaderElection {
      * @param lease how long other candidates wait, in replicated time, after a leader disappears. Must be at least
      *     100 ms, and should be at least the members' {@link RaftOptions#electionTimeout}: replicated time advances in
      *     steps of one twentieth of that timeout, and two candidates may lead at once if the lease spans only a few
-     *     steps. A candidate commits one command every third of the lease, and at least one a minute
+     *     steps. A leader renews after each third of the lease, and at least once a minute
      * @param listener notified when the candidate is elected or deposed
      * @param executor calls the listener. It should use its own threads, because running the listener inline delays
-     *     renewals. If it rejects a task, that notification is lost
+     *     this candidate's next steps. If it rejects a task, that notification is lost
      * @throws dev.pando.EntryTooLargeException if the names exceed {@link RaftOptions#maxEntryBytes}
      */
     public Candidacy run(
@@ -86,7 +86,7 @@ public final class LeaderElection {
     /** Like {@link #run(String, String, Duration, ElectionListener, Executor)}, with the lease in milliseconds. */
     public Candidacy run(
             String election, String candidate, long leaseMs, ElectionListener listener, Executor executor) {
-        return run(election, candidate, leaseMs, listener, executor, new DaemonTimer("pando-election " + election));
+        return run(election, candidate, leaseMs, listener, executor, new DaemonTimer());
     }
 
     Candidacy run(

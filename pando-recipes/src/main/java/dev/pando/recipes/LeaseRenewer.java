@@ -1,13 +1,14 @@
 package dev.pando.recipes;
 
+import dev.pando.ClosedException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Renews one acquisition of a lock after each third of the lease, and at least once a minute. The lock counts as lost
  * once 80% of the lease has passed since the last successful renewal was sent; {@link Candidacy} explains the margin.
- * Thread-safe; renewals run on the timer thread.
+ * Thread-safe; renewals and expiry run as {@linkplain LeaseTimer#promptlyAfter prompt} tasks.
  */
 final class LeaseRenewer {
     /** With a shorter lease, thread and disk delays would exceed the time allowed for each request. */
@@ -16,15 +17,21 @@ final class LeaseRenewer {
     private static final long MAX_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The user of the lock. Called on the timer thread. */
+    /** The user of the lock. */
     interface Holder {
-        /** Sends a renewal, and passes its response or failure on, on the timer thread. */
-        void renew(BiConsumer<@Nullable Boolean, @Nullable Throwable> onResponse);
+        /** Receives a renewal's failure, or null if the cluster responded. Must not block. */
+        void onOutcome(@Nullable Throwable failure);
 
-        /** @param isInDoubt whether the cluster was too slow, as opposed to denying the renewal */
+        /**
+         * Called on the timer thread.
+         *
+         * @param isInDoubt whether the cluster was too slow, as opposed to denying the renewal
+         */
         void onLost(boolean isInDoubt);
     }
 
+    private final LockCommand.Renew renewal;
+    private final RenewalRounds rounds;
     private final long leaseNanos;
     private final LeaseTimer timer;
     private final Holder holder;
@@ -36,8 +43,10 @@ final class LeaseRenewer {
 
     private boolean isStopped;
 
-    LeaseRenewer(long leaseNanos, long untilNanos, LeaseTimer timer, Holder holder) {
-        this.leaseNanos = leaseNanos;
+    LeaseRenewer(LockCommand.Renew renewal, long untilNanos, RenewalRounds rounds, LeaseTimer timer, Holder holder) {
+        this.renewal = renewal;
+        this.rounds = rounds;
+        this.leaseNanos = Durations.toNanos(renewal.leaseMs());
         this.untilNanos = untilNanos;
         this.timer = timer;
         this.holder = holder;
@@ -53,18 +62,19 @@ final class LeaseRenewer {
     }
 
     void start(long firstRenewalNanos) {
-        timer.after(remainingNanos(), this::checkExpiry);
-        timer.after(firstRenewalNanos, this::renew);
+        timer.promptlyAfter(remainingNanos(), this::checkExpiry);
+        renewWithin(firstRenewalNanos);
     }
 
     /** Stops renewing. Returns false if the renewer had already stopped. */
     synchronized boolean stop() {
         boolean wasRunning = !isStopped;
         isStopped = true;
+        rounds.leave(this);
         return wasRunning;
     }
 
-    synchronized boolean isStopped() {
+    private synchronized boolean isStopped() {
         return isStopped;
     }
 
@@ -76,22 +86,58 @@ final class LeaseRenewer {
         return untilNanos - timer.nanoTime();
     }
 
-    private void renew() {
-        if (!isStopped()) {
-            long renewedUntilNanos = timer.nanoTime() + usableNanos(leaseNanos);
-            // A cluster's successor may know nothing of this lease, and grant the lock to another caller.
-            holder.renew((isHeld, failure) ->
-                    onResponse(Calls.isShutOut(failure) ? Boolean.FALSE : isHeld, renewedUntilNanos));
+    private synchronized void renewWithin(long delayNanos) {
+        if (!isStopped) {
+            rounds.join(this, delayNanos, timer);
         }
     }
 
-    private void onResponse(@Nullable Boolean isHeld, long renewedUntilNanos) {
-        if (isHeld == null) {
-            timer.after(Math.min(leaseNanos / 10, MAX_RETRY_NANOS), this::renew);
-        } else if (isHeld && prolong(renewedUntilNanos)) {
-            timer.after(intervalNanos(leaseNanos), this::renew);
-        } else if (stop()) {
-            holder.onLost(isHeld); // if the lock is still held, the response arrived too late
+    LockCommand.Renew renewal() {
+        return renewal;
+    }
+
+    /** @param sentNanos a time before the renewal was sent */
+    void onSent(long sentNanos, CompletableFuture<Boolean> response) {
+        CompletableFuture<?> unused = response.whenComplete((isHeld, failure) -> timer.promptlyAfter(0, () -> {
+            if (isStopped()) {
+                return;
+            }
+            holder.onOutcome(failure);
+            if (failure == null) {
+                onResponse(isHeld, sentNanos + usableNanos(leaseNanos));
+            } else {
+                onFailure(failure);
+            }
+        }));
+    }
+
+    private void onFailure(Throwable failure) {
+        // A cluster's successor may know nothing of this lease, and grant the lock to another caller.
+        if (Calls.isShutOut(failure) || failure instanceof ClosedException) {
+            lose(false);
+        } else {
+            renewWithin(Math.min(leaseNanos / 10, MAX_RETRY_NANOS));
+        }
+    }
+
+    private void onResponse(boolean isHeld, long renewedUntilNanos) {
+        if (!isHeld) {
+            lose(false);
+            return;
+        }
+        boolean isInTime = prolong(renewedUntilNanos);
+        if (isInTime) {
+            renewWithin(intervalNanos(leaseNanos));
+        } else {
+            lose(true);
+        }
+    }
+
+    /** Queues the report under the monitor, so that a concurrent close cannot end the timer in between. */
+    private synchronized void lose(boolean isInDoubt) {
+        boolean wasRunning = stop();
+        if (wasRunning) {
+            timer.after(0, () -> holder.onLost(isInDoubt));
         }
     }
 
@@ -106,9 +152,9 @@ final class LeaseRenewer {
 
     private void checkExpiry() {
         if (isValid()) {
-            timer.after(remainingNanos(), this::checkExpiry);
-        } else if (stop()) {
-            holder.onLost(true);
+            timer.promptlyAfter(remainingNanos(), this::checkExpiry);
+        } else {
+            lose(true);
         }
     }
 }

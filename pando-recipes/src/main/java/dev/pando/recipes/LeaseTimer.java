@@ -1,12 +1,27 @@
 package dev.pando.recipes;
 
-/** The clock and single-threaded scheduler of a {@link Candidacy}, a lock's acquisition or a blocking take. */
+/** The clock and scheduler of a {@link Candidacy}, a lock's acquisition or a blocking take. */
 interface LeaseTimer {
     /** Returns monotonic time. It advances during a process pause, but may stop while the host is suspended. */
     long nanoTime();
 
-    /** Runs a task on the timer thread after a delay, unless the timer has ended. */
+    /**
+     * Secures the threads that the timer needs until {@link #end}. Call it once, before requesting anything.
+     *
+     * @throws dev.pando.NotDoneException if the threads cannot be started
+     */
+    default void begin() {}
+
+    /**
+     * Runs a task after a delay, unless the timer has ended. The task may call the application, and so may block. A
+     * timer runs one such task at a time, as if it had a thread of its own: the <em>timer thread</em>.
+     */
     void after(long delayNanos, Runnable task);
+
+    /** Like {@link #after}, for a task that neither blocks nor calls the application. No blocked task delays it. */
+    default void promptlyAfter(long delayNanos, Runnable task) {
+        after(delayNanos, task);
+    }
 
     /** Ends the timer. Scheduled tasks no longer run. */
     void end();

@@ -1,6 +1,5 @@
 package dev.pando.recipes;
 
-import dev.pando.Machine;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -10,13 +9,40 @@ import java.util.concurrent.CompletableFuture;
  * <p>The waiter cannot see when the grant's lease began on its own clock. It therefore treats the whole span of
  * replicated time from joining to the grant's expiry as one lease, which began no earlier than it sent its command. The
  * safety margin grows with that span, so after a long wait the lease must be renewed before it can be used.
+ *
+ * <p>A grant lasts at most 5 s, so that a dead caller blocks the lock only briefly. A longer lease is therefore renewed
+ * first too: the caller must be able to rely on all of it, even if an outage begins at once.
  */
 final class LockAcquisition extends LockWait<LockHandle> {
-    /** A grant is extended to the whole lease after this long, so that a brief hold needs no renewal and no thread. */
-    private static final long EXTENSION_DELAY_NANOS = 50_000_000;
+    LockAcquisition(ReplicatedLock locks, LockCommand.Acquire request, LeaseTimer timer) {
+        super(locks, request, timer);
+    }
 
-    LockAcquisition(Machine<LockCommand, LockCommand.Result> machine, LockCommand.Acquire request, LeaseTimer timer) {
-        super(machine, request, timer);
+    /**
+     * Returns a future for the application, whose dependent actions may block. The threads that complete
+     * {@link #result} also handle renewals, and the acquisition's own timer reports its loss.
+     *
+     * @param delivery a timer that has begun, completes the future, and is then ended
+     */
+    CompletableFuture<Optional<LockHandle>> resultOn(LeaseTimer delivery) {
+        if (result().isDone()) {
+            delivery.end();
+            return result();
+        }
+        CompletableFuture<Optional<LockHandle>> delivered = result().newIncompleteFuture();
+        CompletableFuture<?> unused = delivered.whenComplete((handle, failure) -> result().cancel(false));
+        unused = result().whenComplete((handle, failure) -> delivery.after(0, () -> {
+            delivery.end();
+            if (failure != null) {
+                delivered.completeExceptionally(failure);
+                return;
+            }
+            boolean isWanted = delivered.complete(handle);
+            if (!isWanted && handle.isPresent()) {
+                CompletableFuture<?> unusedRelease = handle.get().closeAsync();
+            }
+        }));
+        return delivered;
     }
 
     /** Waits for the result, and preserves the interrupt status. */
@@ -51,11 +77,9 @@ final class LockAcquisition extends LockWait<LockHandle> {
         long untilNanos = attempt.sentNanos() + LeaseRenewer.usableNanos(waitedNanos + grantNanos);
         // Half of the usable time is about what a holder has left when it sends a regular renewal.
         long spareNanos = untilNanos - timer.nanoTime() - LeaseRenewer.usableNanos(grantNanos) / 2;
-        if (spareNanos < 0) {
+        if (spareNanos < 0 || request.leaseMs() > request.grantMs()) {
             // A renewal cannot overtake what the application has submitted from the same thread.
-            timer.after(0, () -> renewFirst(attempt, granted.token()));
-        } else if (request.leaseMs() > request.grantMs()) {
-            hold(granted.token(), untilNanos, Math.min(spareNanos, EXTENSION_DELAY_NANOS));
+            timer.promptlyAfter(0, () -> renewFirst(attempt, granted.token()));
         } else {
             hold(granted.token(), untilNanos, Math.min(spareNanos, LeaseRenewer.intervalNanos(grantNanos)));
         }
@@ -77,7 +101,7 @@ final class LockAcquisition extends LockWait<LockHandle> {
     }
 
     private void hold(long token, long untilNanos, long firstRenewalNanos) {
-        LockHandle handle = new LockHandle(new ReplicatedLock(machine), request, token, untilNanos, timer, release);
+        LockHandle handle = new LockHandle(locks.rounds(), request, token, untilNanos, timer, release);
         handle.start(firstRenewalNanos);
         if (!result().complete(Optional.of(handle))) {
             CompletableFuture<?> unused = handle.closeAsync();

@@ -22,6 +22,9 @@ sealed interface LockCommand {
 
     record Renew(String name, long token, long leaseMs) implements LockCommand {}
 
+    /** Applies several renewals, each independently. Is done if all succeed. Needs protocol level 4. */
+    record RenewAll(List<Renew> renewals) implements LockCommand {}
+
     /** Releases a lock, or gives up a place in its queue. */
     record Unlock(String name, long token) implements LockCommand {}
 
@@ -69,10 +72,14 @@ sealed interface LockCommand {
      *
      * @param holder the lock's holder afterwards, or null if it is free
      * @param page the locks that were listed, otherwise empty
+     * @param renewed the outcome of each renewal of a {@link RenewAll} that is not done, otherwise empty
      */
-    record Result(boolean done, @Nullable LockHolder holder, List<LockStatus> page) {
+    record Result(boolean done, @Nullable LockHolder holder, List<LockStatus> page, List<Boolean> renewed) {
         /** Takes the position of the boolean that announces a holder. */
         private static final int PAGE = 2;
+
+        /** Takes the same position as {@link #PAGE}. */
+        private static final int RENEWED = 3;
 
         static final CompactCodec<Result> CODEC = new CompactCodec<>() {
             @Override
@@ -81,6 +88,11 @@ sealed interface LockCommand {
                 if (!result.page.isEmpty()) {
                     out.writeByte(PAGE);
                     Wire.writeList(out, result.page, LockStatus::write);
+                    return;
+                }
+                if (!result.renewed.isEmpty()) {
+                    out.writeByte(RENEWED);
+                    Wire.writeList(out, result.renewed, (isRenewed, target) -> target.writeBoolean(isRenewed));
                     return;
                 }
                 LockHolder holder = result.holder;
@@ -94,11 +106,18 @@ sealed interface LockCommand {
             Result read(DataInput in) throws IOException {
                 boolean done = in.readBoolean();
                 int content = in.readUnsignedByte();
+                if (content == RENEWED) {
+                    return new Result(done, null, List.of(), List.copyOf(Wire.readList(in, DataInput::readBoolean)));
+                }
                 return content == PAGE
                         ? new Result(done, null, List.copyOf(Wire.readList(in, LockStatus::read)))
                         : new Result(done, content == 0 ? null : LockHolder.FORMAT.read(in));
             }
         };
+
+        Result(boolean done, @Nullable LockHolder holder, List<LockStatus> page) {
+            this(done, holder, page, List.of());
+        }
 
         Result(boolean done, @Nullable LockHolder holder) {
             this(done, holder, List.of());
@@ -120,13 +139,16 @@ sealed interface LockCommand {
 
         @Override
         public boolean isUrgent(LockCommand command) {
-            return command instanceof Renew || command instanceof Detach || command instanceof Unlock;
+            return command instanceof Renew || command instanceof RenewAll || command instanceof Detach || command instanceof Unlock;
         }
 
         @Override
         public int requiredProtocolLevel(LockCommand command) {
             if (command instanceof SetQuota) {
                 return RecipeLevel.QUOTAS;
+            }
+            if (command instanceof RenewAll) {
+                return RecipeLevel.BATCHED_RENEWALS;
             }
             if (command instanceof Detach || command instanceof SessionAcquire || command instanceof LeaveQueues) {
                 return RecipeLevel.LOCK_SESSIONS;
@@ -146,6 +168,9 @@ sealed interface LockCommand {
             } else if (command instanceof Renew renew) {
                 out.writeByte('r');
                 writeFields(renew, out);
+            } else if (command instanceof RenewAll all) {
+                out.writeByte('b');
+                Wire.writeList(out, all.renewals(), Format::writeFields);
             } else if (command instanceof Detach detach) {
                 out.writeByte('R');
                 writeFields(detach.renewal(), out);
@@ -191,6 +216,10 @@ sealed interface LockCommand {
             Wire.writeNumber(out, renew.leaseMs());
         }
 
+        private static Renew readRenew(DataInput in) throws IOException {
+            return new Renew(Wire.readText(in), Wire.readNumber(in), Wire.readNumber(in));
+        }
+
         private static Acquire readAcquire(DataInput in) throws IOException {
             return new Acquire(Wire.readText(in), Wire.readText(in), Wire.readNumber(in), Wire.readNumber(in));
         }
@@ -201,8 +230,9 @@ sealed interface LockCommand {
             return switch (kind) {
                 case QuotaChange.TYPE -> new SetQuota(QuotaChange.read(in));
                 case 't' -> new TryLock(Wire.readText(in), Wire.readText(in), Wire.readNumber(in));
-                case 'r' -> new Renew(Wire.readText(in), Wire.readNumber(in), Wire.readNumber(in));
-                case 'R' -> new Detach(new Renew(Wire.readText(in), Wire.readNumber(in), Wire.readNumber(in)));
+                case 'r' -> readRenew(in);
+                case 'b' -> new RenewAll(Wire.readList(in, Format::readRenew));
+                case 'R' -> new Detach(readRenew(in));
                 case 'u' -> new Unlock(Wire.readText(in), Wire.readNumber(in));
                 case 'l' -> new Lookup(Wire.readText(in));
                 case 'p' -> new Listing(Wire.readText(in), Wire.readText(in), in.readInt());

@@ -1,14 +1,12 @@
 package dev.pando.recipes;
 
-import dev.pando.ClosedException;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lock obtained from {@link ReplicatedLock#acquire}. The handle renews the lease on its own daemon thread until it is
+ * A lock obtained from {@link ReplicatedLock#acquire}. The handle renews the lease on a shared daemon thread until it is
  * closed. If renewal fails, the handle reports the loss before another holder can begin, under the same assumptions
  * about clocks as a {@link Candidacy}, and with an election timeout of at most 10 s. A lost lock is not acquired again.
  *
@@ -20,30 +18,25 @@ import org.slf4j.LoggerFactory;
 public final class LockHandle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LockHandle.class);
 
-    private final ReplicatedLock locks;
     private final String name;
     private final long token;
-    private final long leaseMs;
-    private final LeaseTimer timer;
     private final LockRelease release;
     private final LeaseRenewer renewer;
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
 
     /** @param untilNanos when the lock is lost unless it is renewed, on the timer's clock */
     LockHandle(
-            ReplicatedLock locks,
+            RenewalRounds rounds,
             LockCommand.Acquire request,
             long token,
             long untilNanos,
             LeaseTimer timer,
             LockRelease release) {
-        this.locks = locks;
         this.name = request.name();
         this.token = token;
-        this.leaseMs = request.leaseMs();
-        this.timer = timer;
         this.release = release;
-        this.renewer = new LeaseRenewer(Durations.toNanos(leaseMs), untilNanos, timer, new Renewals());
+        LockCommand.Renew renewal = new LockCommand.Renew(name, token, request.leaseMs());
+        this.renewer = new LeaseRenewer(renewal, untilNanos, rounds, timer, new Renewals());
     }
 
     void start(long firstRenewalNanos) {
@@ -62,7 +55,7 @@ public final class LockHandle implements AutoCloseable {
 
     /**
      * Returns a future that completes when the lock is lost; stop the work that the lock protects. The future never
-     * completes if the handle is closed first. Dependent actions run on the handle's thread, and what remains of the
+     * completes if the handle is closed first. Dependent actions may block without holding up other locks. What remains of the
      * lease is released when they have returned.
      */
     public CompletableFuture<Void> lost() {
@@ -103,22 +96,13 @@ public final class LockHandle implements AutoCloseable {
         return "lock '" + name + "', token " + token + (isHeld() ? ", held" : ", no longer held");
     }
 
-    /** Runs on the timer thread. */
     private final class Renewals implements LeaseRenewer.Holder {
         /** Why the last renewal failed, or null if it did not. */
-        private @Nullable Throwable trouble;
+        private volatile @Nullable Throwable trouble;
 
         @Override
-        public void renew(BiConsumer<@Nullable Boolean, @Nullable Throwable> onResponse) {
-            CompletableFuture<?> unused = Calls.start(() -> locks.renewAsync(name, token, leaseMs))
-                    .whenComplete((isHeld, failure) -> timer.after(0, () -> {
-                        trouble = failure == null ? null : Calls.cause(failure);
-                        if (trouble instanceof ClosedException) {
-                            onResponse.accept(false, null); // no retry can succeed
-                        } else {
-                            onResponse.accept(isHeld, trouble);
-                        }
-                    }));
+        public void onOutcome(@Nullable Throwable failure) {
+            trouble = failure;
         }
 
         @Override

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * The state machine behind {@link ReplicatedLock}. A fencing token is the log index of the command that asked for the
  * lock. A lock passes straight to the first waiter, so a lock with waiters is never free and its tokens only increase.
  *
- * <p>A session loses all its places when its client disconnects, or when it lets one of its leases expire. A caller that
- * is still alive then takes its place again.
+ * <p>A session loses all its places when its client disconnects, when its member restarts, or when it lets one of its
+ * leases expire. A caller that is still alive then takes its place again.
  */
 final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> {
     /** The snapshot format that has waiters. Without any, the snapshot is just the table, which has format 1. */
@@ -53,6 +53,8 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
             return acquire(context, acquire, LockWaiters.NO_SESSION, 0);
         } else if (command instanceof LockCommand.SessionAcquire acquire) {
             return acquire(context, acquire.request(), context.session(), acquire.formerToken());
+        } else if (command instanceof LockCommand.RenewAll all) {
+            return renewAll(context, all.renewals());
         } else if (command instanceof LockCommand.Detach detach) {
             LockCommand.Result renewed = apply(context, detach.renewal());
             if (renewed.done()) {
@@ -81,6 +83,16 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
                     .ifPresent(waiter -> leave(context, waiter));
         }
         return new LockCommand.Result(false, before);
+    }
+
+    private LockCommand.Result renewAll(CommandContext context, List<LockCommand.Renew> renewals) {
+        List<Boolean> renewed = new ArrayList<>();
+        for (LockCommand.Renew renewal : renewals) {
+            renewed.add(apply(context, renewal).done());
+        }
+        return renewed.contains(false)
+                ? new LockCommand.Result(false, null, List.of(), List.copyOf(renewed))
+                : new LockCommand.Result(true, null);
     }
 
     private LockCommand.Result acquire(
@@ -194,6 +206,13 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
         return waiterOf(query)
                 .filter(waiter -> waiter.session() != LockWaiters.NO_SESSION)
                 .map(waiter -> new LockCommand.LeaveQueues(waiter.session()));
+    }
+
+    @Override
+    public Map<Long, LockCommand> commandsIfSessionsEnded() {
+        Map<Long, LockCommand> commands = new TreeMap<>();
+        waiters.sessions().forEach(session -> commands.put(session, new LockCommand.LeaveQueues(session)));
+        return commands;
     }
 
     private Optional<LockWaiters.Waiter> waiterOf(LockCommand query) {

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 abstract class LockWait<T> {
     private static final Logger LOG = LoggerFactory.getLogger(LockWait.class);
 
-    final Machine<LockCommand, LockCommand.Result> machine;
+    final ReplicatedLock locks;
+    private final Machine<LockCommand, LockCommand.Result> machine;
     final LockCommand.Acquire request;
     final LeaseTimer timer;
     private final LockClaims claims;
@@ -38,14 +39,15 @@ abstract class LockWait<T> {
     record Attempt(LockClaims.Claim claim, long sentNanos, CompletableFuture<LockCommand.Result> response) {}
 
     /** Starts the call, which may reach {@link #onGranted} at once. A subclass must therefore have no fields. */
-    LockWait(Machine<LockCommand, LockCommand.Result> machine, LockCommand.Acquire request, LeaseTimer timer) {
-        this.machine = machine;
+    LockWait(ReplicatedLock locks, LockCommand.Acquire request, LeaseTimer timer) {
+        timer.begin();
+        this.locks = locks;
+        this.machine = locks.machine();
         this.request = request;
         this.timer = timer;
         String name = request.name();
         Consumer<Throwable> onFailure = e -> LOG.debug("Could not release the lock '{}'.", name, e);
-        claims = new LockClaims(
-                new ReplicatedLock(machine), name, Durations.toNanos(request.leaseMs()), timer, onFailure);
+        claims = new LockClaims(locks, name, Durations.toNanos(request.leaseMs()), timer, onFailure);
         release = new LockRelease(
                 new LockRelease.Wording(
                         "the release of lock '" + name + "'",

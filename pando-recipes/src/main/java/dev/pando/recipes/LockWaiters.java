@@ -92,6 +92,11 @@ final class LockWaiters {
         return List.copyOf(bySession.getOrDefault(session, Set.of()));
     }
 
+    /** Returns a view of the sessions that have waiters. */
+    Set<Long> sessions() {
+        return bySession.keySet();
+    }
+
     boolean hasSessions() {
         return !bySession.isEmpty();
     }

@@ -88,6 +88,7 @@ final class QueueTakers {
 
         Taker(long leaseMs, long timeoutMs) {
             this.leaseMs = leaseMs;
+            timer.begin();
             long timeoutNanos = Durations.toNanos(timeoutMs);
             deadlineNanos = timer.nanoTime() + timeoutNanos;
             long finishedBefore = finished();

@@ -17,5 +17,8 @@ final class RecipeLevel {
     /** A command changes a recipe's quota. */
     static final int QUOTAS = 3;
 
+    /** One command renews many locks. */
+    static final int BATCHED_RENEWALS = 4;
+
     private RecipeLevel() {}
 }

@@ -33,9 +33,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicatedLock {
     private final Machine<LockCommand, LockCommand.Result> machine;
+    private final RenewalRounds rounds;
 
     ReplicatedLock(Machine<LockCommand, LockCommand.Result> machine) {
+        this(machine, new RenewalRounds(machine));
+    }
+
+    private ReplicatedLock(Machine<LockCommand, LockCommand.Result> machine, RenewalRounds rounds) {
         this.machine = machine;
+        this.rounds = rounds;
+    }
+
+    private static ReplicatedLock through(Object memberOrClient, Machine<LockCommand, LockCommand.Result> machine) {
+        return new ReplicatedLock(machine, RenewalRounds.sharedBy(memberOrClient, machine));
     }
 
     static MachineType<LockCommand, LockCommand.Result> type(String name) {
@@ -58,12 +68,12 @@ public final class ReplicatedLock {
      * @throws IllegalArgumentException if the name was not registered
      */
     public static ReplicatedLock of(Member member, String name) {
-        return new ReplicatedLock(required(member, "member").machine(type(name)));
+        return through(member, required(member, "member").machine(type(name)));
     }
 
     /** Returns the locks registered under that name, accessed through a client. See {@link PandoClient#machine}. */
     public static ReplicatedLock of(PandoClient client, String name) {
-        return new ReplicatedLock(required(client, "client").machine(type(name)));
+        return through(client, required(client, "client").machine(type(name)));
     }
 
     /**
@@ -71,7 +81,7 @@ public final class ReplicatedLock {
      * and {@link LockHandle#close} keep their own timeouts.
      */
     public ReplicatedLock withTimeout(Duration timeout) {
-        return new ReplicatedLock(new TimedMachine<>(machine, timeout));
+        return new ReplicatedLock(new TimedMachine<>(machine, timeout), rounds);
     }
 
     /**
@@ -80,29 +90,33 @@ public final class ReplicatedLock {
      * thread. Joining and leaving the queue are one command each; waiting writes nothing to the log.
      *
      * <p>A call that times out, is interrupted or fails leaves the queue. All waiters of a client or member leave at
-     * once when it closes, or when the client's process dies. Those of a member that crashes or a process that hangs
+     * once when it closes, or when the client's process dies. Those of a member that crashes leave when it restarts.
+     * Until then they, like those of a process that hangs,
      * together delay the next one by one lease or 5 s, whichever is shorter; below protocol level 3, each does. A
      * waiter that misses its turn goes to the end of the queue.
      *
      * @param owner a label for the caller, reported in {@link LockHolder}; it is never compared
      * @param lease how long others wait after the holder disappears. Must be at least 100 ms, and should be at least
-     *     the members' {@link RaftOptions#electionTimeout}. A lease above 5 s starts as 5 s, and the handle requests
-     *     the rest about 50 ms later
+     *     the members' {@link RaftOptions#electionTimeout}. A lease above 5 s starts as 5 s, and a second command
+     *     extends it before this method returns
      * @param timeout how long to wait; zero acquires only a free lock. A command in flight may add up to 5 s
      * @return the handle, or empty if the lock was not acquired within the timeout
      * @throws dev.pando.InterruptedOperationException if the thread is interrupted; its interrupt status stays set
      * @throws dev.pando.NotDoneException if the cluster is below protocol level 2
      */
     public Optional<LockHandle> acquire(String name, String owner, Duration lease, Duration timeout) {
-        return acquisition(name, owner, lease, timeout, new DaemonTimer("pando-lock " + name))
-                .await();
+        return acquisition(name, owner, lease, timeout, new DaemonTimer()).await();
     }
 
     /** Asynchronous form of {@link #acquire}. Cancelling the future leaves the queue, or releases the lock. */
     public CompletableFuture<Optional<LockHandle>> acquireAsync(
             String name, String owner, Duration lease, Duration timeout) {
-        return acquisition(name, owner, lease, timeout, new DaemonTimer("pando-lock " + name))
-                .result();
+        LockCommand.Acquire request = request(name, owner, lease, timeout);
+        LeaseTimer delivery = new DaemonTimer();
+        return Calls.start(() -> {
+            delivery.begin();
+            return new LockAcquisition(withReserve(), request, new DaemonTimer()).resultOn(delivery);
+        });
     }
 
     /**
@@ -114,13 +128,12 @@ public final class ReplicatedLock {
      */
     public CompletableFuture<Optional<LockHolder>> acquireUnmanagedAsync(
             String name, String owner, Duration lease, Duration timeout) {
-        return new UnmanagedAcquisition(
-                        machine.withReserve(), request(name, owner, lease, timeout), DaemonTimer.onSharedThread())
+        return new UnmanagedAcquisition(withReserve(), request(name, owner, lease, timeout), new DaemonTimer())
                 .result();
     }
 
     LockAcquisition acquisition(String name, String owner, Duration lease, Duration timeout, LeaseTimer timer) {
-        return new LockAcquisition(machine.withReserve(), request(name, owner, lease, timeout), timer);
+        return new LockAcquisition(withReserve(), request(name, owner, lease, timeout), timer);
     }
 
     private static LockCommand.Acquire request(String name, String owner, Duration lease, Duration timeout) {
@@ -260,7 +273,15 @@ public final class ReplicatedLock {
 
     /** See {@link Machine#withReserve}. */
     ReplicatedLock withReserve() {
-        return new ReplicatedLock(machine.withReserve());
+        return new ReplicatedLock(machine.withReserve(), rounds);
+    }
+
+    Machine<LockCommand, LockCommand.Result> machine() {
+        return machine;
+    }
+
+    RenewalRounds rounds() {
+        return rounds;
     }
 
     String describe() {

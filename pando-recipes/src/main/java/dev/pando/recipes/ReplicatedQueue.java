@@ -37,7 +37,7 @@ public final class ReplicatedQueue {
     private final QueueTakers takers;
 
     ReplicatedQueue(Machine<QueueCommand, QueueCommand.Result> machine) {
-        this(machine, () -> new DaemonTimer("pando-queue"));
+        this(machine, DaemonTimer::new);
     }
 
     ReplicatedQueue(Machine<QueueCommand, QueueCommand.Result> machine, Supplier<LeaseTimer> timers) {

@@ -1,6 +1,5 @@
 package dev.pando.recipes;
 
-import dev.pando.Machine;
 import java.util.Optional;
 
 /**
@@ -9,9 +8,8 @@ import java.util.Optional;
  * cost the session's other waiters their places.
  */
 final class UnmanagedAcquisition extends LockWait<LockHolder> {
-    UnmanagedAcquisition(
-            Machine<LockCommand, LockCommand.Result> machine, LockCommand.Acquire request, LeaseTimer timer) {
-        super(machine, request, timer);
+    UnmanagedAcquisition(ReplicatedLock locks, LockCommand.Acquire request, LeaseTimer timer) {
+        super(locks, request, timer);
     }
 
     /** The caller's lease may be shorter than a slow commit, and would then expire before it is detached. */
