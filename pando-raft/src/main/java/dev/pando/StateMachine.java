@@ -3,6 +3,7 @@ package dev.pando;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -80,6 +81,18 @@ public interface StateMachine<C, R> {
      */
     default Optional<C> commandIfAbandoned(C query) {
         return Optional.empty();
+    }
+
+    /**
+     * Returns, for each {@linkplain CommandContext#session session} that has left something in the state, a command that
+     * removes it. A member that has restarted submits the commands of the sessions that have ended, which include those
+     * of its earlier runs. A command may be submitted several times or never, so it must only speed up a cleanup. Must
+     * not modify the state.
+     *
+     * @since 0.4
+     */
+    default Map<Long, C> commandsIfSessionsEnded() {
+        return Map.of();
     }
 
     /**

@@ -31,6 +31,7 @@ final class ArchitectureTest {
         noClasses()
                 .that()
                 .doNotBelongToAnyOf(
+                        RecipeThreads.class,
                         DaemonTimer.class,
                         Calls.class,
                         LockRelease.class,

@@ -157,7 +157,8 @@ final class BlockingRecipesTest {
         locks.tryLock("crowded", "ann", LONG); // takes effect after all have joined
         assertThat(Thread.getAllStackTraces().keySet())
                 .extracting(Thread::getName)
-                .doesNotContain("pando-lock crowded");
+                .filteredOn(name -> name.startsWith("pando-recipe"))
+                .hasSizeLessThan(100);
 
         queued.subList(1, queued.size()).forEach(waiter -> waiter.cancel(false));
         locks.unlock("crowded", token);

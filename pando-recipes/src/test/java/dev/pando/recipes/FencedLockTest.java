@@ -10,7 +10,6 @@ import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import dev.pando.testsupport.RealClock;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -207,6 +206,33 @@ final class FencedLockTest {
     }
 
     @Test
+    void threadThatSkippedTheUnlockOfALostLockLocksAgain() {
+        lock.lock();
+        lock.lock();
+        long token = lock.token();
+        locks.find("l").handle().revoke();
+        assertThat(lock.isHeldByCurrentThread()).isFalse();
+
+        lock.lock();
+
+        assertThat(lock.token()).isGreaterThan(token);
+        lock.unlock();
+        assertThat(table.holder("l")).isEmpty();
+        assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+    }
+
+    @Test
+    void reentryReportsAnUnnoticedLossOnce() {
+        lock.lock();
+        locks.find("l").handle().revoke();
+
+        assertThatThrownBy(lock::lock).isInstanceOf(IllegalMonitorStateException.class);
+        lock.lock();
+
+        assertThat(lock.isHeldByCurrentThread()).isTrue();
+    }
+
+    @Test
     void closeRevokesHoldersAndFailsWaiters() throws Exception {
         lock.lock();
         Future<Optional<LockHolder>> holderAtLoss = lock.lost().thenApply(lost -> table.holder("l"));
@@ -230,7 +256,7 @@ final class FencedLockTest {
             assertThat(lock.tryLock()).isFalse();
             held.lost().get();
             assertThat(held.isHeldByCurrentThread()).isFalse();
-            for (Runnable call : List.<Runnable>of(held::token, held::lock, held::unlock, held::unlock)) {
+            for (Runnable call : List.<Runnable>of(held::token, held::unlock, held::unlock)) {
                 assertThatThrownBy(call::run)
                         .isInstanceOf(IllegalMonitorStateException.class)
                         .hasMessageContaining("has lost the lock 'held'");
@@ -243,7 +269,7 @@ final class FencedLockTest {
 
     @Test
     @Tag("slow")
-    void failedTryLockKeepsNoThreadWhileThereIsNoQuorum(@TempDir Path dir) throws Exception {
+    void tryLockFailsWhileThereIsNoQuorum(@TempDir Path dir) throws Exception {
         RaftOptions options = ReplicatedLock.register(Raft.options().segmentBytes(64 << 10), "locks");
         try (Member alone = options.dataDir(dir.resolve("1")).start("127.0.0.1:0")) {
             options.dataDir(dir.resolve("2"))
@@ -253,13 +279,6 @@ final class FencedLockTest {
                     .get("no quorum");
 
             assertThat(unavailable.tryLock()).as("acquired").isFalse();
-
-            for (Thread thread : Thread.getAllStackTraces().keySet()) {
-                if (thread.getName().equals("pando-lock no quorum")) {
-                    thread.join(RealClock.TIMEOUT_MS);
-                    assertThat(thread.getState()).isEqualTo(Thread.State.TERMINATED);
-                }
-            }
         }
     }
 }

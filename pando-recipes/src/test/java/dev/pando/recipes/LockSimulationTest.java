@@ -102,9 +102,9 @@ final class LockSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    void briefHoldOfALongLeaseWritesNoRenewal(Route route) {
+    void briefHoldOfAShortLeaseWritesNoRenewal(Route route) {
         ReplicatedLock locks = locks(route, 1);
-        LockHandle handle = members.await(acquire(locks, HOUR, HOUR)).orElseThrow();
+        LockHandle handle = members.await(acquire(locks, LEASE, HOUR)).orElseThrow();
         long lastIndex = members.lastIndex();
 
         members.runFor(20);
@@ -116,16 +116,63 @@ final class LockSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    void longLeaseStartsAsFiveSecondsAndIsExtendedSoonAfter(Route route) {
+    void longLeaseSurvivesAnOutageThatBeginsAtTheGrant(Route route) {
         ReplicatedLock locks = locks(route, 1);
-        assertThat(members.await(acquire(locks, HOUR, HOUR))).isPresent();
-        members.runFor(20);
-        long grantedAtMs = holder(locks).orElseThrow().expiresAtMs() - 5_000;
+        LockHandle handle = members.await(acquire(locks, Duration.ofMinutes(1), HOUR)).orElseThrow();
 
-        members.runFor(200);
+        members.isolate(0);
+        members.isolate(1);
+        members.runFor(5_000);
+        members.heal();
+        members.runFor(60_000);
 
-        long extendedAtMs = holder(locks).orElseThrow().expiresAtMs() - HOUR.toMillis();
-        assertThat(extendedAtMs - grantedAtMs).isBetween(50L, 200L);
+        assertThat(handle.isHeld()).isTrue();
+        assertThat(holder(locks).map(LockHolder::token)).contains(handle.token());
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.pando.recipes.ThreeMembers#seeds")
+    void manyLocksShareTheirRenewalsAndAreLostIndividuallyWhileLeadersCrash(long seed) {
+        members = cluster(seed);
+        ReplicatedLock locks = locks(Route.CLIENT, 1);
+        List<LockHandle> handles = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            LockAcquisition call = locks.acquisition("l" + i, "me", Duration.ofSeconds(30), HOUR, members.newTimer());
+            handles.add(members.await(call.result()).orElseThrow());
+            members.runFor(100);
+        }
+        long lastIndex = members.lastIndex();
+        members.runFor(30_000);
+        assertThat(members.lastIndex() - lastIndex).isLessThan(100); // for 300 renewals, with the entries that carry time
+
+        members.await(locks.unlockAsync("l7", handles.get(7).token()));
+        for (int i = 0; i < 3; i++) {
+            members.crashLeader();
+            members.runFor(17_000);
+        }
+
+        assertThat(handles).filteredOn(handle -> handle.lost().isDone()).containsExactly(handles.get(7));
+        assertThat(members.await(locks.listAsync("", null, 100, Consistency.LINEARIZABLE))).hasSize(99);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restartedMemberRemovesOnlyTheWaitersOfItsEarlierRun(boolean waitsAgain) {
+        ReplicatedLock locks = locks(Route.CLIENT, 0);
+        block(locks);
+        CompletableFuture<?> unused = join(locks(Route.MEMBER, 1), LEASE, HOUR);
+        unused = join(locks(Route.MEMBER, 2), LEASE, HOUR);
+        unused = join(locks(Route.MEMBER, 2), LEASE, HOUR);
+
+        members.crash(2);
+        members.resume();
+        if (waitsAgain) {
+            unused = acquire(locks(Route.MEMBER, 2), LEASE, HOUR);
+        }
+        members.runFor(3_000);
+
+        List<LockStatus> held = members.await(locks.listAsync("", null, 1, Consistency.LINEARIZABLE));
+        assertThat(held.get(0).waiters()).hasSize(waitsAgain ? 2 : 1);
     }
 
     private Optional<LockHolder> holder(ReplicatedLock locks) {

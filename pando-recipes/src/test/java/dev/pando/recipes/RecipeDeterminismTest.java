@@ -174,9 +174,13 @@ final class RecipeDeterminismTest {
     }
 
     private LockCommand lockCommand(RandomGenerator random, String name) {
-        return switch (random.nextInt(3)) {
+        return switch (random.nextInt(4)) {
             case 0 -> new LockCommand.Unlock(name, recent(tokens, random));
             case 1 -> new LockCommand.Renew(name, recent(tokens, random), leaseMs(random));
+            case 2 ->
+                new LockCommand.RenewAll(List.of(
+                        new LockCommand.Renew(name, recent(tokens, random), leaseMs(random)),
+                        new LockCommand.Renew(lock(random), recent(tokens, random), leaseMs(random))));
             default -> new LockCommand.TryLock(name, "owner " + random.nextInt(3), leaseMs(random));
         };
     }

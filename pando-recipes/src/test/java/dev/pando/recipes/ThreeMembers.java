@@ -279,7 +279,7 @@ final class ThreeMembers<C, R> implements SimulatedMachine.Owner {
         return machines.stream().filter(machine -> machine.member() != null).toList();
     }
 
-    private void resume() {
+    void resume() {
         for (SimulatedMachine machine : machines) {
             if (machine.member() == null) {
                 up(machine, MemberBootstrap.Intent.RESUME);

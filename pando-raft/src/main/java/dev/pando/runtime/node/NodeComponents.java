@@ -51,6 +51,7 @@ import dev.pando.runtime.snapshot.LogRetention;
 import dev.pando.runtime.snapshot.PressureCompaction;
 import dev.pando.runtime.snapshot.SnapshotInstaller;
 import dev.pando.runtime.snapshot.SnapshotRouter;
+import dev.pando.runtime.statemachine.RestartCleanup;
 import dev.pando.runtime.statemachine.SkipHandler;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.runtime.statemachine.TimerScheduler;
@@ -103,6 +104,7 @@ public final class NodeComponents {
     final ActivationCheck activation;
     final CatalogManager catalog;
     final @Nullable TimerScheduler timers;
+    final @Nullable RestartCleanup restartCleanup;
     final @Nullable DivergenceDetector divergence;
     final IncarnationRegistry incarnations = new IncarnationRegistry();
     final AsyncLogWriter writer;
@@ -237,6 +239,7 @@ public final class NodeComponents {
                 node, resources, compactor, retention, machines == null ? null : machines.snapshots()::takeNow);
         appends = new AppendRouter(node, sessions, memberSession, validator, seedGate, peers, machines);
         timers = machines == null ? null : new TimerScheduler(node, machines, validator);
+        restartCleanup = machines == null ? null : new RestartCleanup(node, sessions, memberSession, machines.reader());
         divergence = machines == null
                 ? null
                 : new DivergenceDetector(node, resources, peers, monitor, machines, readiness::hasCaughtUpOnce);

@@ -125,6 +125,16 @@ public final class SessionTable {
         return sessions.get(id);
     }
 
+    /** Returns a member's session, or null if it has none. Takes linear time. */
+    public @Nullable Session ownedBy(MemberId member) {
+        for (Session session : sessions.values()) {
+            if (member.equals(session.owner())) {
+                return session;
+            }
+        }
+        return null;
+    }
+
     /** Returns whether the limit on client sessions is reached. */
     public boolean isFull() {
         return clientSessions == MAX_CLIENT_SESSIONS;

@@ -23,6 +23,7 @@ enum MachineCall {
     CLOSE_READ("a read's close()"),
     WAIT_KEY("waitKey()"),
     COMMAND_IF_ABANDONED("commandIfAbandoned()"),
+    COMMANDS_IF_SESSIONS_ENDED("commandsIfSessionsEnded()"),
     SNAPSHOT("snapshot()"),
     VIEW("view()"),
     WRITE_VIEW("a view's writeTo()"),

@@ -15,11 +15,13 @@ import dev.pando.internal.command.QueryOutcome;
 import dev.pando.internal.format.RejectionMarks;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeResources;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -200,6 +202,32 @@ public final class MachineReader {
         return machine == null || query.isTyped() || machines.isStopped()
                 ? Optional.empty()
                 : machine.cleanupOf(query.query(), isEncoded);
+    }
+
+    /** Returns, by session, what to submit if that session has ended. Runs on the state machine loop. */
+    Map<Long, List<HostedMachine.Cleanup<?>>> sessionCleanups() {
+        Map<Long, List<HostedMachine.Cleanup<?>>> bySession = new TreeMap<>();
+        for (HostedMachine<?, ?> machine : machines.all()) {
+            if (!machines.isStopped() && halts.of(machine.id()) == null) {
+                addSessionCleanups(machine, bySession);
+            }
+        }
+        return bySession;
+    }
+
+    private static <C> void addSessionCleanups(
+            HostedMachine<C, ?> machine, Map<Long, List<HostedMachine.Cleanup<?>>> bySession) {
+        Optional<Map<Long, C>> commands = machine.callOptional(
+                MachineCall.COMMANDS_IF_SESSIONS_ENDED,
+                () -> Optional.of(Map.copyOf(machine.machine().commandsIfSessionsEnded())));
+        commands.orElse(Map.of()).forEach((session, command) -> bySession
+                .computeIfAbsent(session, key -> new ArrayList<>())
+                .add(new HostedMachine.Cleanup<>(machine.type(), command)));
+    }
+
+    /** Submits commands from the state machine loop, because encoding them calls the application. */
+    void submitLater(List<HostedMachine.Cleanup<?>> cleanups) {
+        loop.execute(() -> submit(cleanups.stream()));
     }
 
     private CompletableFuture<?> submit(Stream<HostedMachine.Cleanup<?>> cleanups) {
