@@ -3,6 +3,7 @@ package dev.pando;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -148,6 +149,12 @@ final class HookedApplication {
         public Optional<Long> commandIfAbandoned(Long query) {
             hit("StateMachine.commandIfAbandoned");
             return Optional.empty();
+        }
+
+        @Override
+        public Map<Long, Long> commandsIfSessionsEnded() {
+            hit("StateMachine.commandsIfSessionsEnded");
+            return Map.of();
         }
 
         @Override

@@ -20,6 +20,7 @@ public final class LockHandle implements AutoCloseable {
 
     private final String name;
     private final long token;
+    private final LeaseTimer timer;
     private final LockRelease release;
     private final LeaseRenewer renewer;
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
@@ -34,6 +35,7 @@ public final class LockHandle implements AutoCloseable {
             LockRelease release) {
         this.name = request.name();
         this.token = token;
+        this.timer = timer;
         this.release = release;
         LockCommand.Renew renewal = new LockCommand.Renew(name, token, request.leaseMs());
         this.renewer = new LeaseRenewer(renewal, untilNanos, rounds, timer, new Renewals());
@@ -107,6 +109,12 @@ public final class LockHandle implements AutoCloseable {
 
         @Override
         public void onLost(boolean isInDoubt) {
+            // If many locks are lost at once, all their reports run before this slower task.
+            timer.after(0, () -> logAndRelease(isInDoubt));
+            lost.complete(null);
+        }
+
+        private void logAndRelease(boolean isInDoubt) {
             LOG.warn(
                     "Lost the lock '{}' with token {}: {}.",
                     name,
@@ -115,7 +123,6 @@ public final class LockHandle implements AutoCloseable {
                             ? "no renewal succeeded in time"
                             : "its lease expired, or another caller unlocked it",
                     trouble);
-            lost.complete(null);
             release.begin();
         }
     }

@@ -52,6 +52,7 @@ final class LockHandleDelaysTest {
         members.isolate(2);
 
         assertThat(members.await(releasesAtTheLoss)).isEmpty();
+        members.runFor(1);
         assertThat(sent(LockCommand.Unlock.class)).hasSize(1);
     }
 

@@ -151,8 +151,8 @@ final class DelayMutants {
                     "The next holder can begin before the last one has stopped its work.",
                     RECIPES.edit(
                             "LockHandle",
-                            "trouble);\nlost.complete(null);",
-                            "trouble);\nrelease.begin();\nlost.complete(null);")),
+                            "timer.after(0, () -> logAndRelease(isInDoubt));",
+                            "logAndRelease(isInDoubt);")),
             Mutant.of(
                     "delay-leader-is-replaced-before-it-is-deposed",
                     "A candidate releases its lock before its listener has stopped leading.",
