@@ -38,6 +38,15 @@ final class ClientConnector extends ServerConnector {
         }
     }
 
+    /** Early releases of Jetty 12.0 do not report a closed channel to the gate. */
+    @Override
+    protected void onEndPointClosed(EndPoint endPoint) {
+        super.onEndPointClosed(endPoint);
+        if (endPoint instanceof ClientEndPoint client) {
+            gate.onClosed(client.getChannel());
+        }
+    }
+
     @Override
     protected void doStop() throws Exception {
         try {

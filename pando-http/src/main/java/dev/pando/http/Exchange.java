@@ -22,7 +22,6 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.Fields;
-import org.eclipse.jetty.util.Promise;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP request and its response. Respond once, with {@link #respond}, {@link #fail} or {@link #stream}. */
@@ -193,7 +192,7 @@ final class Exchange {
     <T> CompletableFuture<T> withBody(int maxBytes, BodyBudget budget, Function<byte[], CompletableFuture<T>> use) {
         long length = bodyLength(request);
         if (length > maxBytes) {
-            throw tooLarge(maxBytes);
+            throw BodyReader.tooLarge(maxBytes);
         }
         BodyBudget.Share share = budget.share(length < 0 ? maxBytes : length);
         return body(maxBytes)
@@ -205,19 +204,10 @@ final class Exchange {
     }
 
     private CompletableFuture<byte[]> body(int maxBytes) {
-        CompletableFuture<byte[]> body = new CompletableFuture<>();
         Content.Source paced = new RateCheckedBody(request, new MinimumRate(nanoTime));
-        Content.Source.asByteArrayAsync(paced, maxBytes, new Promise.Invocable.NonBlocking<>() {
-            @Override
-            public void succeeded(byte[] bytes) {
-                body.complete(bytes);
-            }
-
-            @Override
-            public void failed(Throwable cause) {
-                body.completeExceptionally(bodyProblem(cause, maxBytes));
-            }
-        });
+        long length = bodyLength(request);
+        int capacity = length < 0 ? maxBytes : (int) Math.min(length, maxBytes);
+        CompletableFuture<byte[]> body = BodyReader.read(paced, capacity);
         if (body.isDone()) {
             return body;
         }
@@ -225,19 +215,6 @@ final class Exchange {
             admission().recheck(); // a slow body can outlast its sender's rights
             return bytes;
         });
-    }
-
-    private static ProblemException bodyProblem(Throwable cause, int maxBytes) {
-        if (cause instanceof ProblemException problem) {
-            return problem;
-        }
-        return cause instanceof IllegalStateException
-                ? tooLarge(maxBytes)
-                : ProblemException.invalid("The request body was cut short: " + Failures.messageOf(cause));
-    }
-
-    private static ProblemException tooLarge(int maxBytes) {
-        return new ProblemException(Problem.TOO_LARGE, "The request body exceeds the limit of " + maxBytes + " bytes.");
     }
 
     /** Reads the body as a JSON object that may have only the given fields. An empty body is an empty object. */

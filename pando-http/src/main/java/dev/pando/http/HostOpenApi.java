@@ -18,7 +18,7 @@ final class HostOpenApi {
     static byte[] document() {
         ObjectNode document = read("openapi.json");
         ObjectNode ofHost = read("openapi-host.json");
-        ObjectNode paths = ofHost.withObjectProperty("paths");
+        ObjectNode paths = ofHost.withObject("/paths");
         paths.set(MapEndpoints.KEY_PATH, sharded(document.path("paths").path(MapEndpoints.KEY_PATH)));
         document.path("paths").properties().forEach(path -> {
             if (OF_SERVER.contains(path.getKey())) {
@@ -29,8 +29,8 @@ final class HostOpenApi {
         });
         document.set("info", ofHost.get("info"));
         document.set("paths", paths);
-        ofHost.path("components").properties().forEach(kind -> document.withObjectProperty("components")
-                .withObjectProperty(kind.getKey())
+        ofHost.path("components").properties().forEach(kind -> document.withObject("/components")
+                .withObject("/" + kind.getKey())
                 .setAll((ObjectNode) kind.getValue()));
         return Json.bytes(document);
     }
@@ -38,7 +38,7 @@ final class HostOpenApi {
     private static JsonNode inGroup(String path, JsonNode operations) {
         for (JsonNode each : operations) {
             ObjectNode operation = (ObjectNode) each;
-            operation.withArrayProperty("parameters").insertObject(0).put("$ref", "#/components/parameters/Group");
+            operation.withArray("/parameters").insertObject(0).put("$ref", "#/components/parameters/Group");
             if (!path.equals("/")) {
                 operation.remove("security");
             }
@@ -54,11 +54,15 @@ final class HostOpenApi {
             operation.put("operationId", operation.path("operationId").asText() + "OfShardedMap");
             operation.put(
                     "summary", operation.path("summary").asText().replace(" or watch", "") + " of the sharded map");
-            ArrayNode parameters = operation.withArrayProperty("parameters");
-            parameters.removeIf(
-                    parameter -> NOT_SHARDED.contains(parameter.path("$ref").asText()));
+            JsonNode parameters = operation.path("parameters");
+            ArrayNode kept = operation.putArray("parameters");
+            for (JsonNode parameter : parameters) {
+                if (!NOT_SHARDED.contains(parameter.path("$ref").asText())) {
+                    kept.add(parameter);
+                }
+            }
             if (operation.at("/responses/200") instanceof ObjectNode response
-                    && response.withObjectProperty("content").remove(Exchange.EVENTS) != null) {
+                    && response.withObject("/content").remove(Exchange.EVENTS) != null) {
                 response.put("description", "The raw value.");
             }
         }

@@ -90,6 +90,7 @@ public final class HttpServer implements AutoCloseable {
             String listen,
             HttpOptions options) {
         Address wanted = Address.parse(Objects.requireNonNull(listen, "listen"));
+        JettyVersion.check();
         boolean isLoopback = isLoopback(wanted);
         if (!isLoopback && options.tls() == null) {
             checkPlaintext(listen, wanted, options, access);
