@@ -1,6 +1,6 @@
 package dev.pando.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Compaction;
 import dev.pando.Member;
 import java.util.List;
@@ -21,20 +21,17 @@ final class CompactionEndpoint {
     /** Has no timeout, because a snapshot takes as long as its size demands. */
     private void compact(Exchange exchange) {
         exchange.then(
-                exchange.jsonBody("upTo").thenCompose(body -> compact(body.path("upTo"))),
+                exchange.jsonBody("upTo").thenCompose(body -> compact(body)),
                 log -> exchange.respond(Json.object()
                         .put("firstIndex", log.firstIndex())
                         .put("snapshotIndex", log.snapshotIndex())
                         .put("logBytes", log.logBytes())));
     }
 
-    private CompletableFuture<Compaction> compact(JsonNode upTo) {
-        if (upTo.isMissingNode()) {
+    private CompletableFuture<Compaction> compact(ObjectNode body) {
+        if (!body.has("upTo")) {
             return member.compactAsync();
         }
-        if (!Json.isLongAtLeast(upTo, 1)) {
-            throw ProblemException.invalid("'upTo' must be an integer from 1 to 2^63 - 1: the last index to delete.");
-        }
-        return member.compactAsync(upTo.longValue());
+        return member.compactAsync(new RequestFields(body).number("upTo", 1, Long.MAX_VALUE));
     }
 }

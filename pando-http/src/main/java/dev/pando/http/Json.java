@@ -3,6 +3,7 @@ package dev.pando.http;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -11,6 +12,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.core.entry.LogEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.Map;
 
@@ -20,11 +22,13 @@ final class Json {
     private static final int MAX_STRING = LogEntry.MAX_PAYLOAD_BYTES / 3 * 4 + 4;
 
     static final JsonFactory FACTORY = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .streamReadConstraints(
                     StreamReadConstraints.builder().maxStringLength(MAX_STRING).build())
             .build();
-    private static final ObjectMapper MAPPER =
-            new ObjectMapper(FACTORY).enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectMapper MAPPER = new ObjectMapper(FACTORY)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
     private Json() {}
 
@@ -37,8 +41,23 @@ final class Json {
         return MAPPER.createObjectNode();
     }
 
-    static boolean isLongAtLeast(JsonNode number, long min) {
-        return number.canConvertToExactIntegral() && number.canConvertToLong() && number.longValue() >= min;
+    /**
+     * Reads an integer of a request. As in JSON Schema, that is any number without a fraction, such as {@code 3e4}. A
+     * string of digits is accepted too, for languages whose numbers have fewer than 64 bits.
+     *
+     * @param text a string's content, or any other value as JSON
+     * @throws ProblemException if the value is not an integer within the bounds
+     */
+    static long integer(String what, String text, boolean isNumber, long min, long max) {
+        return Exchange.number(what, isNumber ? asDigits(text) : text, min, max);
+    }
+
+    private static String asDigits(String number) {
+        try {
+            return Long.toString(new BigDecimal(number).longValueExact());
+        } catch (ArithmeticException | NumberFormatException e) {
+            return number; // the caller rejects it
+        }
     }
 
     static byte[] bytes(JsonNode node) {
@@ -59,7 +78,7 @@ final class Json {
             }
         } catch (JsonProcessingException e) {
             throw ProblemException.invalid("The request body is not valid JSON: " + e.getOriginalMessage());
-        } catch (IOException e) { // invalid character encoding
+        } catch (IOException | NumberFormatException e) { // invalid character encoding, or an oversized exponent
             throw ProblemException.invalid("The request body is not valid JSON: " + Failures.messageOf(e));
         }
         throw ProblemException.invalid("The request body must be a JSON object, such as {}.");

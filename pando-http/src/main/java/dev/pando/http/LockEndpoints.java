@@ -3,6 +3,7 @@ package dev.pando.http;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.recipes.LockHolder;
 import dev.pando.recipes.LockStatus;
+import dev.pando.recipes.NumberedRequest;
 import dev.pando.recipes.ReplicatedLock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -108,15 +110,33 @@ final class LockEndpoints {
             });
             return;
         }
-        CompletableFuture<Optional<LockHolder>> acquired = WaitingRequest.start(
-                exchange,
-                service,
-                () -> locks.acquireUnmanagedAsync(name, owner, lease, wait),
-                holder -> locks.unlockAsync(name, holder.token()));
+        Acquisition acquisition = new Acquisition(locks, exchange.admission().machine(), name, owner, wait);
         exchange.then(
-                acquired,
+                acquisition.start(exchange, service, lease),
                 holder -> exchange.respond(json(
                         holder.orElseThrow(() -> held(name, "was not acquired within " + wait.toMillis() + " ms")))));
+    }
+
+    private record Acquisition(ReplicatedLock locks, String table, String name, String owner, Duration timeout) implements LeaseWait<LockHolder> {
+        @Override
+        public CompletableFuture<Optional<LockHolder>> obtain(Duration lease) {
+            return locks.acquireUnmanagedAsync(name, owner, lease, timeout);
+        }
+
+        @Override
+        public CompletableFuture<Optional<LockHolder>> confirm(NumberedRequest request, Duration lease, OptionalLong token) {
+            return request.confirmLockAsync(table, name, owner, lease, token);
+        }
+
+        @Override
+        public CompletableFuture<?> undo(LockHolder obtained) {
+            return locks.unlockAsync(name, obtained.token());
+        }
+
+        @Override
+        public long token(LockHolder obtained) {
+            return obtained.token();
+        }
     }
 
     private static ProblemException held(String name, String predicate) {

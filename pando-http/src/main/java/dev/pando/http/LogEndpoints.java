@@ -37,7 +37,7 @@ final class LogEndpoints {
 
     List<Route> routes() {
         return List.of(
-                Route.guarded("POST", "/log", this::append),
+                Route.guarded("POST", "/log", this::append).numbered(),
                 Route.guarded("GET", "/log", this::read, "from", "last", "limit", "follow"));
     }
 

@@ -31,11 +31,8 @@ final class MachineEndpoints {
 
     private void skip(Exchange exchange) {
         CompletableFuture<Void> skipped = exchange.jsonBody("index", "force").thenCompose(body -> {
-            JsonNode force = body.path("force");
-            if (!force.isMissingNode() && !force.isBoolean()) {
-                throw ProblemException.invalid("'force' must be true or false.");
-            }
-            return endHalt(body.path("index"), force.booleanValue() ? member::forceSkipAsync : member::skipAsync);
+            RequestFields fields = new RequestFields(body);
+            return endHalt(fields, fields.flag("force") ? member::forceSkipAsync : member::skipAsync);
         });
         exchange.then(skipped, done -> exchange.respond(204));
     }
@@ -43,22 +40,17 @@ final class MachineEndpoints {
     private void postpone(Exchange exchange) {
         CompletableFuture<Void> postponed = exchange.jsonBody("index", "delayMs")
                 .thenCompose(body -> {
-                    JsonNode delayMs = body.path("delayMs");
-                    if (!Json.isLongAtLeast(delayMs, 1) || delayMs.longValue() > MAX_DELAY_MS) {
-                        throw ProblemException.invalid("'delayMs' must be an integer from 1 to " + MAX_DELAY_MS + ".");
-                    }
-                    Duration delay = Duration.ofMillis(delayMs.longValue());
-                    return endHalt(body.path("index"), index -> member.postponeDeadlineAsync(index, delay));
+                    RequestFields fields = new RequestFields(body);
+                    Duration delay = Duration.ofMillis(fields.number("delayMs", 1, MAX_DELAY_MS));
+                    return endHalt(fields, index -> member.postponeDeadlineAsync(index, delay));
                 });
         exchange.then(postponed, done -> exchange.respond(204));
     }
 
-    private CompletableFuture<Void> endHalt(JsonNode index, LongFunction<CompletableFuture<Void>> request) {
-        if (!Json.isLongAtLeast(index, 1)) {
-            throw ProblemException.invalid("'index' must be an integer from 1 to 2^63 - 1; see `machines` in /status.");
-        }
+    private CompletableFuture<Void> endHalt(RequestFields fields, LongFunction<CompletableFuture<Void>> request) {
+        long index = fields.number("index", 1, Long.MAX_VALUE);
         try {
-            return service.within(request.apply(index.longValue()));
+            return service.within(request.apply(index));
         } catch (IllegalArgumentException e) { // the request is valid, but this member is not halted at that index
             throw new ProblemException(Problem.NOT_DONE, String.valueOf(e.getMessage()));
         }

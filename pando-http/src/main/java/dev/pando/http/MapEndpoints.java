@@ -40,10 +40,10 @@ final class MapEndpoints {
         return List.of(
                 Route.guarded("GET", "/map", this::all, "prefix"),
                 Route.guarded("GET", KEY_PATH, this::get, "consistency"),
-                Route.guarded("PUT", KEY_PATH, this::put, "ttlMs"),
-                Route.guarded("DELETE", KEY_PATH, this::delete),
+                Route.guarded("PUT", KEY_PATH, this::put, "ttlMs").numbered(),
+                Route.guarded("DELETE", KEY_PATH, this::delete).numbered(),
                 Route.guarded("GET", "/keys", this::list, "prefix", "after", "limit", "consistency"),
-                Route.guarded("POST", "/transaction", this::transact),
+                Route.guarded("POST", "/transaction", this::transact).numbered(),
                 Route.guarded("GET", "/quota", quota::get, "consistency"),
                 Route.guarded("PUT", "/quota", quota::set),
                 Route.guarded("DELETE", "/quota", quota::reset));

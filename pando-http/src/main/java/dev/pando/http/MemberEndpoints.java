@@ -113,16 +113,11 @@ final class MemberEndpoints {
                     "Nothing to change: list at least one member in 'promote', 'demote' or 'remove'.");
         }
         Reconfiguration wanted = Reconfiguration.of(changes.toArray(Change[]::new));
-        JsonNode index = body.get("ifRosterIndex");
-        if (index != null && !Json.isLongAtLeast(index, 0)) {
-            throw ProblemException.invalid("'ifRosterIndex' must be an integer from 0 to 2^63 - 1.");
+        RequestFields fields = new RequestFields(body);
+        if (body.has("ifRosterIndex")) {
+            wanted = wanted.ifCurrentIs(fields.number("ifRosterIndex", 0, Long.MAX_VALUE));
         }
-        JsonNode force = body.get("force");
-        if (force != null && !force.isBoolean()) {
-            throw ProblemException.invalid("'force' must be true or false.");
-        }
-        wanted = index == null ? wanted : wanted.ifCurrentIs(index.longValue());
-        return force != null && force.booleanValue() ? wanted.forced() : wanted;
+        return fields.flag("force") ? wanted.forced() : wanted;
     }
 
     private static void add(List<Change> changes, ObjectNode body, String name, Function<MemberId, Change> change) {

@@ -8,6 +8,7 @@ import dev.pando.recipes.ReplicatedQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -28,7 +29,7 @@ final class QueueEndpoints {
         return List.of(
                 Route.guarded("GET", "/queues", exchange -> queues.list(exchange, this::status), "consistency"),
                 Route.guarded("GET", QUEUE, exchange -> queues.get(exchange, this::status), "consistency"),
-                Route.guarded("POST", QUEUE + "/offer", this::offer),
+                Route.guarded("POST", QUEUE + "/offer", this::offer).numbered(),
                 RequestFields.post(QUEUE + "/take", this::take, "leaseMs", "waitMs"),
                 RequestFields.post(QUEUE + "/renew", this::renew, "token", "leaseMs"),
                 RequestFields.post(QUEUE + "/done", onLease(ReplicatedQueue::doneAsync), "token"),
@@ -66,9 +67,31 @@ final class QueueEndpoints {
         Duration wait = fields.durationOrZero("waitMs");
         CompletableFuture<Optional<QueueItem>> taken = wait.isZero()
                 ? queues.write(exchange, queue -> queue.takeAsync(lease))
-                : WaitingRequest.start(exchange, service, () -> shared.takeAsync(lease, wait), shared::undoTakeAsync);
+                : new Take(shared, exchange.parameter(), wait).start(exchange, service, lease);
         exchange.then(taken, item -> item.map(QueueEndpoints::json)
                 .ifPresentOrElse(exchange::respond, () -> exchange.respond(204)));
+    }
+
+    private record Take(ReplicatedQueue queue, String name, Duration timeout) implements LeaseWait<QueueItem> {
+        @Override
+        public CompletableFuture<Optional<QueueItem>> obtain(Duration lease) {
+            return queue.takeAsync(lease, timeout);
+        }
+
+        @Override
+        public CompletableFuture<Optional<QueueItem>> confirm(NumberedRequest request, Duration lease, OptionalLong token) {
+            return request.confirmTakeAsync(name, lease, token);
+        }
+
+        @Override
+        public CompletableFuture<?> undo(QueueItem obtained) {
+            return queue.undoTakeAsync(obtained);
+        }
+
+        @Override
+        public long token(QueueItem obtained) {
+            return obtained.token();
+        }
     }
 
     private void renew(Exchange exchange, RequestFields fields) {

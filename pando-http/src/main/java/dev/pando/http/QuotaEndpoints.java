@@ -1,6 +1,6 @@
 package dev.pando.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Usage;
 import dev.pando.recipes.Quota;
 import java.util.concurrent.CompletableFuture;
@@ -26,21 +26,15 @@ final class QuotaEndpoints {
         Quota ofMap = quota.apply(exchange);
         respond(
                 exchange,
-                exchange.jsonBody(LIMIT).thenCompose(body -> service.within(ofMap.setAsync(bytes(body.path(LIMIT))))));
+                exchange.jsonBody(LIMIT).thenCompose(body -> service.within(ofMap.setAsync(bytes(body)))));
     }
 
     void reset(Exchange exchange) {
         respond(exchange, service.within(quota.apply(exchange).resetAsync()));
     }
 
-    private static long bytes(JsonNode limit) {
-        if (limit.isNull()) {
-            return Usage.UNLIMITED;
-        }
-        if (!Json.isLongAtLeast(limit, 1)) {
-            throw ProblemException.invalid("'quotaBytes' must be an integer from 1 to 2^63 - 1, or null for no limit.");
-        }
-        return limit.longValue();
+    private static long bytes(ObjectNode body) {
+        return body.path(LIMIT).isNull() ? Usage.UNLIMITED : new RequestFields(body).number(LIMIT, 1, Long.MAX_VALUE);
     }
 
     private static void respond(Exchange exchange, CompletableFuture<Usage> call) {

@@ -12,13 +12,14 @@ record RequestFields(ObjectNode body) {
         void run(Exchange exchange, RequestFields fields);
     }
 
-    /** Returns a POST route whose body may have only the given fields. */
+    /** Returns a {@linkplain Route#numbered numbered} POST route whose body may have only the given fields. */
     static Route post(String path, Action action, String... allowed) {
         return Route.guarded(
                 "POST",
                 path,
                 exchange -> exchange.then(
-                        exchange.jsonBody(allowed), body -> action.run(exchange, new RequestFields(body))));
+                        exchange.jsonBody(allowed), body -> action.run(exchange, new RequestFields(body))))
+                .numbered();
     }
 
     String text(String name) {
@@ -28,10 +29,19 @@ record RequestFields(ObjectNode body) {
         return body.path(name).asText();
     }
 
-    /** Also accepts the digits as a string, for languages whose numbers have fewer than 64 bits. */
+    /** See {@link Json#integer}. */
     long number(String name, long min, long max) {
         JsonNode value = required(name);
-        return Exchange.number("'" + name + "'", value.isTextual() ? value.asText() : value.toString(), min, max);
+        String text = value.isTextual() ? value.asText() : value.toString();
+        return Json.integer("'" + name + "'", text, value.isNumber(), min, max);
+    }
+
+    /** Returns false if the field is missing. */
+    boolean flag(String name) {
+        if (body.has(name) && !body.path(name).isBoolean()) {
+            throw ProblemException.invalid("'" + name + "' must be true or false.");
+        }
+        return body.path(name).booleanValue();
     }
 
     long number(String name) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param path an OpenAPI-style path; at most one parameter in braces, which matches any text, including slashes
  * @param rule what a caller needs; null if the route needs no authentication
  * @param query the allowed query parameters
+ * @param isNumbered whether the endpoint handles {@code Idempotency-Key}; any other write with that header is rejected
  * @param prefix the path up to its parameter, or the whole path if it has none
  * @param suffix the path after its parameter; empty if it has none
  */
@@ -20,6 +21,7 @@ record Route(
         @Nullable Rule rule,
         List<String> query,
         Endpoint endpoint,
+        boolean isNumbered,
         String prefix,
         String suffix) {
     Route(String method, String path, @Nullable Rule rule, List<String> query, Endpoint endpoint) {
@@ -29,6 +31,7 @@ record Route(
                 rule,
                 query,
                 endpoint,
+                false,
                 hasParameter(path) ? path.substring(0, path.indexOf('{')) : path,
                 hasParameter(path) ? path.substring(path.lastIndexOf('}') + 1) : "");
     }
@@ -50,15 +53,20 @@ record Route(
         return new Route(method, path, null, List.of(), endpoint);
     }
 
-    /** Returns this route with a prefix before its path. */
-    Route under(String prefix) {
-        return new Route(method, prefix + path, rule, query, endpoint);
+    /** Returns this route for an endpoint that handles {@code Idempotency-Key}. */
+    Route numbered() {
+        return new Route(method, path, rule, query, endpoint, true, prefix, suffix);
+    }
+
+    /** Returns this route below a path that has no parameter. */
+    Route under(String parent) {
+        return new Route(method, parent + path, rule, query, endpoint, isNumbered, parent + prefix, suffix);
     }
 
     /** Returns this route for an endpoint that takes too long for the thread that selects all connections. */
     Route onExecutor() {
         Endpoint later = exchange -> exchange.thenBegin(CompletableFuture.completedFuture(exchange), endpoint::handle);
-        return new Route(method, path, rule, query, later);
+        return new Route(method, path, rule, query, later, isNumbered, prefix, suffix);
     }
 
     /** Returns the methods that the route serves. HEAD is served like GET, without the body. */

@@ -85,6 +85,10 @@ final class Router extends Handler.Abstract.NonBlocking {
 
     /** Rejects headers that would change the meaning of a write, and that the endpoint would otherwise ignore. */
     private static void checkWrite(Exchange exchange, Route route) {
+        if (!route.isNumbered() && exchange.header(SessionEndpoints.HEADER).isPresent()) {
+            throw ProblemException.invalid(route.method() + " " + route.path() + " does not support "
+                    + SessionEndpoints.HEADER + ". Omit the header; its number is still unused.");
+        }
         if (exchange.header("Content-Range").isPresent()) {
             throw ProblemException.invalid(
                     "Partial writes are not supported. Send the whole body, without Content-Range.");

@@ -31,8 +31,8 @@ final class ShardEndpoints {
     List<Route> routes() {
         return List.of(
                 Route.guarded("GET", MapEndpoints.KEY_PATH, this::get, "consistency"),
-                Route.guarded("PUT", MapEndpoints.KEY_PATH, this::put, "ttlMs"),
-                Route.guarded("DELETE", MapEndpoints.KEY_PATH, this::delete));
+                Route.guarded("PUT", MapEndpoints.KEY_PATH, this::put, "ttlMs").numbered(),
+                Route.guarded("DELETE", MapEndpoints.KEY_PATH, this::delete).numbered());
     }
 
     private void get(Exchange exchange) {

@@ -41,7 +41,7 @@ final class TransactionJson {
      */
     static void parse(byte[] body, MapTransaction<byte[]> transaction, Consumer<String> checkKey) {
         Json.checkEncoding(body);
-        try (JsonParser json = Json.FACTORY.createParser(body).enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)) {
+        try (JsonParser json = Json.FACTORY.createParser(body)) {
             new TransactionJson(json, transaction, checkKey).body();
         } catch (JsonProcessingException e) {
             throw ProblemException.invalid("The request body is not valid JSON: " + e.getOriginalMessage());
@@ -166,8 +166,7 @@ final class TransactionJson {
     }
 
     private long number(long min, long max) throws IOException {
-        expect(json.hasToken(JsonToken.VALUE_NUMBER_INT), "an integer without quotes");
-        return Exchange.number(where(), json.getText(), min, max);
+        return Json.integer(where(), json.getText(), json.currentToken().isNumeric(), min, max);
     }
 
     private boolean flag() {

@@ -2,6 +2,7 @@ package dev.pando.http;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -13,11 +14,13 @@ import java.util.function.Supplier;
  */
 final class WaitingRequest<T> implements LongRequest {
     private final Exchange exchange;
+    private final Consumer<CompletableFuture<Optional<T>>> onTick;
 
     private final CompletableFuture<Optional<T>> result = new CompletableFuture<>();
 
-    private WaitingRequest(Exchange exchange) {
+    private WaitingRequest(Exchange exchange, Consumer<CompletableFuture<Optional<T>>> onTick) {
         this.exchange = exchange;
+        this.onTick = onTick;
     }
 
     /**
@@ -31,11 +34,17 @@ final class WaitingRequest<T> implements LongRequest {
             ServerContext service,
             Supplier<CompletableFuture<Optional<T>>> wait,
             Function<T, CompletableFuture<?>> undo) {
-        if (exchange.header(SessionEndpoints.HEADER).isPresent()) {
-            throw ProblemException.invalid("A request with 'waitMs' cannot have an " + SessionEndpoints.HEADER
-                    + ", because a disconnect withdraws it. Omit one of them; the number is still unused.");
-        }
-        WaitingRequest<T> waiting = new WaitingRequest<>(exchange);
+        return start(exchange, service, wait, undo, result -> {});
+    }
+
+    /** @param onTick receives the wait's result once a second, and may complete it to end the wait */
+    static <T> CompletableFuture<Optional<T>> start(
+            Exchange exchange,
+            ServerContext service,
+            Supplier<CompletableFuture<Optional<T>>> wait,
+            Function<T, CompletableFuture<?>> undo,
+            Consumer<CompletableFuture<Optional<T>>> onTick) {
+        WaitingRequest<T> waiting = new WaitingRequest<>(exchange, onTick);
         service.followers().add(waiting);
         CompletableFuture<Optional<T>> call;
         try {
@@ -85,6 +94,7 @@ final class WaitingRequest<T> implements LongRequest {
     @Override
     public void keepAlive(long nowNanos, long keepAliveNanos) {
         endIfDisconnected();
+        onTick.accept(result);
     }
 
     @Override

@@ -204,7 +204,7 @@ class MachineEndpointsTest {
             assertProblem(client.send("PUT", oversized, "v"), Problem.TOO_LARGE, false);
             assertThat(client.get(oversized).status()).isIn(404, 413);
             assertProblem(client.send("PUT", "/map/%ED%A0%80", "v"), Problem.INVALID_REQUEST, false);
-            for (String body : List.of("{}", "{\"index\": 0}", "{\"index\": \"7\"}", "{\"index\": 1.5}")) {
+            for (String body : List.of("{}", "{\"index\": 0}", "{\"index\": \"x\"}", "{\"index\": 1.5}")) {
                 assertProblem(client.postJson("/skip", body), Problem.INVALID_REQUEST, false);
             }
             assertProblem(client.postJson("/retirement", "{\"machine\": 7}"), Problem.INVALID_REQUEST, false);

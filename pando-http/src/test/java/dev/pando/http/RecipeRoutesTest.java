@@ -217,7 +217,6 @@ class RecipeRoutesTest {
         };
         for (int i = 0; i < writes.length; i++) {
             String[] key = {SessionEndpoints.HEADER, session + "/" + (i + 1)};
-            assertThat(outcome("/queues/jobs/take", WAITING_TAKE, key)).isEqualTo("400 invalid-request");
             JsonNode first = post(writes[i][0], writes[i][1], key).json();
             for (int j = 0; j < writes.length; j++) {
                 assertThat(outcome(writes[j][0], writes[j][1], key))
@@ -228,21 +227,6 @@ class RecipeRoutesTest {
             assertThat(post(writes[i][0], writes[i][1], key).json()).isEqualTo(first);
         }
         assertThat(get("/counters/visits").get("value").asLong()).isEqualTo(3);
-    }
-
-    @Test
-    void waitWithAnIdempotencyKeyIsRejectedWithTheRemedy() {
-        String[] key = {
-            SessionEndpoints.HEADER, post("/sessions", "").json().get("session").asText() + "/1"
-        };
-        String request = "{'owner': 'ann', 'leaseMs': 100, 'waitMs': ";
-
-        assertThat(post("/locks/l/acquire", request + "1}", key)
-                        .json()
-                        .path("detail")
-                        .asText())
-                .contains("'waitMs' cannot have an Idempotency-Key", "Omit one of them");
-        assertThat(outcome("/locks/l/acquire", request + "0}", key)).isEqualTo("200");
     }
 
     @Test

@@ -8,8 +8,14 @@ import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * One request of an external caller, under a sequence number of a {@link ClientSession}. Each handle that it returns is
@@ -42,6 +48,84 @@ public final class NumberedRequest {
 
     public ReplicatedCounter counter(String name) {
         return new ReplicatedCounter(new Checked<>(ReplicatedCounter.type(name)));
+    }
+
+    /**
+     * Ends a wait for a lock under this request's number. First wait with {@link ReplicatedLock#acquireUnmanagedAsync},
+     * for a short lease. This call then starts the whole lease or, without a token, makes a last attempt to lock. If the
+     * number is already used, it only returns the first result. Needs protocol level 3.
+     *
+     * @param token the token that the wait obtained, if any. Unlock it if the result has another, but not if the outcome
+     *     is unknown
+     * @return a future of the holder, which is empty if the request did not acquire the lock
+     * @since 0.4
+     */
+    public CompletableFuture<Optional<LockHolder>> confirmLockAsync(
+            String table, String name, String owner, Duration lease, OptionalLong token) {
+        required(table, "table");
+        Arguments.text(name, "name");
+        Arguments.text(owner, "owner");
+        required(token, "token");
+        long leaseMs = Durations.leaseMs(lease);
+        return confirm(
+                        ReplicatedLock.type(table),
+                        token,
+                        held -> held.isPresent()
+                                ? new LockCommand.Detach(new LockCommand.Renew(name, held.getAsLong(), leaseMs))
+                                : new LockCommand.TryLock(name, owner, leaseMs),
+                        result -> Optional.ofNullable(result.holder())
+                                .filter(holder -> holder.owner().equals(owner))
+                                .map(LockHolder::token)
+                                .orElse(0L))
+                .thenApply(result -> Optional.ofNullable(result.done() ? result.holder() : null));
+    }
+
+    /**
+     * Like {@link #confirmLockAsync}, for a wait with {@link ReplicatedQueue#takeAsync(Duration, Duration)}. Needs
+     * protocol level 4.
+     *
+     * @since 0.4
+     */
+    public CompletableFuture<Optional<QueueItem>> confirmTakeAsync(String queue, Duration lease, OptionalLong token) {
+        required(queue, "queue");
+        required(token, "token");
+        long leaseMs = Durations.leaseMs(lease);
+        return confirm(
+                        ReplicatedQueue.type(queue),
+                        token,
+                        held -> held.isPresent()
+                                ? new QueueCommand.ConfirmTake(held.getAsLong(), leaseMs)
+                                : new QueueCommand.Take(leaseMs),
+                        QueueCommand.Result::number)
+                .thenApply(result -> Optional.ofNullable(result.item()));
+    }
+
+    /**
+     * Submits the command that ends a wait. Another attempt of the same request may have used the number, with the token
+     * in the result or with none. Only a command other than those means that the number was reused.
+     */
+    private <C, R> CompletableFuture<R> confirm(
+            MachineType<C, R> type, OptionalLong token, Function<OptionalLong, C> command, ToLongFunction<R> tokenOf) {
+        CompletableFuture<R> call = session.machine(type, number).submitAsync(command.apply(token));
+        return call.handle((result, failure) -> {
+                    if (failure != null && !Checked.isOutcome(Calls.cause(failure))) {
+                        return CompletableFuture.completedFuture(false);
+                    }
+                    OptionalLong recorded = failure == null ? OptionalLong.of(tokenOf.applyAsLong(result)) : token;
+                    Stream<OptionalLong> tokens = Stream.of(token, recorded, OptionalLong.empty());
+                    return isUsedForNoneOf(type, tokens.distinct().map(command).toList());
+                })
+                .thenCompose(Function.identity())
+                .thenCompose(isReused -> isReused ? CompletableFuture.failedFuture(ifReused.get()) : call);
+    }
+
+    private <C> CompletableFuture<Boolean> isUsedForNoneOf(MachineType<C, ?> type, List<C> commands) {
+        CompletableFuture<Boolean> differs = CompletableFuture.completedFuture(true);
+        for (C command : commands) {
+            differs = differs.thenCompose(soFar ->
+                    soFar ? session.isReused(number, type, command) : CompletableFuture.completedFuture(false));
+        }
+        return differs;
     }
 
     @Override

@@ -20,6 +20,9 @@ sealed interface QueueCommand {
 
     record Renew(long token, long leaseMs) implements QueueCommand {}
 
+    /** A renewal whose result has the item, and the token as its number. Needs protocol level 4. */
+    record ConfirmTake(long token, long leaseMs) implements QueueCommand {}
+
     record Done(long token) implements QueueCommand {}
 
     record GiveBack(long token) implements QueueCommand {}
@@ -54,7 +57,7 @@ sealed interface QueueCommand {
     /**
      * The result of a command or query.
      *
-     * @param number the id of the offered item, or a number of items
+     * @param number the id of the offered item, the token to confirm, or a number of items
      * @param item the item that was taken, otherwise null
      * @param page the dead letters that were queried, otherwise empty
      * @param status the status that was queried, otherwise null
@@ -141,6 +144,7 @@ sealed interface QueueCommand {
         @Override
         public boolean isUrgent(QueueCommand command) {
             return command instanceof Renew
+                    || command instanceof ConfirmTake
                     || command instanceof Done
                     || command instanceof GiveBack
                     || command instanceof GiveBackLater
@@ -151,6 +155,9 @@ sealed interface QueueCommand {
         public int requiredProtocolLevel(QueueCommand command) {
             if (command instanceof SetQuota) {
                 return RecipeLevel.QUOTAS;
+            }
+            if (command instanceof ConfirmTake) {
+                return 4;
             }
             return command instanceof Level2 ? RecipeLevel.QUEUE_EXTENSIONS : 1;
         }
@@ -167,6 +174,9 @@ sealed interface QueueCommand {
             } else if (command instanceof Renew renew) {
                 write(out, 'r', renew.token());
                 Wire.writeNumber(out, renew.leaseMs());
+            } else if (command instanceof ConfirmTake confirm) {
+                write(out, 'T', confirm.token());
+                Wire.writeNumber(out, confirm.leaseMs());
             } else if (command instanceof Done done) {
                 write(out, 'd', done.token());
             } else if (command instanceof GiveBack back) {
@@ -205,6 +215,7 @@ sealed interface QueueCommand {
                 case 'o' -> new Offer(Wire.readBytes(in));
                 case 't' -> new Take(Wire.readNumber(in));
                 case 'r' -> new Renew(Wire.readNumber(in), Wire.readNumber(in));
+                case 'T' -> new ConfirmTake(Wire.readNumber(in), Wire.readNumber(in));
                 case 'd' -> new Done(Wire.readNumber(in));
                 case 'g' -> new GiveBack(Wire.readNumber(in));
                 case 's' -> new Size();

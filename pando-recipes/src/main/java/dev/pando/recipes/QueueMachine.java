@@ -131,6 +131,9 @@ final class QueueMachine extends LimitedMachine<QueueCommand, QueueCommand.Resul
         if (command instanceof QueueCommand.Renew renew) {
             return renew(context, renew);
         }
+        if (command instanceof QueueCommand.ConfirmTake confirm) {
+            return confirmTake(context, confirm.token(), confirm.leaseMs());
+        }
         if (command instanceof QueueCommand.Done done) {
             return forget(removed(done.token()));
         }
@@ -176,6 +179,16 @@ final class QueueMachine extends LimitedMachine<QueueCommand, QueueCommand.Resul
         long expiresAtMs = Deadlines.after(context.timeMs(), renew.leaseMs());
         put(id, new Item(item.bytes(), item.takes(), item.token(), expiresAtMs));
         return YES;
+    }
+
+    private QueueCommand.Result confirmTake(CommandContext context, long token, long leaseMs) {
+        Long id = taken.get(token);
+        if (id == null) {
+            return new QueueCommand.Result(false, token, null);
+        }
+        renew(context, new QueueCommand.Renew(token, leaseMs));
+        Item item = Objects.requireNonNull(items.get(id), "A leased item must be in the queue.");
+        return new QueueCommand.Result(true, token, new QueueItem(id, token, item.takes(), item.bytes()));
     }
 
     /** @param dueAtMs when the item can be taken again, or 0 for at once */

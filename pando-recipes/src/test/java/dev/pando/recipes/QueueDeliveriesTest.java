@@ -103,6 +103,20 @@ final class QueueDeliveriesTest {
     }
 
     @Test
+    void aConfirmedTakeIsNoFurtherDeliveryAndNeedsItsLease() {
+        offer(1);
+        take();
+        long token = index;
+        QueueCommand confirm = new QueueCommand.ConfirmTake(token, 5_000);
+
+        assertThat(apply(confirm).item().takes()).isEqualTo(1);
+        assertThat(machine.nextDeadlineMs()).isEqualTo(5_000);
+        apply(new QueueCommand.GiveBack(token));
+        assertThat(apply(confirm)).isEqualTo(new QueueCommand.Result(false, token, null));
+        assertThat(QueueCommand.CODEC.requiredProtocolLevel(confirm)).isEqualTo(4);
+    }
+
+    @Test
     void aPageIsLimitedInBytesButNeverEmpty() {
         offer(2 << 20);
         offer(512 << 10);
@@ -124,13 +138,14 @@ final class QueueDeliveriesTest {
         assertThat(Stream.of(
                                 new QueueCommand.GiveBackLater(1, 2),
                                 new QueueCommand.UndoTake(1),
+                                new QueueCommand.ConfirmTake(1, 2),
                                 new QueueCommand.LimitDeliveries(1),
                                 new QueueCommand.Requeue(1),
                                 new QueueCommand.Discard(1),
                                 new QueueCommand.DeadLetters(1, 2),
                                 new QueueCommand.Available())
                         .map(command -> hex.formatHex(QueueCommand.CODEC.encode(command))))
-                .containsExactly("620102", "7501", "6d01", "7101", "7801", "6c0102", "61");
+                .containsExactly("620102", "7501", "540102", "6d01", "7101", "7801", "6c0102", "61");
         offer(1);
         offer(0);
         String format1 = "0102" + "010100000000" + "0200000000";

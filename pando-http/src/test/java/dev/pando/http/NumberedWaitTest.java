@@ -1,0 +1,136 @@
+package dev.pando.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.recipes.LockHolder;
+import java.io.IOException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Requests that have both {@code waitMs} and an {@code Idempotency-Key}. */
+@Tag("slow")
+@Tag("real-clock")
+final class NumberedWaitTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final String LOCK = "/locks/l/acquire";
+    private static final String QUEUE = "/queues/jobs/take";
+    private static final String ACQUIRE = "{\"owner\": \"ann\", \"leaseMs\": 3600000, \"waitMs\": 999999}";
+    private static final String TAKE = "{\"leaseMs\": 3600000, \"waitMs\": 999999}";
+
+    private final RecipeServer served = new RecipeServer(RecipeServer.OPTIONS);
+    private final String session = served.member.openClientSession(HOUR).join().id();
+
+    @AfterEach
+    void close() {
+        served.close();
+    }
+
+    private Client.Response post(String path, String body, int number) {
+        return served.client.postJson(path, body, SessionEndpoints.HEADER, session + "/" + number);
+    }
+
+    private CompletableFuture<JsonNode> begin(String path, String body) {
+        return CompletableFuture.supplyAsync(() -> post(path, body, 1).json(), task -> new Thread(task).start());
+    }
+
+    private long lockAsBob() {
+        return served.locks.tryLock("l", "bob", HOUR).holder().token();
+    }
+
+    @Test
+    void concurrentAndLaterRetriesGetTheSameLock() {
+        long bob = lockAsBob();
+        CompletableFuture<JsonNode> first = begin(LOCK, ACQUIRE);
+        CompletableFuture<JsonNode> second = begin(LOCK, ACQUIRE);
+        served.awaitWaiters(2);
+
+        served.locks.unlock("l", bob);
+
+        assertThat(second.join()).isEqualTo(first.join());
+        served.awaitWaiters(0);
+        LockHolder holder = served.locks.holder("l").orElseThrow();
+        assertThat(first.join().path("token").asLong()).isEqualTo(holder.token());
+        assertThat(holder.expiresAtMs()).isGreaterThanOrEqualTo(HOUR.toMillis());
+        served.locks.unlock("l", holder.token());
+        assertThat(post(LOCK, ACQUIRE, 1).json()).isEqualTo(first.join());
+        assertThat(served.locks.holder("l")).isEmpty();
+    }
+
+    @Test
+    void concurrentAndLaterRetriesTakeOneItem() {
+        CompletableFuture<JsonNode> first = begin(QUEUE, TAKE);
+        CompletableFuture<JsonNode> second = begin(QUEUE, TAKE);
+
+        served.jobs.offer(new byte[] {'a'});
+        served.jobs.offer(new byte[] {'b'});
+
+        assertThat(second.join()).isEqualTo(first.join());
+        assertThat(post(QUEUE, TAKE, 1).json()).isEqualTo(first.join());
+        JsonNode next = post(QUEUE, TAKE, 2).json();
+        assertThat(List.of(first.join(), next))
+                .map(item -> item.path("payload").asText() + item.path("takes"))
+                .containsExactlyInAnyOrder("a1", "b1");
+        assertThat(served.jobs.done(first.join().path("token").asLong())).isTrue();
+    }
+
+    @Test
+    void retryOfAWaitThatTimedOutObtainsNothing() {
+        long bob = lockAsBob();
+        assertThat(post(LOCK, ACQUIRE.replace("999999", "1"), 1).status()).isEqualTo(409);
+        assertThat(post(QUEUE, TAKE.replace("999999", "1"), 2).status()).isEqualTo(204);
+
+        served.locks.unlock("l", bob);
+        served.jobs.offer(new byte[1]);
+
+        assertThat(post(LOCK, ACQUIRE, 1).status()).isEqualTo(409);
+        assertThat(post(QUEUE, TAKE, 2).status()).isEqualTo(204);
+    }
+
+    @Test
+    void differentRequestWithAUsedKeyIsRejected() {
+        served.jobs.offer(new byte[1]);
+        post(LOCK, ACQUIRE, 1);
+        post(QUEUE, TAKE, 2);
+
+        assertThat(List.of(
+                        post(LOCK, ACQUIRE.replace("ann", "bob"), 1),
+                        post(LOCK, ACQUIRE.replace("3600000", "500"), 1),
+                        post("/locks/other/acquire", ACQUIRE, 1),
+                        post(QUEUE, TAKE, 1),
+                        post(QUEUE, TAKE.replace("3600000", "500"), 2),
+                        post(LOCK, ACQUIRE, 2)))
+                .map(Client.Response::status)
+                .containsOnly(422);
+    }
+
+    @Test
+    void waitThatExceedsTheQuotaUsesItsNumber() {
+        lockAsBob();
+        served.locks.quota().setAsync(1).join();
+
+        assertThat(post(LOCK, ACQUIRE, 1).status()).isEqualTo(507);
+        assertThat(post("/counters/visits/add", "{\"delta\": 1}", 2).status()).isEqualTo(200);
+    }
+
+    @Test
+    void disconnectWithdrawsTheWaitAndLeavesTheNumberUnused() throws IOException {
+        long bob = lockAsBob();
+        try (Socket socket = new Socket("localhost", served.server.uri().getPort())) {
+            String head = "POST " + LOCK + " HTTP/1.1\r\nHost: localhost\r\nIdempotency-Key: " + session + "/1\r\n"
+                    + "Content-Type: application/json\r\nContent-Length: " + ACQUIRE.length() + "\r\n\r\n";
+            socket.getOutputStream().write((head + ACQUIRE).getBytes(UTF_8));
+            served.awaitWaiters(1);
+        }
+        served.awaitWaiters(0);
+        served.locks.unlock("l", bob);
+
+        assertThat(post(LOCK, ACQUIRE, 1).status()).isEqualTo(200);
+    }
+}
