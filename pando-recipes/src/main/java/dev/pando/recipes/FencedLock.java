@@ -27,7 +27,7 @@ import java.util.function.Function;
  * @apiNote Application API.
  * @since 0.3
  */
-public final class FencedLock implements Lock {
+public class FencedLock implements Lock {
     private static final Duration FOREVER = Duration.ofMillis(Deadlines.NEVER);
 
     /** How long even the shortest attempt waits for the cluster's response. */
@@ -38,10 +38,32 @@ public final class FencedLock implements Lock {
 
     private final FencedLocks locks;
     private final String name;
+    private final Duration lease;
 
-    FencedLock(FencedLocks locks, String name) {
+    FencedLock(FencedLocks locks, String name, Duration lease) {
         this.locks = locks;
         this.name = name;
+        this.lease = lease;
+    }
+
+    /**
+     * Creates a lock that is interchangeable with another, for a subclass that adds a framework's lock interface.
+     *
+     * @since 0.4
+     */
+    protected FencedLock(FencedLock lock) {
+        this(Arguments.required(lock, "lock").locks, lock.name, lock.lease);
+    }
+
+    /**
+     * Returns a view of this lock that acquires it with another lease, of at least 100 ms. A thread may lock through one
+     * view and unlock through another. Reentry does not change the lease.
+     *
+     * @since 0.4
+     */
+    public FencedLock withLease(Duration lease) {
+        long leaseMs = Durations.toMs(lease, "lease", LeaseRenewer.MIN_LEASE_MS);
+        return new FencedLock(locks, name, Duration.ofMillis(leaseMs));
     }
 
     /** Waits for the lock. An interrupted thread keeps its place in the queue, and its interrupt status. */
@@ -87,7 +109,7 @@ public final class FencedLock implements Lock {
             return true;
         }
         locks.end(name); // forgets a lost hold
-        hold = locks.begin(name, timeout);
+        hold = locks.begin(name, lease, timeout);
         try {
             hold.acquisition.giveUpAfter(Math.max(Durations.toMs(timeout, "timeout", 0), RESPONSE_TIMEOUT_MS));
             if (wait.apply(hold.acquisition).isPresent()) {

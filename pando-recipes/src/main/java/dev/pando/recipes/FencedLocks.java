@@ -22,7 +22,7 @@ public final class FencedLocks implements AutoCloseable {
 
     private final ReplicatedLock locks;
     private final String owner;
-    private final Duration lease;
+    private final Duration defaultLease;
     private final Map<Key, Hold> holds = new ConcurrentHashMap<>();
 
     /** The lost holds whose threads know of the loss, oldest first. They may never be unlocked. Guarded by itself. */
@@ -57,7 +57,7 @@ public final class FencedLocks implements AutoCloseable {
     private FencedLocks(ReplicatedLock locks, String owner, Duration lease) {
         this.locks = Arguments.required(locks, "locks");
         this.owner = Arguments.text(owner, "owner");
-        this.lease = Duration.ofMillis(Durations.toMs(lease, "lease", LeaseRenewer.MIN_LEASE_MS));
+        this.defaultLease = Duration.ofMillis(Durations.toMs(lease, "lease", LeaseRenewer.MIN_LEASE_MS));
     }
 
     /** Creates an instance that passes this owner and lease to {@link ReplicatedLock#acquire}. */
@@ -67,7 +67,7 @@ public final class FencedLocks implements AutoCloseable {
 
     /** Returns a lock without acquiring it. All results for one name are interchangeable. */
     public FencedLock get(String name) {
-        return new FencedLock(this, Arguments.text(name, "name"));
+        return new FencedLock(this, Arguments.text(name, "name"), defaultLease);
     }
 
     /** Returns the current thread's hold, or null. */
@@ -76,7 +76,7 @@ public final class FencedLocks implements AutoCloseable {
     }
 
     /** Requests a lock for the current thread, which must call {@link #end} eventually. */
-    Hold begin(String name, Duration timeout) {
+    Hold begin(String name, Duration lease, Duration timeout) {
         synchronized (requests) {
             if (isClosed) {
                 throw closed(name);

@@ -157,7 +157,7 @@ sealed interface QueueCommand {
                 return RecipeLevel.QUOTAS;
             }
             if (command instanceof ConfirmTake) {
-                return 4;
+                return RecipeLevel.CONFIRMED_TAKES;
             }
             return command instanceof Level2 ? RecipeLevel.QUEUE_EXTENSIONS : 1;
         }
