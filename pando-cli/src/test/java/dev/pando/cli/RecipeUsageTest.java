@@ -88,6 +88,14 @@ final class RecipeUsageTest {
         assertThat(cli.err()).contains("'ls' is read as a name", "`pando locks` lists");
     }
 
+    @ParameterizedTest
+    @CsvSource({"start,--retain-age", "host,--replace-after"})
+    void rejectedDurationIsNamedByItsFlag(String command, String flag) {
+        assertThat(cli.run(command, flag, "0", "--listen=127.0.0.1:0", "--data=" + dir))
+                .isEqualTo(2);
+        assertThat(cli.err()).contains(flag + " must be");
+    }
+
     @Test
     void offeringAnArgumentFileSuggestsStandardInput() throws IOException {
         Path file = Files.writeString(dir.resolve("item"), "two words");

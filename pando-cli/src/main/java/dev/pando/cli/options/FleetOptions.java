@@ -48,6 +48,9 @@ final class FleetOptions {
     HostOptions applyTo(HostOptions given) {
         HostOptions options = join.isEmpty() ? given : given.join(join.toArray(String[]::new));
         options = zone == null ? options : options.zone(zone);
+        if (replaceAfter != null && replaceAfter.isZero()) {
+            throw new IllegalArgumentException("--replace-after must be positive");
+        }
         return replaceAfter == null ? options : options.replaceAfter(replaceAfter);
     }
 }

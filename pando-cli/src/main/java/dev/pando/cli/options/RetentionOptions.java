@@ -30,6 +30,9 @@ final class RetentionOptions {
                     + " applies only to a raw log; with --map, --locks, --queue or --counter, use --compact-after");
         }
         RaftOptions options = size == null ? given : given.retainBytes(size);
+        if (age != null && age.compareTo(Duration.ofSeconds(1)) < 0) {
+            throw new IllegalArgumentException("--retain-age must be at least 1s; omit it for no limit");
+        }
         return age == null ? options : options.retainAge(age);
     }
 }
