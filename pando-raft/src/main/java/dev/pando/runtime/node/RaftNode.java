@@ -157,6 +157,9 @@ public final class RaftNode implements NodeContext {
         components.priorityMonitor.tick();
         components.level.tick();
         components.catalog.tick();
+        if (components.restartCleanup != null) {
+            components.restartCleanup.tick();
+        }
         if (components.timers != null) {
             components.timers.tick();
         }
