@@ -204,7 +204,7 @@ public final class GroupLoad {
                                         + halted.get(0).trouble()));
             }
             skipStartNanos = world.nowNanos();
-            skip = member.skipAsync(halted.get(0).haltedIndex());
+            skip = MachineOperator.skipPoison(member, halted.get(0));
         }
     }
 

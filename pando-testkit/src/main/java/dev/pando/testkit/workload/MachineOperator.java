@@ -113,6 +113,18 @@ final class MachineOperator {
     private CompletableFuture<?> remedy(LocalMember member, MachineStatus halted) {
         return retires && halted.name().equals(TallyMachine.RETIRABLE.name())
                 ? member.retireAsync(halted.name()).thenRun(() -> reached.reached(Situation.MACHINE_RETIRED))
-                : member.skipAsync(halted.haltedIndex()).thenRun(() -> reached.reached(Situation.COMMAND_SKIPPED));
+                : skipPoison(member, halted).thenRun(() -> reached.reached(Situation.COMMAND_SKIPPED));
+    }
+
+    /**
+     * Skips a poison command. A member that crashed before it recorded the halt cannot tell whether it has applied the
+     * command, and accepts only a forced skip. Forcing is safe, because poison fails everywhere.
+     */
+    static CompletableFuture<Void> skipPoison(LocalMember member, MachineStatus halted) {
+        try {
+            return member.skipAsync(halted.haltedIndex());
+        } catch (IllegalArgumentException rejected) {
+            return member.forceSkipAsync(halted.haltedIndex()); // throws again if the rejection had another reason
+        }
     }
 }
