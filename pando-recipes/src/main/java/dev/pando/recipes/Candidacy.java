@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * third of the lease, and at least once a minute. It considers itself deposed once 80% of the lease has passed since it
  * sent the last successful renewal.
  *
- * <p>Leases are measured in replicated time ({@link dev.pando.CommandContext#timeMs}), which advances in steps. It runs
- * ahead of real time by at most one step, which is at most 5% of the lease if the lease is no shorter than the members'
- * election timeout. Other candidates therefore wait longer than this one leads, provided that no clock runs more than
+ * <p>Leases are measured in replicated time ({@link dev.pando.CommandContext#timeMs}), which follows the monotonic
+ * clock of the cluster's leader. Rounding shortens a lease by less than a millisecond, and a leader change only
+ * extends it. Other candidates therefore wait longer than this one leads, provided that no clock runs more than
  * 10% faster than another. A suspended host's clock may stop; only fencing tokens protect against what such a leader
  * does when it wakes up.
  *

@@ -70,9 +70,9 @@ public final class LeaderElection {
      * @param election the name of the election
      * @param candidate a label for this candidate, reported in {@link LockHolder#owner}; it is never compared
      * @param lease how long other candidates wait, in replicated time, after a leader disappears. Must be at least
-     *     100 ms, and should be at least the members' {@link RaftOptions#electionTimeout}: replicated time advances in
-     *     steps of one twentieth of that timeout, and two candidates may lead at once if the lease spans only a few
-     *     steps. A leader renews after each third of the lease, and at least once a minute
+     *     100 ms, and should be at least the members' {@link RaftOptions#electionTimeout}: a candidate cannot renew its
+     *     lease while the members elect a leader of their own.
+     *     A leader renews after each third of the lease, and at least once a minute
      * @param listener notified when the candidate is elected or deposed
      * @param executor calls the listener. It should use its own threads, because running the listener inline delays
      *     this candidate's next steps. If it rejects a task, that notification is lost

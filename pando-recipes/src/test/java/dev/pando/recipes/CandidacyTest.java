@@ -82,7 +82,7 @@ final class CandidacyTest {
         assertThat(timer.hasEnded).isTrue();
     }
 
-    /** The rest of the lease is a margin: one step of replicated time, and a tenth for clock drift. */
+    /** The rest of the lease is a margin: the rounding of replicated time, and a tenth for clock drift. */
     @Test
     void leaderWithoutResponsesIsDeposedAfterEightTenthsOfItsLease() {
         Candidacy candidacy = run();
