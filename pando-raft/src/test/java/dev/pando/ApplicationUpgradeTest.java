@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("real-clock")
 final class ApplicationUpgradeTest {
-    private static final MachineType<String, String> TYPE = new MachineType<>("ids", Codec.strings(), Codec.strings());
+    private static final MachineType<String, String> TYPE = new MachineType<>("ids", Codec.strings().withRequiredVersion(command -> command.equals("new") ? 1 : 0), Codec.strings());
     private static final String LISTEN = "127.0.0.1:0";
 
     @TempDir
@@ -79,7 +79,7 @@ final class ApplicationUpgradeTest {
         try (Member member = options("data", 1).resume(LISTEN);
                 PandoClient client = PandoClient.connect(List.of(member.self().address()), RealClock.TIMEOUT);
                 OutputStream out = Files.newOutputStream(dir.resolve("backup"))) {
-            assertThat(member.machine(TYPE).submit("")).startsWith("v1");
+            assertThat(member.machine(TYPE).submit("new")).startsWith("v1");
             client.backup(out);
             return member.machine(TYPE).read("");
         }
