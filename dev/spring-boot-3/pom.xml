@@ -51,6 +51,12 @@
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
+      <artifactId>pando-http</artifactId>
+      <version>0.4.0-SNAPSHOT</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
       <artifactId>pando-test-support</artifactId>
       <version>0.4.0-SNAPSHOT</version>
       <scope>test</scope>
@@ -66,6 +72,22 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>src/test/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>

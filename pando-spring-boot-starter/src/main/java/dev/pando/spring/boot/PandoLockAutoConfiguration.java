@@ -6,7 +6,10 @@ import dev.pando.recipes.FencedLocks;
 import dev.pando.recipes.ReplicatedLock;
 import java.util.List;
 import java.util.Optional;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.ObjectFactory;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
@@ -17,6 +20,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.core.task.TaskExecutor;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -77,13 +81,7 @@ public class PandoLockAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean
         LockRegistry pandoLockRegistry(FencedLocks pandoFencedLocks) {
-            return key -> {
-                if (key instanceof String name) {
-                    return pandoFencedLocks.get(name);
-                }
-                throw new IllegalArgumentException(
-                        "The lock key " + key + " is not a String. Pass a name that is the same in every process.");
-            };
+            return new FencedLockRegistry(pandoFencedLocks);
         }
     }
 
@@ -96,6 +94,42 @@ public class PandoLockAutoConfiguration {
                 ReplicatedLock locks, LockProperties properties, ConfigurableListableBeanFactory beans) {
             closeAfterExecutors("pandoLockProvider", beans);
             return new ShedLockProvider(locks, owner(properties, beans));
+        }
+
+        /**
+         * Lets the application's own provider wrap Pando's. ShedLock needs a single {@code LockProvider} bean, so Pando's
+         * is then no bean, and is injected only as an {@code ExtensibleLockProvider}.
+         */
+        @Bean
+        static BeanFactoryPostProcessor pandoLockProviderInjection() {
+            return beans -> {
+                if (beans.getBeanNamesForType(ExtensibleLockProvider.class, true, false).length == 0) {
+                    ObjectFactory<ExtensibleLockProvider> factory = () -> extensibleProvider(beans);
+                    beans.registerResolvableDependency(ExtensibleLockProvider.class, factory);
+                }
+            };
+        }
+
+        /** Prefers a bean that was declared as a plain provider, but has turned out to be extensible. */
+        private static ExtensibleLockProvider extensibleProvider(ConfigurableListableBeanFactory beans) {
+            return beans.getBeanProvider(ExtensibleLockProvider.class)
+                    .getIfAvailable(() -> beans.getBean(WrappedProvider.class).provider());
+        }
+
+        @Bean
+        @Lazy
+        WrappedProvider pandoWrappedLockProvider(
+                ReplicatedLock locks, LockProperties properties, ConfigurableListableBeanFactory beans) {
+            closeAfterExecutors("pandoWrappedLockProvider", beans);
+            return new WrappedProvider(new ShedLockProvider(locks, owner(properties, beans)));
+        }
+
+        /** Closes a provider that is no bean. */
+        record WrappedProvider(ShedLockProvider provider) implements AutoCloseable {
+            @Override
+            public void close() {
+                provider.close();
+            }
         }
     }
 }

@@ -11,20 +11,26 @@ import dev.pando.recipes.FencedLocks;
 import dev.pando.recipes.LockHolder;
 import dev.pando.recipes.ReplicatedLock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import net.javacrumbs.shedlock.support.KeepAliveLockProvider;
 import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +39,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
@@ -132,6 +139,58 @@ final class LockAdaptersTest {
                     .run(() -> events.add(id)));
         }
         assertThat(events).containsExactly("a");
+    }
+
+    /** Collects periodic tasks for the test to run. */
+    static final class Extensions extends ScheduledThreadPoolExecutor {
+        final List<Runnable> tasks = new ArrayList<>();
+
+        Extensions() {
+            super(1);
+        }
+
+        @Override
+        public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long delay, long period, TimeUnit unit) {
+            tasks.add(task);
+            return super.scheduleAtFixedRate(task, delay, period, unit);
+        }
+    }
+
+    static class KeepAlive {
+        @Bean
+        Extensions extensions() {
+            return new Extensions();
+        }
+
+        @Bean
+        LockProvider lockProvider(ExtensibleLockProvider pando, Extensions extensions) {
+            return new KeepAliveLockProvider(pando, extensions);
+        }
+    }
+
+    @Test
+    void keepAliveProviderWrapsPandosAndExtendsItsLocks() {
+        application.withUserConfiguration(KeepAlive.class, Job.class).run(context -> {
+            context.getBean(Job.class).run(() -> {
+                table.renew("job", table.holder("job").orElseThrow().token(), HOUR.dividedBy(2));
+                context.getBean(Extensions.class).tasks.forEach(Runnable::run);
+                assertThat(table.holder("job").orElseThrow().expiresAtMs()).isGreaterThanOrEqualTo(HOUR.toMillis());
+                events.add("extended");
+            });
+            assertThat(context.getBean(LockProvider.class).lock(task("open", Duration.ZERO))).isPresent();
+        });
+        assertThat(events).containsExactly("extended");
+        assertThat(table.holder("open")).isEmpty();
+    }
+
+    @Test
+    void registryReturnsTheSameLockForANameInUse() {
+        application.run(context -> {
+            var registry = context.getBean(LockRegistry.class);
+            Object lock = registry.obtain("a");
+            System.gc();
+            assertThat(lock).isSameAs(registry.obtain("a")).isNotSameAs(registry.obtain("b"));
+        });
     }
 
     @Test
