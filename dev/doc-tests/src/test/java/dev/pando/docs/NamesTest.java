@@ -38,6 +38,7 @@ final class NamesTest {
             "ServiceMonitor",
             "NetworkPolicy",
             "LockRegistry",
+            "DistributedLock",
             "LockProvider");
 
     private static final List<String> LIBRARIES = List.of(
