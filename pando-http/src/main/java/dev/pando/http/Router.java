@@ -42,6 +42,9 @@ final class Router extends Handler.Abstract.NonBlocking {
         // Calls to the member have their own timeouts. Stalled reads and writes still hit the idle timeout.
         request.addIdleTimeoutListener(timeout -> false);
         guard.addHeaders(response);
+        if (request.getHeaders().contains(HttpHeader.CONNECTION, "close")) {
+            response.getHeaders().put(HttpHeader.CONNECTION, "close"); // Jetty 12.0 forgets it after 100 Continue
+        }
         ClientEndPoint client = ClientEndPoint.of(request);
         connections.requestReceived(client);
         Request.addCompletionListener(request, failure -> connections.responseSent(client));
