@@ -15,6 +15,11 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
+      <source>lib/lock-parent.pl</source>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${pando.jar}</source>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>

@@ -12,6 +12,7 @@ import dev.pando.cli.support.CommonFlags;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Preloader;
+import dev.pando.cli.support.ThisProcess;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -55,6 +56,7 @@ public final class Main implements Runnable {
 
     public static void main(String[] args) {
         var unused = Preloader.NETWORK.start();
+        ThisProcess.claim();
         shortenDnsCache();
         // No command uses these features of picocli, which are slow to load.
         System.setProperty("picocli.converters.excludes", "java.(sql|time).*");

@@ -49,7 +49,7 @@ final class LauncherTest {
                 " ",
                 arguments(commandLine)
                         .lines()
-                        .filter(flag -> flag.startsWith("-XX"))
+                        .filter(flag -> flag.startsWith("-XX") && !flag.endsWith("ToStderr"))
                         .toList());
     }
 

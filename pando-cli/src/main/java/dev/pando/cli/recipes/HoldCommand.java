@@ -7,6 +7,7 @@ import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.ProcessArguments;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.cli.support.ThisProcess;
 import dev.pando.recipes.LockHandle;
 import dev.pando.recipes.ReplicatedLock;
 import java.io.IOException;
@@ -43,6 +44,7 @@ public abstract class HoldCommand extends LockTableCommand {
     private @Nullable Duration maxWait;
 
     private int exitCode;
+    private boolean wasInterrupted;
 
     HoldCommand(CliContext environment) {
         super(environment);
@@ -51,6 +53,9 @@ public abstract class HoldCommand extends LockTableCommand {
     @Override
     public final Integer call() throws IOException {
         super.call();
+        if (wasInterrupted) {
+            ThisProcess.dieOfInterrupt();
+        }
         return exitCode;
     }
 
@@ -95,6 +100,7 @@ public abstract class HoldCommand extends LockTableCommand {
             } catch (InterruptedOperationException e) {
                 exitCode = supervisor.signalExitCode();
             }
+            wasInterrupted = supervisor.isDueToInterrupt(exitCode);
         }
     }
 

@@ -15,9 +15,10 @@ import picocli.CommandLine.Parameters;
         name = "lock",
         description = {
             "Waits for a lock, runs a command while holding it, and exits with the command's exit code.",
-            "The command inherits the standard streams, gets the fencing token in PANDO_LOCK_TOKEN, and receives"
-                    + " SIGTERM, SIGINT, SIGHUP and SIGUSR1. If the lock is lost, the command and its descendants"
-                    + " are ended, and the exit code is 11.",
+            "The command inherits the environment and the descriptors, gets the fencing token in PANDO_LOCK_TOKEN,"
+                    + " and receives the signals sent to pando. Under `java -jar`, that covers only the standard"
+                    + " streams, SIGTERM, SIGINT, SIGHUP and SIGUSR1. If the lock is lost, the command and its"
+                    + " descendants are ended, and the exit code is 11.",
             "Without a command, prints the token and holds the lock until interrupted.",
             "With --json: name, owner and token, once the lock is held."
         })
@@ -45,7 +46,7 @@ public final class LockCommand extends HoldCommand {
 
     @Override
     protected void run() throws IOException {
-        hold(name, owner == null ? ProcessHandle.current().pid() + "@" + hostName() : owner, command);
+        hold(name, owner == null ? LauncherChild.pandoPid() + "@" + hostName() : owner, command);
     }
 
     /** Prefers the kernel's name, because the JDK waits for DNS. */

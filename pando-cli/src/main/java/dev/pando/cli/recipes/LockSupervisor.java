@@ -2,6 +2,7 @@ package dev.pando.cli.recipes;
 
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.ThisProcess;
 import dev.pando.recipes.LockHandle;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,6 +27,8 @@ final class LockSupervisor implements AutoCloseable {
     /** Shells report death by a signal as this number plus the signal's. */
     private static final int SIGNALLED = 128;
 
+    private static final int SIGINT = 2;
+    private static final int SIGKILL = 9;
     private static final int HIGHEST_SIGNAL = 64;
 
     private static final long SCAN_INTERVAL_MS = 500;
@@ -37,17 +40,24 @@ final class LockSupervisor implements AutoCloseable {
     /** A lock is first granted for at most this long, whatever its lease. */
     private static final Duration FIRST_LEASE = Duration.ofSeconds(5);
 
-    /** The signals, by their names, and the end of the child or the lock. The JVM reserves SIGQUIT and SIGUSR2. */
-    private enum Event {
+    /** The signals, by their names, and two other events. */
+    enum Event {
         HUP,
         INT,
         TERM,
         USR1,
+        TSTP,
+        /** The launcher has died. */
+        KILL,
+        /** The command has received SIGINT or SIGTERM directly, such as from the terminal. */
+        STOPPING,
+        /** The child or the lock has ended. */
         ENDED
     }
 
     /** The numbers of the signals that end the wait for the lock. */
-    private static final Map<Event, Integer> STOP_SIGNALS = Map.of(Event.HUP, 1, Event.INT, 2, Event.TERM, 15);
+    private static final Map<Event, Integer> STOP_SIGNALS =
+            Map.of(Event.HUP, 1, Event.INT, SIGINT, Event.KILL, SIGKILL, Event.TERM, 15);
 
     private final String name;
     private final LongSupplier nanoTime;
@@ -57,10 +67,12 @@ final class LockSupervisor implements AutoCloseable {
 
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     private final Map<String, Object> formerHandlers = new HashMap<>();
+    private final @Nullable LauncherChild prepared = LauncherChild.find();
 
     // Guarded by this.
     private @Nullable Thread waiter;
     private int stopSignal;
+    private boolean wasInterrupted;
 
     LockSupervisor(String name, Duration lease, LongSupplier nanoTime) {
         this.name = name;
@@ -72,8 +84,12 @@ final class LockSupervisor implements AutoCloseable {
     Optional<LockHandle> acquire(Supplier<Optional<LockHandle>> wait) {
         setWaiter(Thread.currentThread());
         try {
-            for (Event signal : List.of(Event.HUP, Event.INT, Event.TERM, Event.USR1)) {
-                formerHandlers.put(signal.name(), Signals.register(signal.name(), () -> onSignal(signal)));
+            List.of(Event.HUP, Event.INT, Event.TERM, Event.USR1).forEach(this::handle);
+            // The JVM's own handler crashes on a SIGUSR2 from outside. A profiler sends it too, so it is not forwarded.
+            formerHandlers.put("USR2", Signals.register("USR2", () -> {}));
+            if (prepared != null) {
+                var unused = prepared.exitCode().thenAccept(code -> stopWaiting(code - SIGNALLED));
+                prepared.listen(this::onSignal);
             }
             return wait.get();
         } finally {
@@ -82,17 +98,34 @@ final class LockSupervisor implements AutoCloseable {
         }
     }
 
+    private void handle(Event signal) {
+        formerHandlers.put(signal.name(), Signals.register(signal.name(), () -> onSignal(signal)));
+    }
+
     private synchronized void setWaiter(@Nullable Thread thread) {
         waiter = thread;
     }
 
     private synchronized void onSignal(Event signal) {
+        wasInterrupted |= signal == Event.INT;
         if (waiter == null) {
             events.add(signal);
         } else if (STOP_SIGNALS.containsKey(signal)) {
-            stopSignal = STOP_SIGNALS.get(signal);
+            stopWaiting(STOP_SIGNALS.get(signal));
+        }
+    }
+
+    /** Interrupts the wait only once, so that the waiter can still leave the lock's queue. */
+    private synchronized void stopWaiting(int signal) {
+        if (waiter != null && stopSignal == 0) {
+            stopSignal = signal;
             waiter.interrupt();
         }
+    }
+
+    /** Returns whether an exit code results from a SIGINT that this process received. */
+    synchronized boolean isDueToInterrupt(int exitCode) {
+        return wasInterrupted && exitCode == SIGNALLED + SIGINT;
     }
 
     /** Returns the exit code after a signal has interrupted the wait. */
@@ -141,26 +174,34 @@ final class LockSupervisor implements AutoCloseable {
     }
 
     private int run(HeldLock lock, List<String> command) throws IOException {
-        try (ProcessTree tree = new ProcessTree(command, Map.of("PANDO_LOCK_TOKEN", Long.toString(lock.token())))) {
-            Process child = tree.child();
-            var unused = child.onExit().thenRun(() -> events.add(Event.ENDED));
+        handle(Event.TSTP); // a suspended JVM would neither renew the lock nor end the command
+        try (ProcessTree tree = new ProcessTree(command, lock.token(), prepared)) {
+            ThisProcess.closeStandardOutput();
+            Child child = tree.child();
+            var unused = child.exitCode().thenRun(() -> events.add(Event.ENDED));
             boolean isStopping = false;
-            while (child.isAlive() && lock.isHeld()) {
+            while ((child.isAlive() || !events.isEmpty()) && lock.isHeld()) {
                 Event event = next(SCAN_INTERVAL_MS);
                 tree.scan();
-                if (event == Event.INT || event == Event.TERM) {
+                if (event == Event.KILL) {
+                    return SIGNALLED + SIGKILL;
+                } else if (event == Event.STOPPING) {
                     isStopping = true;
-                    tree.signalAll(event.name());
+                } else if (event == Event.INT || event == Event.TERM) {
+                    isStopping = true;
+                    tree.forwardToAll(event.name());
                 } else if (event == Event.HUP || event == Event.USR1) { // often a request to reload
-                    tree.signalChild(event.name());
+                    tree.forwardToChild(event.name());
+                } else if (event == Event.TSTP) {
+                    tree.resume();
                 }
             }
-            if (!lock.isHeld() || isStopping || isDeathBySignal(child.exitValue())) {
+            if (!lock.isHeld() || isStopping || isDeathBySignal(child.exitCode().join())) {
                 terminate(tree, lock);
             } else {
                 tree.detach(); // the command may have started a service
             }
-            return child.isAlive() ? ExitCode.LOCK_LOST.code() : child.exitValue();
+            return child.exitCode().getNow(ExitCode.LOCK_LOST.code());
         }
     }
 
@@ -172,7 +213,7 @@ final class LockSupervisor implements AutoCloseable {
     private void terminate(ProcessTree tree, HeldLock lock) {
         long startNanos = nanoTime.getAsLong();
         tree.scan();
-        tree.signalAll(Event.TERM.name());
+        tree.terminate();
         while (tree.scan() && nanoTime.getAsLong() - startNanos < (lock.isHeld() ? STOP_GRACE : lossGrace).toNanos()) {
             var unused = next(EXIT_POLL_MS);
         }

@@ -1,17 +1,13 @@
 package dev.pando.cli.recipes;
 
-import dev.pando.cli.support.ProcessArguments;
-import java.io.File;
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,107 +17,70 @@ import org.jspecify.annotations.Nullable;
  * group. The child gets its own group only if there is no terminal, because it would lose access to one.
  */
 final class ProcessTree implements AutoCloseable {
-    private static final String SHELL = "/bin/sh";
-    private static final String SETSID = "/usr/bin/setsid";
-
-    /** A helper that does what Java cannot: it sends any signal, and kills the watched processes at end of input. */
+    /**
+     * A helper that does what Java cannot: it sends any signal, and at end of input kills the watched processes and
+     * their latest children. It also notes the signals that it receives. Those went to its whole process group, so
+     * {@code forward} does not send them again.
+     */
     private static final String WATCHDOG = """
-            trap '' HUP INT QUIT TERM USR1
-            watched=
-            while read -r action ids; do
-              if [ "$action" = watch ]; then watched=$ids; else kill -s "$action" -- $ids; fi
+            trap '' QUIT USR2 ALRM TSTP TTIN TTOU
+            for signal in HUP INT TERM USR1; do
+              unset "got_$signal"
+              trap "got_$signal=1 interrupted=1" "$signal"
             done
-            [ -z "$watched" ] || kill -s KILL -- $watched
+            kill_trees() {
+              while [ $# -gt 0 ]; do
+                kill -s STOP -- "$1"
+                for file in /proc/"$1"/task/*/children; do
+                  children=
+                  read -r children <"$file"
+                  kill_trees $children
+                done
+                kill -s KILL -- "$1"
+                shift
+              done
+            }
+            watched=
+            while :; do
+              interrupted=
+              read -r action words || [ -n "$interrupted" ] || break
+              case $action in
+                watch) watched=$words ;;
+                send) kill -s $words ;;
+                forward)
+                  eval "got=\\$got_${words%% *} got_${words%% *}="
+                  [ -n "$got" ] || kill -s $words ;;
+              esac
+            done
+            kill_trees $watched
             """;
 
-    private final boolean hasOwnGroup = new File(SETSID).canExecute() && !hasTerminal();
-    private final Process child;
+    private final Child child;
 
     /** Null on a system without a POSIX shell. */
     private final @Nullable Process watchdog;
 
     /** The processes that were alive at the last scan, parents first. */
-    private Set<ProcessHandle> processes;
+    private Set<ProcessHandle> processes = Set.of();
 
-    ProcessTree(List<String> command, Map<String, String> variables) throws IOException {
-        boolean hasShell = new File(SHELL).canExecute();
-        ProcessBuilder builder =
-                builder(hasShell ? withOriginalBytes(command) : command).inheritIO();
-        builder.environment().putAll(variables);
-        watchdog = hasShell
-                ? builder(List.of(SHELL, "-c", WATCHDOG))
-                        .redirectOutput(Redirect.DISCARD)
-                        .redirectError(Redirect.DISCARD)
-                        .start()
-                : null;
+    /** @param prepared the process that is to run the command, or null to start one */
+    ProcessTree(List<String> command, long token, @Nullable LauncherChild prepared) throws IOException {
+        Spawner spawner = new Spawner();
+        watchdog = spawner.startScript(WATCHDOG);
         try {
-            child = start(builder, hasShell);
+            child = prepared == null ? spawner.startCommand(command, token) : prepared.child();
+            processes = Set.of(child.handle());
+            watch();
+            if (prepared != null) {
+                prepared.start(command, token);
+            }
         } catch (IOException e) {
             stopWatchdog();
             throw e;
         }
-        processes = Set.of(child.toHandle());
-        watch();
     }
 
-    /** Leaves a program that Java cannot start to the shell, which gives the reason and exits with 126 or 127. */
-    private static Process start(ProcessBuilder builder, boolean hasShell) throws IOException {
-        try {
-            return builder.start();
-        } catch (IOException e) {
-            if (!hasShell) {
-                throw e;
-            }
-            return builder.command(inShell("exec \"$@\"", builder.command())).start();
-        }
-    }
-
-    private static boolean hasTerminal() {
-        try {
-            new FileInputStream("/dev/tty").close();
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
-    private ProcessBuilder builder(List<String> command) {
-        return new ProcessBuilder(
-                hasOwnGroup
-                        ? Stream.concat(Stream.of(SETSID, "--"), command.stream())
-                                .toList()
-                        : command);
-    }
-
-    /** Java cannot pass bytes that the locale does not define, as under cron, so a shell restores those arguments. */
-    private static List<String> withOriginalBytes(List<String> command) throws IOException {
-        Map<Integer, byte[]> originals = ProcessArguments.originalBytes(command);
-        if (originals.isEmpty()) {
-            return command;
-        }
-        StringBuilder append = new StringBuilder("set -- \"$@\"");
-        StringBuilder exec = new StringBuilder("; exec");
-        int last = command.size();
-        for (int i = 0; i < command.size(); i++) {
-            byte[] bytes = originals.get(i);
-            if (bytes != null) {
-                append.append(" \"$(printf '");
-                for (byte each : bytes) {
-                    append.append('\\').append(Integer.toOctalString(each & 0xff));
-                }
-                append.append("x')\""); // the x protects final newlines
-            }
-            exec.append(bytes == null ? " \"${" + (i + 1) + "}\"" : " \"${" + ++last + "%x}\"");
-        }
-        return inShell(append.append(exec).toString(), command);
-    }
-
-    private static List<String> inShell(String script, List<String> arguments) {
-        return Stream.concat(Stream.of(SHELL, "-c", script, "pando"), arguments.stream())
-                .toList();
-    }
-
-    Process child() {
+    Child child() {
         return child;
     }
 
@@ -139,18 +98,48 @@ final class ProcessTree implements AutoCloseable {
     }
 
     private void watch() {
-        send("watch " + ids() + (hasOwnGroup ? " -" + child.pid() : ""));
+        send("watch " + ids() + " -" + child.handle().pid()); // the group exists only if the child has its own
     }
 
-    void signalChild(String signal) {
-        send(signal + " " + child.pid());
+    /** Passes on a signal that this process received, unless the child received it too. */
+    void forwardToChild(String signal) {
+        if (child.isAlive()) {
+            send(forwarding() + signal + " " + child.handle().pid());
+        }
     }
 
-    /** Sends a signal that requests termination. */
-    void signalAll(String signal) {
-        if (!send(signal + " " + ids())) {
+    /** Passes on a signal that requests termination, unless the child received it too. */
+    void forwardToAll(String signal) {
+        requestTermination(forwarding() + signal);
+    }
+
+    void terminate() {
+        requestTermination("send TERM");
+    }
+
+    void resume() {
+        send("send CONT " + ids());
+    }
+
+    private void requestTermination(String action) {
+        boolean isSent = send(action + " " + ids());
+        if (!isSent) {
             processes.forEach(ProcessHandle::destroy);
         }
+    }
+
+    /** Returns the watchdog's action. A child in another process group has missed the signals sent to this one. */
+    private String forwarding() {
+        try {
+            return groupOf(child.handle()).equals(groupOf(ProcessHandle.current())) ? "forward " : "send ";
+        } catch (IOException e) { // the child has ended, or the system has no /proc
+            return "forward ";
+        }
+    }
+
+    private static String groupOf(ProcessHandle process) throws IOException {
+        String status = Files.readString(Path.of("/proc/" + process.pid() + "/stat"), StandardCharsets.ISO_8859_1);
+        return status.substring(status.lastIndexOf(')')).split(" ", -1)[3]; // after the name, state and parent
     }
 
     /** Lets the remaining processes run on. */

@@ -59,6 +59,14 @@ public final class ProcessArguments {
                 .collect(Collectors.toMap(i -> i, own::get));
     }
 
+    /** Given this process's last arguments, returns the bytes of each. */
+    public static List<byte[]> bytes(List<String> arguments) throws IOException {
+        Map<Integer, byte[]> originals = originalBytes(arguments);
+        return IntStream.range(0, arguments.size())
+                .mapToObj(i -> originals.getOrDefault(i, arguments.get(i).getBytes(localeCharset())))
+                .toList();
+    }
+
     /** @throws CommandException if an argument has lost bytes to the locale, such as one from an argument file */
     public static void checkDecoded(List<String> arguments) {
         if (!localeCharset().equals(StandardCharsets.UTF_8)
