@@ -218,6 +218,24 @@ final class LockSimulationTest {
     }
 
     @Test
+    void requestForAFreeLockThatCommitsAfterItsCallerGaveUpBlocksItOnlyBriefly() {
+        ReplicatedLock locks = locks(Route.CLIENT, 0);
+        members.await(members.await(acquire(locks, HOUR, HOUR)).orElseThrow().closeAsync());
+        members.crash(1);
+        members.crash(2);
+        CompletableFuture<?> failed = acquire(locks, HOUR, Duration.ZERO);
+        members.runFor(6_000);
+        assertThat(failed).isCompletedExceptionally();
+        members.lastClient().crash();
+
+        members.resume();
+
+        ReplicatedLock next = locks(Route.MEMBER, 0);
+        assertThat(holder(next)).isPresent();
+        assertThat(members.await(acquire(next, LEASE, Duration.ofSeconds(6)))).isPresent();
+    }
+
+    @Test
     void aWaiterThatMissedItsTurnJoinsAgain() {
         ReplicatedLock locks = locks(Route.MEMBER, 0);
         long token = block(locks);
