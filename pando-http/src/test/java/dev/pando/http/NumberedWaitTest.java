@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.recipes.LockHolder;
+import dev.pando.recipes.NumberedRequest;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -91,6 +93,17 @@ final class NumberedWaitTest {
 
         assertThat(post(LOCK, ACQUIRE, 1).status()).isEqualTo(409);
         assertThat(post(QUEUE, TAKE, 2).status()).isEqualTo(204);
+    }
+
+    @Test
+    void retryOfAWaitWhoseGrantEndedBeforeItsConfirmationGetsTheSameResponse() {
+        long ended = served.locks.tryLock("l", "ann", HOUR).holder().token();
+        served.locks.unlock("l", ended);
+        NumberedRequest first = new NumberedRequest(served.member.clientSession(session), 1, IllegalStateException::new);
+        assertThat(first.confirmLockAsync("locks", "l", "ann", HOUR, OptionalLong.of(ended)).join()).isEmpty();
+
+        assertThat(post(LOCK, ACQUIRE, 1).status()).isEqualTo(409);
+        assertThat(post(LOCK, ACQUIRE.replace("ann", "bob"), 1).status()).isEqualTo(422);
     }
 
     @Test

@@ -58,6 +58,12 @@ sealed interface LockCommand {
     /** A renewal after which the lock belongs to no session. Needs protocol level 3. */
     record Detach(Renew renewal) implements LockCommand {}
 
+    /**
+     * A renewal that ends a numbered wait. If it fails, the result's holder still has its owner and token, from which a
+     * retry reconstructs this command. Needs protocol level 4.
+     */
+    record Confirm(Renew renewal, String owner) implements LockCommand {}
+
     /** Gives up all places of a session, but none of its locks. Needs protocol level 3. */
     record LeaveQueues(long session) implements LockCommand {}
 
@@ -139,7 +145,7 @@ sealed interface LockCommand {
 
         @Override
         public boolean isUrgent(LockCommand command) {
-            return command instanceof Renew || command instanceof RenewAll || command instanceof Detach || command instanceof Unlock;
+            return command instanceof Renew || command instanceof RenewAll || command instanceof Confirm || command instanceof Detach || command instanceof Unlock;
         }
 
         @Override
@@ -149,6 +155,9 @@ sealed interface LockCommand {
             }
             if (command instanceof RenewAll) {
                 return RecipeLevel.BATCHED_RENEWALS;
+            }
+            if (command instanceof Confirm) {
+                return RecipeLevel.CONFIRMED_WAITS;
             }
             if (command instanceof Detach || command instanceof SessionAcquire || command instanceof LeaveQueues) {
                 return RecipeLevel.LOCK_SESSIONS;
@@ -171,6 +180,10 @@ sealed interface LockCommand {
             } else if (command instanceof RenewAll all) {
                 out.writeByte('b');
                 Wire.writeList(out, all.renewals(), Format::writeFields);
+            } else if (command instanceof Confirm confirm) {
+                out.writeByte('C');
+                writeFields(confirm.renewal(), out);
+                Wire.writeText(out, confirm.owner());
             } else if (command instanceof Detach detach) {
                 out.writeByte('R');
                 writeFields(detach.renewal(), out);
@@ -232,6 +245,7 @@ sealed interface LockCommand {
                 case 't' -> new TryLock(Wire.readText(in), Wire.readText(in), Wire.readNumber(in));
                 case 'r' -> readRenew(in);
                 case 'b' -> new RenewAll(Wire.readList(in, Format::readRenew));
+                case 'C' -> new Confirm(readRenew(in), Wire.readText(in));
                 case 'R' -> new Detach(readRenew(in));
                 case 'u' -> new Unlock(Wire.readText(in), Wire.readNumber(in));
                 case 'l' -> new Lookup(Wire.readText(in));

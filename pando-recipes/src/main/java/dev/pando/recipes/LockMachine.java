@@ -55,6 +55,8 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
             return acquire(context, acquire.request(), context.session(), acquire.formerToken());
         } else if (command instanceof LockCommand.RenewAll all) {
             return renewAll(context, all.renewals());
+        } else if (command instanceof LockCommand.Confirm confirm) {
+            return confirm(context, confirm.renewal(), confirm.owner());
         } else if (command instanceof LockCommand.Detach detach) {
             LockCommand.Result renewed = apply(context, detach.renewal());
             if (renewed.done()) {
@@ -83,6 +85,11 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
                     .ifPresent(waiter -> leave(context, waiter));
         }
         return new LockCommand.Result(false, before);
+    }
+
+    private LockCommand.Result confirm(CommandContext context, LockCommand.Renew renewal, String owner) {
+        LockCommand.Result renewed = apply(context, renewal);
+        return renewed.done() ? renewed : new LockCommand.Result(false, new LockHolder(owner, renewal.token(), 0));
     }
 
     private LockCommand.Result renewAll(CommandContext context, List<LockCommand.Renew> renewals) {

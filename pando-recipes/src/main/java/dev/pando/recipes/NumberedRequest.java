@@ -53,7 +53,7 @@ public final class NumberedRequest {
     /**
      * Ends a wait for a lock under this request's number. First wait with {@link ReplicatedLock#acquireUnmanagedAsync},
      * for a short lease. This call then starts the whole lease or, without a token, makes a last attempt to lock. If the
-     * number is already used, it only returns the first result. Needs protocol level 3.
+     * number is already used, it only returns the first result. Needs protocol level 4.
      *
      * @param token the token that the wait obtained, if any. Unlock it if the result has another, but not if the outcome
      *     is unknown
@@ -71,10 +71,9 @@ public final class NumberedRequest {
                         ReplicatedLock.type(table),
                         token,
                         held -> held.isPresent()
-                                ? new LockCommand.Detach(new LockCommand.Renew(name, held.getAsLong(), leaseMs))
+                                ? new LockCommand.Confirm(new LockCommand.Renew(name, held.getAsLong(), leaseMs), owner)
                                 : new LockCommand.TryLock(name, owner, leaseMs),
                         result -> Optional.ofNullable(result.holder())
-                                .filter(holder -> holder.owner().equals(owner))
                                 .map(LockHolder::token)
                                 .orElse(0L))
                 .thenApply(result -> Optional.ofNullable(result.done() ? result.holder() : null));

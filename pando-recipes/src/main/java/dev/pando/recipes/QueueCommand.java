@@ -157,7 +157,7 @@ sealed interface QueueCommand {
                 return RecipeLevel.QUOTAS;
             }
             if (command instanceof ConfirmTake) {
-                return RecipeLevel.CONFIRMED_TAKES;
+                return RecipeLevel.CONFIRMED_WAITS;
             }
             return command instanceof Level2 ? RecipeLevel.QUEUE_EXTENSIONS : 1;
         }

@@ -20,8 +20,8 @@ final class RecipeLevel {
     /** One command renews many locks. */
     static final int BATCHED_RENEWALS = 4;
 
-    /** A numbered command confirms a take that waited. */
-    static final int CONFIRMED_TAKES = 4;
+    /** A numbered command confirms the lock or item that a wait obtained. */
+    static final int CONFIRMED_WAITS = 4;
 
     private RecipeLevel() {}
 }

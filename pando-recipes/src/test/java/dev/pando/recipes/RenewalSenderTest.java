@@ -50,5 +50,7 @@ final class RenewalSenderTest {
 
         assertThat(HexFormat.of().formatHex(LockCommand.CODEC.encode(batch))).isEqualTo("62020161016401620264");
         assertThat(HexFormat.of().formatHex(LockCommand.Result.CODEC.encode(result))).isEqualTo("0003020100");
+        LockCommand confirm = new LockCommand.Confirm(new LockCommand.Renew("a", 1, 100), "b");
+        assertThat(HexFormat.of().formatHex(LockCommand.CODEC.encode(confirm))).isEqualTo("43016101640162");
     }
 }
