@@ -1,22 +1,20 @@
 package dev.pando.recipes;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.Future;
 
 /** A timer on the real clock, which runs its tasks on the shared {@link RecipeThreads}. Thread-safe. */
 final class DaemonTimer implements LeaseTimer {
     private final RecipeThreads threads;
 
+    /** The due tasks that may block. */
+    private final SerialTasks due;
+
     // Guarded by this.
 
     /** The delays that may not have passed yet. */
     private final List<Future<?>> delays = new ArrayList<>();
-
-    /** The due tasks that may block. The first one is running, or waits for a worker. */
-    private final Queue<Runnable> due = new ArrayDeque<>(1);
 
     private boolean isActive;
 
@@ -26,6 +24,7 @@ final class DaemonTimer implements LeaseTimer {
 
     DaemonTimer(RecipeThreads threads) {
         this.threads = threads;
+        this.due = new SerialTasks(threads::execute);
     }
 
     @Override
@@ -45,27 +44,12 @@ final class DaemonTimer implements LeaseTimer {
             promptlyAfter(delayNanos, () -> after(0, task));
         } else if (isActive) {
             due.add(task);
-            if (due.size() == 1) {
-                runOnWorker(task);
-            }
         }
     }
 
-    private void runOnWorker(Runnable task) {
-        threads.execute(() -> {
-            try {
-                task.run();
-            } finally {
-                runNext();
-            }
-        });
-    }
-
-    private synchronized void runNext() {
-        due.remove();
-        if (!due.isEmpty()) {
-            runOnWorker(due.element());
-        }
+    @Override
+    public void log(Runnable task) {
+        threads.log(task);
     }
 
     @Override

@@ -23,6 +23,14 @@ interface LeaseTimer {
         after(delayNanos, task);
     }
 
+    /**
+     * Runs a task that logs a message, even if the timer ends. An outage makes all locks log at once, and a logger may
+     * block. The tasks of all timers therefore run one at a time, instead of each taking a thread.
+     */
+    default void log(Runnable task) {
+        task.run();
+    }
+
     /** Ends the timer. Scheduled tasks no longer run. */
     void end();
 }

@@ -115,6 +115,11 @@ public final class LockHandle implements AutoCloseable {
         }
 
         private void logAndRelease(boolean isInDoubt) {
+            timer.log(() -> logLoss(isInDoubt));
+            release.begin();
+        }
+
+        private void logLoss(boolean isInDoubt) {
             LOG.warn(
                     "Lost the lock '{}' with token {}: {}.",
                     name,
@@ -123,7 +128,6 @@ public final class LockHandle implements AutoCloseable {
                             ? "no renewal succeeded in time"
                             : "its lease expired, or another caller unlocked it",
                     trouble);
-            release.begin();
         }
     }
 }

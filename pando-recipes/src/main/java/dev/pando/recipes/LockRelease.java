@@ -28,6 +28,9 @@ final class LockRelease {
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private final AtomicBoolean isReleasing = new AtomicBoolean();
 
+    /** Guarded by this, so that a waiting thread returns only after the warning is logged. */
+    private boolean hasWarned;
+
     /**
      * The future of a recent request. Waits use futures derived from it, because Pando's futures refuse to block a
      * thread that Pando needs to complete them.
@@ -65,18 +68,30 @@ final class LockRelease {
             timer.end();
             released.complete(null);
         });
-        timer.after(TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS), this::onTimeout);
+        timer.after(TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS), () -> timer.log(() -> {
+            warnOfTimeout();
+            timer.after(0, this::onTimeout); // dependent actions may block
+        }));
+    }
+
+    private synchronized void warnOfTimeout() {
+        if (!hasWarned && !released.isDone()) {
+            hasWarned = true;
+            LOG.warn(timeoutMessage());
+        }
     }
 
     private void onTimeout() {
         if (!released.isDone()) {
-            String message = "The cluster did not confirm " + wording.operation + " within " + TIMEOUT_SECONDS
-                    + " s. The next " + wording.successor + " may have to wait for the lease to expire."
-                    + " Check that a majority of the voters is reachable.";
-            LOG.warn(message);
-            onFailure.accept(new OutcomeUnknownException(message));
+            onFailure.accept(new OutcomeUnknownException(timeoutMessage()));
             released.complete(null);
         }
+    }
+
+    private String timeoutMessage() {
+        return "The cluster did not confirm " + wording.operation + " within " + TIMEOUT_SECONDS
+                + " s. The next " + wording.successor + " may have to wait for the lease to expire."
+                + " Check that a majority of the voters is reachable.";
     }
 
     /** Returns a new future that completes when the release has ended or timed out. */
@@ -95,6 +110,7 @@ final class LockRelease {
     void await() {
         begin();
         if (!await(released, TIMEOUT_SECONDS)) {
+            warnOfTimeout();
             onTimeout();
         }
     }

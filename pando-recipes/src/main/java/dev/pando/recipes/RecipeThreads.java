@@ -43,6 +43,7 @@ final class RecipeThreads {
 
     private final ThreadFactory factory;
     private final ScheduledThreadPoolExecutor scheduler;
+    private final SerialTasks logging = new SerialTasks(this::execute);
 
     // Guarded by this.
     private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -112,6 +113,11 @@ final class RecipeThreads {
         if (!isChecking) {
             checkAfter(CHECK_NANOS, 1);
         }
+    }
+
+    /** See {@link LeaseTimer#log}. */
+    void log(Runnable task) {
+        logging.add(task);
     }
 
     private void checkAfter(long delayNanos, int growth) {

@@ -57,6 +57,26 @@ final class DaemonTimerTest {
     }
 
     @Test
+    void blockedLoggerHoldsUpOnlyOtherMessages() {
+        CompletableFuture<Void> gate = new CompletableFuture<>();
+        CompletableFuture<Void> logged = new CompletableFuture<>();
+        CompletableFuture<Void> ran = new CompletableFuture<>();
+        LeaseTimer first = begin();
+        LeaseTimer second = begin();
+
+        first.log(gate::join);
+        second.log(() -> logged.complete(null));
+        second.after(0, () -> ran.complete(null));
+
+        ran.join();
+        assertThat(logged).isNotDone();
+        first.end();
+        second.end();
+        gate.complete(null);
+        logged.join();
+    }
+
+    @Test
     void timerThatCannotGetItsThreadsFailsToBeginAndALaterOneWorks() {
         isExhausted = true;
         assertThatThrownBy(this::begin).isInstanceOf(NotDoneException.class);
