@@ -221,14 +221,14 @@ final class LockSimulationTest {
     void requestForAFreeLockThatCommitsAfterItsCallerGaveUpBlocksItOnlyBriefly() {
         ReplicatedLock locks = locks(Route.CLIENT, 0);
         members.await(members.await(acquire(locks, HOUR, HOUR)).orElseThrow().closeAsync());
-        members.crash(1);
         members.crash(2);
+        members.isolate(1);
         CompletableFuture<?> failed = acquire(locks, HOUR, Duration.ZERO);
         members.runFor(6_000);
         assertThat(failed).isCompletedExceptionally();
         members.lastClient().crash();
 
-        members.resume();
+        members.heal();
 
         ReplicatedLock next = locks(Route.MEMBER, 0);
         assertThat(holder(next)).isPresent();
