@@ -21,7 +21,7 @@ my $SIGNALLED = 128;
 my @HANDLED = grep { ($SIG{$_} // '') ne 'IGNORE' } qw(HUP INT QUIT ABRT USR1 USR2 ALRM TERM WINCH TSTP);
 
 my ($command, $jvm, $witness);    # process ids, undefined once the process has ended
-my ($from_command, $to_jvm, $to_witness, $from_witness);
+my ($from_command, $lock_held, $to_jvm, $to_witness, $from_witness);
 my ($has_started, $was_interrupted, $exit_code);
 my @signals;                      # received, and not yet relayed
 
@@ -135,11 +135,12 @@ sub start_command {
 sub start_jvm {
     my ($to_command, $java, @arguments) = @_;
     (my $from_parent, $to_jvm) = new_pipe();
-    my $link = join ',', $$, $command, fileno $from_parent, fileno $to_command;
+    ($lock_held, my $to_parent) = new_pipe();
+    my $link = join ',', $$, $command, fileno $from_parent, fileno $to_command, fileno $to_parent;
     $jvm = spawn(sub {
         setpgrp;
         $SIG{$_} = 'IGNORE' for qw(TTIN TTOU);
-        fcntl $_, F_SETFD, 0 for $from_parent, $to_command;
+        fcntl $_, F_SETFD, 0 for $from_parent, $to_command, $to_parent;
         execute($java, "-Dpando.parent=$link", @arguments);
     });
     close $to_command;
@@ -167,8 +168,8 @@ sub take_default_action {
 
 # A suspended job keeps a lock that it holds, but must not keep one that it was only waiting for.
 sub suspend {
-    kill 'STOP', $jvm if !has_started();
-    kill 'CONT', $jvm if has_started();    # the command may have started just before the JVM stopped
+    kill 'STOP', $jvm if !is_readable($lock_held, 0);
+    kill 'CONT', $jvm if is_readable($lock_held, 0.05);    # the JVM may report the lock just before it stops
     take_default_action('TSTP');
     kill 'CONT', $jvm;
 }

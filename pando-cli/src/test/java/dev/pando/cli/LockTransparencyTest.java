@@ -239,6 +239,36 @@ final class LockTransparencyTest {
     }
 
     @Test
+    void commandThatIsSuspendedJustBeforeItsStartDoesNotRunAfterALoss() throws Exception {
+        long blocker = locks.tryLock(name(), "test", Duration.ofHours(1)).holder().token();
+        runOnTerminal("set -m; " + LAUNCHER + " touch ran; echo suspended; read; fg; echo code $?");
+        while (shell.isAlive() && waiters() == 0) {
+            shell.waitFor(20, TimeUnit.MILLISECONDS);
+        }
+        shell.descendants().forEach(started::add);
+        ProcessHandle jvm = jvm();
+        for (ProcessHandle sibling : jvm.parent().orElseThrow().children().toList()) {
+            if (!sibling.equals(jvm)) {
+                send("STOP", sibling); // keeps the command from starting
+            }
+        }
+        locks.unlock(name(), blocker);
+        while (shell.isAlive() && jvm.children().findAny().isEmpty()) {
+            shell.waitFor(20, TimeUnit.MILLISECONDS);
+        }
+        ProcessHandle watchdog = jvm.children().findAny().orElseThrow();
+        type(CTRL_Z);
+        assertThat(output.lines().anyMatch("suspended"::equals)).isTrue();
+
+        locks.unlock(name(), locks.holder(name()).orElseThrow().token());
+        watchdog.onExit().get(30, TimeUnit.SECONDS);
+        type("\n");
+
+        assertThat(output.lines()).endsWith("code 11");
+        assertThat(directory.resolve("ran")).doesNotExist();
+    }
+
+    @Test
     void ctrlZDoesNotSuspendAJvmThatIsTheParent() throws Exception {
         runOnTerminal("set -m; " + JAR + REPORTER + "exit $?");
         ProcessHandle pando = awaitCommand();

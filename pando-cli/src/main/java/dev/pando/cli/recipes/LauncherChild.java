@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The parent reports over a pipe. Each line is the name of an {@link Event}, or the command's exit code.
  */
 final class LauncherChild {
-    /** The process ids of the parent and the child, then the descriptors from the parent and to the child. */
+    /** The process ids of the parent and the child, then the descriptors from the parent, to the child and to the parent. */
     private static final String PROPERTY = "pando.parent";
 
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
@@ -33,6 +33,7 @@ final class LauncherChild {
     private final @Nullable ProcessHandle handle;
     private final Path fromParent;
     private final Path toChild;
+    private final Path toParent;
     private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
 
     private LauncherChild(String[] link) {
@@ -40,6 +41,7 @@ final class LauncherChild {
         handle = ProcessHandle.of(Long.parseLong(link[1])).orElse(null);
         fromParent = DESCRIPTORS.resolve(link[2]);
         toChild = DESCRIPTORS.resolve(link[3]);
+        toParent = DESCRIPTORS.resolve(link[4]);
     }
 
     /** Returns null if this JVM has to start the command itself. */
@@ -91,6 +93,13 @@ final class LauncherChild {
             throw new IOException("the command's process was killed before it could start");
         }
         return new Child(handle, exitCode);
+    }
+
+    /** Reports that the lock is held. From then on, the parent does not suspend this JVM. */
+    void reportHeld() throws IOException {
+        try (OutputStream out = new FileOutputStream(toParent.toFile())) {
+            out.write('.');
+        }
     }
 
     /** Sends the token, the number of words and the words, each followed by a zero byte. */

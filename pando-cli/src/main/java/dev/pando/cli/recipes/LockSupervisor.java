@@ -151,6 +151,9 @@ final class LockSupervisor implements AutoCloseable {
             }
         });
         try {
+            if (!command.isEmpty()) {
+                preventSuspension();
+            }
             int exitCode = command.isEmpty() || !lock.isHeld() ? awaitSignal(lock) : run(lock, command);
             if (!lock.isHeld()) {
                 throw new CommandException(
@@ -165,6 +168,17 @@ final class LockSupervisor implements AutoCloseable {
         }
     }
 
+    /**
+     * A suspended JVM neither renews the lock nor ends the command. This must precede the last check of the lock, or a
+     * resumed JVM would start the command although the lease has expired.
+     */
+    private void preventSuspension() throws IOException {
+        handle(Event.TSTP);
+        if (prepared != null) {
+            prepared.reportHeld();
+        }
+    }
+
     private int awaitSignal(HeldLock lock) {
         Event event = null;
         while (lock.isHeld() && (event == null || !STOP_SIGNALS.containsKey(event))) {
@@ -174,7 +188,6 @@ final class LockSupervisor implements AutoCloseable {
     }
 
     private int run(HeldLock lock, List<String> command) throws IOException {
-        handle(Event.TSTP); // a suspended JVM would neither renew the lock nor end the command
         try (ProcessTree tree = new ProcessTree(command, lock.token(), prepared)) {
             ThisProcess.closeStandardOutput();
             Child child = tree.child();
