@@ -208,8 +208,8 @@ final class Exchange {
         long length = bodyLength(request);
         int capacity = length < 0 ? maxBytes : (int) Math.min(length, maxBytes);
         CompletableFuture<byte[]> body = BodyReader.read(paced, capacity);
-        if (body.isDone()) {
-            return body;
+        if (body.isDone() && !request.getHeaders().contains(HttpHeader.EXPECT)) {
+            return body; // it was sent with the headers, which have just been admitted
         }
         return body.thenApply(bytes -> {
             admission().recheck(); // a slow body can outlast its sender's rights

@@ -1,9 +1,14 @@
 package dev.pando.http;
 
+import dev.pando.Raft;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import dev.pando.Host;
+import dev.pando.Member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.PandoClient;
+import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ShardedMap;
 import dev.pando.transport.testing.TestAuthority;
 import java.io.IOException;
@@ -76,7 +81,11 @@ class DocumentationTest {
                                     "%s calls localhost or host1, at port 8080 or (a host) 8081: %s",
                                     page, example.group(1))
                             .isTrue();
-                    if (address.group().contains(":8081")) {
+                    if (example.group(1).contains("client-team-b")) {
+   checkAsTeam(example.group(1), withTls, address.group().contains(":8081"));
+   continue;
+ }
+ if (address.group().contains(":8081")) {
                         check(example, address.group(3), hosts.server(0), apiOfHost);
                         continue;
                     }
@@ -103,6 +112,30 @@ class DocumentationTest {
                     .distinct()
                     .toList();
         }
+    }
+
+    /** Runs an example of the security page, which reads a key from its team's map or group. */
+    private void checkAsTeam(String command, HttpOptions withTls, boolean isOnHost) throws IOException, InterruptedException {
+        if (isOnHost) {
+            ServedMap map = new ServedMap("data");
+            try (Host host = Raft.options().dataDir(dir.resolve("teams")).host(":0", group -> map.registerForGroup(Raft.options(), group));
+                    HttpServer server = withTls.map(map).start(host, ":0")) {
+                checkRead(command, server, ReplicatedMap.of(host.start("team-b"), "data"));
+            }
+            return;
+        }
+        ServedMap first = new ServedMap("a-data");
+        ServedMap second = new ServedMap("b-data");
+        try (Member member = second.register(first.register(Raft.options())).ephemeral().start(":0");
+                HttpServer server = withTls.maps(List.of(first, second)).start(member, ":0")) {
+            checkRead(command, server, ReplicatedMap.of(member, "b-data"));
+        }
+    }
+
+    private void checkRead(String example, HttpServer server, ReplicatedMap map) throws IOException, InterruptedException {
+        map.put("colour", "blue".getBytes(UTF_8));
+        String command = example.replace("$B/", "").replace("client-team-b", "ann").replaceAll("localhost:808[01]", server.address());
+        assertThat(Curl.run(dir, command).output()).as(command).contains("blue");
     }
 
     private void check(Matcher example, String path, HttpServer server, OpenApi api)
