@@ -38,7 +38,7 @@ final class ArchitectureTest {
         "recipes,     recipes options output support",
         "groups,      groups options output support",
         "offline,     offline options output support",
-        "access,      access certs output support",
+        "access,      access certs options output support",
         "certs,       certs options output support"
     })
     void aPackageUsesOnlyTheListedPackages(String name, String allowed) {

@@ -105,7 +105,7 @@ final class CompactCommandTest {
             delimiter = '|',
             value = {
                 "--retain-size=1KiB | --priority=0 | at least 64 KiB",
-                "--retain-age=0 | --priority=0 | at least 1 s",
+                "--retain-age=0 | --priority=0 | --retain-age must be at least 1s",
                 "--retain-size=1GiB | --map=m | --retain-size applies only to a raw log",
             })
     void aWrongLimitIsAUsageError(String limit, String other, String message) {

@@ -1,5 +1,6 @@
 package dev.pando.cli;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -126,17 +127,16 @@ final class TypedInputTest {
         assertThat(cli.in(script).run("shell", "--via", "h:1")).as(cli.err()).isZero();
         assertThat(cluster.payloads()).containsExactly("grün", "\u0a0d\u010a", "last");
 
-        assertThat(token((bom + "\r\n 0123456789abcdef\u00a0\r\nignored\r\n").getBytes(charset)))
-                .usingRecursiveComparison()
-                .comparingOnlyFields("tokens")
-                .isEqualTo(HttpServer.options().token("0123456789abcdef"));
+        HttpOptions options = token((bom + "\r\n 0123456789abcdef\u00a0\r\nignored\r\n").getBytes(charset));
+        // The options do not reveal their token, but they reject a second one that equals it.
+        assertThatThrownBy(() -> options.readToken("0123456789abcdef")).hasMessageContaining("are the same");
     }
 
     private HttpOptions token(byte[] content) throws IOException {
         Path file = Files.write(folder.resolve("token"), content);
         return CommandLine.populateCommand(
                         new HttpServerOptions(), "--http", ":0", "--http-token-file", file.toString())
-                .options(null, null)
+                .options(List.of(), null)
                 .orElseThrow();
     }
 
