@@ -103,6 +103,7 @@ final class LockEndpoints {
             exchange.then(service.within(writer(exchange).tryLockAsync(name, owner, lease)), attempt -> {
                 if (!attempt.acquired()) {
                     throw held(
+                            exchange,
                             name,
                             "is held by '" + Exchange.brief(attempt.holder().owner()) + "'");
                 }
@@ -110,11 +111,14 @@ final class LockEndpoints {
             });
             return;
         }
+        // A retry gets the first attempt's outcome, whatever its own waitMs.
+        String outcome = exchange.header(SessionEndpoints.HEADER).isPresent()
+                ? "was not acquired by the wait that used this " + SessionEndpoints.HEADER
+                : "was not acquired within " + wait.toMillis() + " ms";
         Acquisition acquisition = new Acquisition(locks, exchange.admission().machine(), name, owner, wait);
         exchange.then(
                 acquisition.start(exchange, service, lease),
-                holder -> exchange.respond(json(
-                        holder.orElseThrow(() -> held(name, "was not acquired within " + wait.toMillis() + " ms")))));
+                holder -> exchange.respond(json(holder.orElseThrow(() -> held(exchange, name, outcome)))));
     }
 
     private record Acquisition(ReplicatedLock locks, String table, String name, String owner, Duration timeout) implements LeaseWait<LockHolder> {
@@ -139,8 +143,12 @@ final class LockEndpoints {
         }
     }
 
-    private static ProblemException held(String name, String predicate) {
-        return new ProblemException(Problem.LOCK_HELD, "The lock '" + Exchange.brief(name) + "' " + predicate + ".");
+    private ProblemException held(Exchange exchange, String name, String predicate) {
+        ProblemException problem =
+                new ProblemException(Problem.LOCK_HELD, "The lock '" + Exchange.brief(name) + "' " + predicate + ".");
+        SessionEndpoints.numbered(exchange, service.member())
+                .ifPresent(key -> problem.with("whatToDo", key.usedUpAdvice()));
+        return problem;
     }
 
     private void renew(Exchange exchange, RequestFields fields) {

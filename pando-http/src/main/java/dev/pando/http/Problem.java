@@ -72,8 +72,9 @@ enum Problem {
     OUTCOME_UNKNOWN(
             504,
             "Outcome unknown",
-            "If the request had an Idempotency-Key and its session is still open, retry with the same key."
-                    + " Otherwise check whether it took effect before retrying."),
+            "If the request had an Idempotency-Key and its session is still open, retry with the same key;"
+                    + " if the key skipped numbers, send those first, starting with the one that the session expects."
+                    + " Without a key or an open session, check whether the request took effect before retrying."),
     QUOTA_EXCEEDED(
             507,
             "The quota is exceeded",

@@ -109,7 +109,11 @@ final class QueueEndpoints {
             long token = fields.number("token");
             exchange.confirm(
                     queues.write(exchange, queue -> call.apply(queue, token)),
-                    () -> new ProblemException(Problem.LEASE_LOST, "No item is held under token " + token + "."));
+                    () -> new ProblemException(
+                            Problem.LEASE_LOST,
+                            "No item is held under token " + token + ". Its lease has ended, the item is already done"
+                                    + " or given back, or the number is wrong (use the token from this queue's /take,"
+                                    + " not the item's id)."));
         };
     }
 

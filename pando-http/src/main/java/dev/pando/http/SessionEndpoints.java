@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 final class SessionEndpoints {
     private static final Duration TIME_TO_LIVE = Duration.ofMinutes(15);
     static final String HEADER = "Idempotency-Key";
+    private static final String HOW_TO_OPEN = "Open a session with POST /sessions, and number its writes from 1.";
     private static final Pattern KEY = Pattern.compile("\"?([^/\"]{1,50})/([0-9]{1,18})\"?");
 
     private final Member member;
@@ -24,6 +25,12 @@ final class SessionEndpoints {
     record Numbered(ClientSession session, long number) {
         NumberedRequest request() {
             return new NumberedRequest(session, number, this::reused);
+        }
+
+        /** Returns the advice for a failure that is recorded under this number. */
+        String usedUpAdvice() {
+            return "Number " + number + " is used up, so a retry with this " + HEADER + " gets the same response."
+                    + " To try again, use the session's next unused number.";
         }
 
         ProblemException reused() {
@@ -67,9 +74,17 @@ final class SessionEndpoints {
             if (!matcher.matches()) {
                 throw ProblemException.invalid(
                         HEADER + " must have the form SESSION/NUMBER, such as 5c1f0a9be3d27c46-9/1, not '"
-                                + Exchange.brief(key) + "'.");
+                                + Exchange.brief(key) + "'. " + HOW_TO_OPEN);
             }
-            return new Numbered(member.clientSession(matcher.group(1)), Long.parseLong(matcher.group(2)));
+            return new Numbered(session(member, matcher.group(1)), Long.parseLong(matcher.group(2)));
         });
+    }
+
+    private static ClientSession session(Member member, String id) {
+        try {
+            return member.clientSession(id);
+        } catch (IllegalArgumentException e) {
+            throw ProblemException.invalid(Failures.messageOf(e) + " " + HOW_TO_OPEN);
+        }
     }
 }

@@ -37,6 +37,7 @@ class DocumentationTest {
             Pattern.compile("(?m)^(curl (?:'[^']*+'|[^'\\n]++)++)(?:\\n```\\n\\n```(json|text)\\n([^`]*)```)?");
 
     private static final Pattern ADDRESS = Pattern.compile("(https://)?(localhost|host1):(?:8080|8081)(/[^?' ]*)");
+    private static final Pattern LEASE_TOKEN = Pattern.compile("\"token\": ?[0-9]+");
     private static final Pattern SESSION = Pattern.compile("[0-9a-f]{16}-[0-9]+");
 
     /** Matches values that vary between runs. */
@@ -47,6 +48,9 @@ class DocumentationTest {
     private Path dir;
 
     private String session = "";
+
+    /** The {@code token} field of the latest response that had one. */
+    private String leaseToken = "";
 
     @Test
     void everyExampleGetsTheDocumentedResponse() throws IOException, InterruptedException {
@@ -142,10 +146,14 @@ class DocumentationTest {
             throws IOException, InterruptedException {
         String command = SESSION.matcher(example.group(1))
                 .replaceAll(session)
+                .replaceAll(LEASE_TOKEN.pattern(), leaseToken)
                 .replaceAll("(localhost|host1):808[01]", server.address())
                 .replace("/etc/pando/token", "token");
         Curl curl = Curl.run(dir, command);
-        assertThat(curl.status()).as("%s: %s", command, curl.output()).isEqualTo(200);
+        int status = path.matches(".*/(renew|release)") ? 204 : 200;
+        assertThat(curl.status()).as("%s: %s", command, curl.output()).isEqualTo(status);
+        Matcher granted = LEASE_TOKEN.matcher(curl.output());
+        leaseToken = granted.find() ? granted.group() : leaseToken;
         Matcher opened = SESSION.matcher(curl.output());
         session = opened.find() ? opened.group() : session;
         String shown = example.group(3);

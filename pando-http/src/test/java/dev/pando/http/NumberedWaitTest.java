@@ -107,6 +107,40 @@ final class NumberedWaitTest {
     }
 
     @Test
+    void failedAcquisitionAndItsRetryAdviseTheNextNumber() {
+        long bob = lockAsBob();
+        JsonNode timedOut = post(LOCK, ACQUIRE.replace("999999", "1"), 1).json();
+        JsonNode withoutWait = post(LOCK, ACQUIRE.replace("999999", "0"), 2).json();
+        served.locks.unlock("l", bob);
+
+        assertThat(post(LOCK, ACQUIRE, 1).json()).isEqualTo(timedOut);
+        assertThat(timedOut.path("whatToDo").asText()).contains("Number 1 is used up", "next unused number");
+        assertThat(withoutWait.path("whatToDo").asText()).contains("Number 2 is used up");
+        assertThat(post(LOCK, ACQUIRE, 3).status()).isEqualTo(200);
+    }
+
+    @Test
+    void waitThatSkipsANumberAdvisesSendingThatNumberFirst() {
+        try (HttpServer server = RecipeServer.OPTIONS.timeout(Duration.ofMillis(200)).start(served.member, ":0")) {
+            Client.Response response = new Client(server).postJson(LOCK, ACQUIRE, SessionEndpoints.HEADER, session + "/2");
+
+            assertThat(response.status()).isEqualTo(504);
+            assertThat(response.json().path("whatToDo").asText()).contains("skipped numbers, send those first");
+        }
+    }
+
+    @Test
+    void uuidAsKeyIsRejectedWithTheWayToOpenASession() {
+        String uuid = "8e03978e-40d5-43e8-bc93-6894a57f9324";
+        for (String key : List.of(uuid, uuid + "/1")) {
+            Client.Response response = served.client.postJson(LOCK, ACQUIRE, SessionEndpoints.HEADER, key);
+
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.json().path("detail").asText()).contains("POST /sessions");
+        }
+    }
+
+    @Test
     void differentRequestWithAUsedKeyIsRejected() {
         served.jobs.offer(new byte[1]);
         post(LOCK, ACQUIRE, 1);
