@@ -251,7 +251,8 @@ final class MachinesTest {
                     .withMessageContaining("can't be appended to or compacted");
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> member.machine(new MachineType<>("other", Codec.strings(), LONGS)))
-                    .withMessageContaining("no state machine 'other'");
+                    .withMessageContaining("no state machine 'other'")
+                    .withMessageContaining("Registered state machines: words");
         }
     }
 

@@ -154,8 +154,8 @@ public final class MachineRegistry {
     public @Nullable String whyUnusable(MachineType<?, ?> type) {
         MachineType<?, ?> own = type(type.id());
         if (own == null || !own.name().equals(type.name())) {
-            return "has no state machine '" + type.name()
-                    + "'. Register it with RaftOptions.machine on all members before they start.";
+            return withRegistered("has no state machine '" + type.name()
+                    + "'. Register it with RaftOptions.machine on all members before they start.");
         }
         if (!own.kind().equals(type.kind())) {
             return "has state machine " + describe(own.name(), own.kind()) + ", but the call is for "
