@@ -26,8 +26,9 @@ my ($has_started, $was_interrupted, $exit_code);
 my @signals;                      # received, and not yet relayed
 
 sub fail {
-    print STDERR "pando: $_[0]: $!\n";
-    POSIX::_exit($_[1] // 1);
+    my ($problem, $code, $hint) = @_;
+    print STDERR "pando: $problem: $!", $hint ? ". $hint\n" : "\n";
+    POSIX::_exit($code // 1);
 }
 
 # Prints shell commands that export what the shell has dropped from its initial environment, or changed in it. An entry
@@ -83,10 +84,36 @@ sub spawn {
     POSIX::_exit(0);
 }
 
+# The kernel reports a script's missing interpreter as if the script were missing.
+sub interpreter_hint {
+    my ($path) = @_;
+    open my $script, '<', $path or return '';
+    read $script, my $start, 256;
+    my ($interpreter) = $start =~ /\A#![ \t]*([^ \t\n]+)/;
+    return '' if !defined $interpreter || -e $interpreter;
+    return 'The script has Windows line endings (CRLF); convert them, for example with dos2unix' if $interpreter =~ /\r\z/;
+    return "The script's first line names the interpreter $interpreter, which does not exist";
+}
+
+# Returns the likely reason why a program was not found, or an empty string.
+sub not_found_hint {
+    my ($program) = @_;
+    local $!;
+    no warnings 'newline';
+    my @directories = map { $_ eq '' ? '.' : $_ } split /:/, $ENV{PATH} // '', -1;
+    my @candidates = $program =~ m{/} ? $program : map { "$_/$program" } @directories;
+    my ($path) = grep { -f } @candidates;
+    return interpreter_hint($path) if defined $path;
+    return "The current directory is not on the PATH; write ./$program" if -f $program;
+    return "No shell interprets the command; for a command line, write -- sh -c 'COMMAND'" if $program =~ /[\s|&;<>=]/;
+    return '';
+}
+
 sub execute {
     no warnings 'exec';
     exec { $_[0] } @_;
-    fail("cannot run $_[0]", $! == POSIX::ENOENT ? 127 : 126);
+    fail("cannot run $_[0]", 126) if $! != POSIX::ENOENT;
+    fail("cannot run $_[0]", 127, not_found_hint($_[0]));
 }
 
 sub start_witness {

@@ -151,6 +151,26 @@ final class LockTransparencyTest {
     }
 
     @Test
+    void commandThatIsNotFoundGetsAHintForItsCause() throws Exception {
+        run("""
+                mkdir bin; PATH=$PATH:$PWD/bin
+                echo '#!/bin/sh' >local.sh; echo $'#!/bin/sh\\r' >bin/crlf; echo '#! /missing -x' >'a b'
+                chmod +x local.sh bin/crlf 'a b'
+                for c in 'a | b' local.sh crlf './a b' missing; do %s "$c"; done
+                """.formatted(LAUNCHER));
+
+        assertThat(output.lines())
+                .map(line -> line.replaceFirst("pando: cannot run .*: No such file or directory", ""))
+                .containsExactly(
+                        ". No shell interprets the command; for a command line, write -- sh -c 'COMMAND'",
+                        ". The current directory is not on the PATH; write ./local.sh",
+                        ". The script has Windows line endings (CRLF); convert them, for example with dos2unix",
+                        ". The script's first line names the interpreter /missing, which does not exist",
+                        "");
+        assertThat(shell.waitFor()).isEqualTo(127);
+    }
+
+    @Test
     void jvmWarningsStayOutOfTheOutput() throws Exception {
         run("JAVA_TOOL_OPTIONS='-XX:+UseLargePages -XX:NewSize=8m -XX:MaxNewSize=4m' " + LAUNCHER + " echo a 2>log");
 
