@@ -37,8 +37,8 @@ final class LockSupervisor implements AutoCloseable {
     /** How long descendants may outlive a child that a signal has ended. The lock is held meanwhile. */
     private static final Duration STOP_GRACE = Duration.ofSeconds(5);
 
-    /** A lock is first granted for at most this long, whatever its lease. */
-    private static final Duration FIRST_LEASE = Duration.ofSeconds(5);
+    /** Limits the grace after a loss, however long the lease is, because the next holder may already be running. */
+    private static final Duration MAX_LOSS_GRACE = Duration.ofMillis(500);
 
     /** The signals, by their names, and two other events. */
     enum Event {
@@ -62,7 +62,7 @@ final class LockSupervisor implements AutoCloseable {
     private final String name;
     private final LongSupplier nanoTime;
 
-    /** The time from SIGTERM to SIGKILL: half of the fifth of the lease that remains when a loss is reported. */
+    /** The time from SIGTERM to SIGKILL: at most half of the fifth of the lease that remains when renewals fail. */
     private final Duration lossGrace;
 
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
@@ -77,7 +77,8 @@ final class LockSupervisor implements AutoCloseable {
     LockSupervisor(String name, Duration lease, LongSupplier nanoTime) {
         this.name = name;
         this.nanoTime = nanoTime;
-        this.lossGrace = (lease.compareTo(FIRST_LEASE) < 0 ? lease : FIRST_LEASE).dividedBy(10);
+        Duration tenthOfLease = lease.dividedBy(10);
+        this.lossGrace = tenthOfLease.compareTo(MAX_LOSS_GRACE) < 0 ? tenthOfLease : MAX_LOSS_GRACE;
     }
 
     /** Starts to handle signals, and runs a wait that they interrupt. */
