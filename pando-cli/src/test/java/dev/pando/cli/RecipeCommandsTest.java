@@ -64,6 +64,8 @@ final class RecipeCommandsTest {
         run(0, "queue renew " + token);
         run(0, "queue give-back " + token);
         assertThat(run(9, "queue done --json " + token)).isEqualTo("{\"done\":false}");
+        run(9, "queue done " + id);
+        assertThat(cli.err()).contains("lease has ended", "not the item's id");
         assertThat(run(0, "queue status")).isEqualTo("0 ready, 0 taken, 0 delayed, 1 dead letter(s), delivery limit 1");
         assertThat(run(0, "queue dead-letters")).isEqualTo(id + "\t1\tx\\u000a\\u001b\\xff");
         run(0, "queue requeue " + id);
@@ -114,11 +116,30 @@ final class RecipeCommandsTest {
                 "lock x --",
                 "lock x true -- y",
                 "lock x --ttl 0",
+                "lock x --wait 0 --conflict-exit-code 256 -- true",
+                "lock x --wait 0 --conflict-exit-code -1 -- true",
+                "lock x --conflict-exit-code 0 -- true",
+                "elect x --conflict-exit-code 0",
                 "elect x -- true",
                 "quota --locks l --queue a"
             })
     void ambiguousArgumentsAreUsageErrors(String line) {
         run(2, line);
+    }
+
+    @Test
+    void conflictExitCodeAppliesOnlyToABusyLockAndIsSilentIfZero() throws Exception {
+        try (CommandInBackground holder = new CommandInBackground("lock", "busy", "--via", member.address())) {
+            holder.nextLine();
+            run(75, "lock busy --wait 0 --conflict-exit-code 75 -- true");
+            assertThat(cli.err()).contains("'busy' did not become free");
+            assertThat(run(0, "elect busy me --wait 1ms --conflict-exit-code 0 -- false")).isEmpty();
+            assertThat(cli.err()).isEmpty();
+            holder.interrupt();
+            assertThat(holder.exitCode()).isZero();
+        }
+        Path script = Files.writeString(dir.resolve("script"), "exit 9");
+        run(9, "lock busy --wait 0 --conflict-exit-code 0 -- sh " + script);
     }
 
     @Test

@@ -61,8 +61,9 @@ final class CommandSnippetsTest {
     /** Returns the parse error, or an empty string. The command is not run. */
     private static String parseError(CommandLine cli, String arguments) {
         String withoutFile = arguments.replaceFirst("--config[ =]\\S+", "--config /dev/null");
+        String expanded = withoutFile.replace("$token", "1");
         try {
-            cli.parseArgs(Arrays.stream(withoutFile.split("\\s+"))
+            cli.parseArgs(Arrays.stream(expanded.split("\\s+"))
                     .map(CommandSnippetsTest::unquoted)
                     .toArray(String[]::new));
             return "";

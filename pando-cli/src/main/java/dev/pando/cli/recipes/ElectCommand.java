@@ -53,8 +53,8 @@ public final class ElectCommand extends HoldCommand {
             hold(name, candidate, command);
             return;
         }
-        if (Stream.of("--wait", "--ttl").anyMatch(spec.commandLine().getParseResult()::hasMatchedOption)) {
-            throw usageError("--wait and --ttl require CANDIDATE");
+        if (Stream.of("--wait", "--ttl", "--conflict-exit-code").anyMatch(spec.commandLine().getParseResult()::hasMatchedOption)) {
+            throw usageError("--wait, --ttl and --conflict-exit-code require CANDIDATE");
         }
         LockHolder leader = open().holder(name)
                 .orElseThrow(() -> new CommandException(ExitCode.NOT_FOUND, "'" + name + "' has no leader"

@@ -3,7 +3,6 @@ package dev.pando.cli.recipes;
 import dev.pando.InterruptedOperationException;
 import dev.pando.cli.options.DurationConverter;
 import dev.pando.cli.support.CliContext;
-import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.ProcessArguments;
 import dev.pando.cli.support.TerminalText;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Stack;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterConsumer;
@@ -27,6 +27,7 @@ public abstract class HoldCommand extends LockTableCommand {
 
     private static final String END_OF_OPTIONS = "--";
     private static final Duration NO_TIMEOUT = Duration.ofDays(36_500);
+    private static final int MAX_EXIT_CODE = 255;
 
     @Option(
             names = "--ttl",
@@ -42,6 +43,13 @@ public abstract class HoldCommand extends LockTableCommand {
             converter = DurationConverter.class,
             description = "Exit with 9 after waiting this long; 0 does not wait. Default: no limit.")
     private @Nullable Duration maxWait;
+
+    @Option(
+            names = "--conflict-exit-code",
+            paramLabel = "N",
+            description = "The exit code if the lock is still taken when --wait ends, from 0 to 255. With 0, no"
+                    + " message is printed. Default: 9.")
+    private @Nullable Integer conflictExitCode;
 
     private int exitCode;
     private boolean wasInterrupted;
@@ -75,6 +83,7 @@ public abstract class HoldCommand extends LockTableCommand {
         if (ttl.compareTo(Duration.ofMillis(100)) < 0) {
             throw usageError("--ttl must be at least 100ms");
         }
+        checkConflictExitCode();
         List<String> command = childCommand(name, words);
         if (command.isEmpty()) {
             LockHints.forName(name).ifPresent(text -> hint(text + ". Holding '" + name + "' until interrupted."));
@@ -87,20 +96,44 @@ public abstract class HoldCommand extends LockTableCommand {
                             "waiting for '" + name + "', held by '" + holder.owner() + "'; --wait sets a limit")));
         }
         try (LockSupervisor supervisor = new LockSupervisor(name, ttl, System::nanoTime)) {
-            try (LockHandle lock = supervisor
-                    .acquire(() -> locks.acquire(name, owner, ttl, maxWait == null ? NO_TIMEOUT : maxWait))
-                    .orElseThrow(() -> new CommandException(
-                            ExitCode.CONFLICT,
-                            "'" + name + "' did not become free within --wait; `pando locks` shows its holder"))) {
-                if (json || command.isEmpty()) {
-                    report(() -> json(name, owner, lock.token()), lock.token());
-                    environment.requireOutput("the lock is not kept");
+            try {
+                Optional<LockHandle> acquired =
+                        supervisor.acquire(() -> locks.acquire(name, owner, ttl, maxWait == null ? NO_TIMEOUT : maxWait));
+                if (acquired.isEmpty()) {
+                    reportConflict(name);
+                    return;
                 }
-                exitCode = supervisor.supervise(HeldLock.of(lock), command);
+                try (LockHandle lock = acquired.get()) {
+                    if (json || command.isEmpty()) {
+                        report(() -> json(name, owner, lock.token()), lock.token());
+                        environment.requireOutput("the lock is not kept");
+                    }
+                    exitCode = supervisor.supervise(HeldLock.of(lock), command);
+                }
             } catch (InterruptedOperationException e) {
                 exitCode = supervisor.signalExitCode();
             }
             wasInterrupted = supervisor.isDueToInterrupt(exitCode);
+        }
+    }
+
+    private void checkConflictExitCode() {
+        if (conflictExitCode == null) {
+            return;
+        }
+        if (conflictExitCode < 0 || conflictExitCode > MAX_EXIT_CODE) {
+            throw usageError("--conflict-exit-code must be from 0 to " + MAX_EXIT_CODE + ", not " + conflictExitCode);
+        }
+        if (maxWait == null) {
+            throw usageError("--conflict-exit-code requires --wait; use --wait 0 to exit at once if the lock is taken");
+        }
+    }
+
+    private void reportConflict(String name) {
+        exitCode = conflictExitCode == null ? ExitCode.CONFLICT.code() : conflictExitCode;
+        if (exitCode != ExitCode.OK.code()) {
+            String message = "'" + name + "' did not become free within --wait; `pando locks` shows its holder";
+            environment.error(spec.qualifiedName().strip() + ": " + TerminalText.escape(message), null);
         }
     }
 

@@ -79,7 +79,12 @@ public abstract class QueueCommand extends RecipeCommand {
 
         @Override
         protected final void run() {
-            reportDone(change(token), ExitCode.CONFLICT, "no item is held under token " + token);
+            reportDone(
+                    change(token),
+                    ExitCode.CONFLICT,
+                    "no item is held under token " + token + ": its lease has ended (see `take --ttl`), the item is"
+                            + " already done or given back, or the number is wrong (use the token from this queue's"
+                            + " `take`, not the item's id)");
         }
     }
 
