@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("real-clock")
 final class ApplicationUpgradeTest {
-    private static final MachineType<String, String> TYPE = new MachineType<>("ids", Codec.strings().withRequiredVersion(command -> command.equals("new") ? 1 : 0), Codec.strings());
+    private static final MachineType<String, String> TYPE = new MachineType<>(
+            "ids", Codec.strings().withRequiredVersion(command -> command.equals("new") ? 1 : 0), Codec.strings());
     private static final String LISTEN = "127.0.0.1:0";
 
     @TempDir

@@ -51,7 +51,8 @@ final class OnLeadershipTest {
         CompletableFuture<Void> gate = new CompletableFuture<>();
         BlockingQueue<Optional<Long>> terms = new LinkedBlockingQueue<>();
         try (Member fast = options(() -> {}).start(LISTEN);
-                Member slow = options(gate::join).join(LISTEN, List.of(fast.self().address()))) {
+                Member slow =
+                        options(gate::join).join(LISTEN, List.of(fast.self().address()))) {
             slow.onLeadership(leadership -> terms.add(leadership.map(Leadership::term)));
             try {
                 fast.machine(TYPE).submit(1L);

@@ -66,7 +66,8 @@ final class CommandSuggestions {
 
     private static List<String> nearest(String typed, List<String> names) {
         int allowedTypos = typed.replace("-", "").length() > 4 ? 2 : 1;
-        int fewestTypos = names.stream().mapToInt(name -> Typos.distance(typed, name)).reduce(allowedTypos, Math::min);
+        int fewestTypos =
+                names.stream().mapToInt(name -> Typos.distance(typed, name)).reduce(allowedTypos, Math::min);
         return names.stream()
                 .filter(name -> Typos.distance(typed, name) == fewestTypos)
                 .toList();

@@ -42,7 +42,8 @@ final class LockTransparencyTest {
     private static final String FLOCK = "flock --no-fork file";
     private static final String LAUNCHER = "\"$ROOT/deploy/bin/pando\" lock $NAME --";
     private static final String CHECKOUT = "\"$ROOT/pando\" elect $NAME candidate --";
-    private static final String JAR = "\"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -jar \"$PANDO_JAR\" lock $NAME --";
+    private static final String JAR =
+            "\"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -jar \"$PANDO_JAR\" lock $NAME --";
 
     private static final String CTRL_C = "\003";
     private static final String CTRL_Z = "\032";
@@ -220,7 +221,8 @@ final class LockTransparencyTest {
     @ParameterizedTest
     @ValueSource(strings = {FLOCK, LAUNCHER, JAR})
     void ctrlCStopsALoopAndReleasesTheLock(String wrapper) throws Exception {
-        runOnTerminal("for i in 1 2; do " + wrapper + " perl -le '$| = 1; print q(ready ), getppid; sleep'; echo next; done");
+        runOnTerminal(
+                "for i in 1 2; do " + wrapper + " perl -le '$| = 1; print q(ready ), getppid; sleep'; echo next; done");
         awaitCommand();
 
         type(CTRL_C);
@@ -247,8 +249,8 @@ final class LockTransparencyTest {
     @Test
     void lossEndsTheCommandOfASuspendedJob() throws Exception {
         // Only the command has the pipe open, so cat ends with it.
-        runOnTerminal("set -m; mkfifo pipe; exec 4< <(trap '' TSTP; cat pipe); " + LAUNCHER + " sh -c 'exec \"$@\" 3>pipe' sh"
-                + STUBBORN + "; echo suspended; cat <&4; fg; echo code $?");
+        runOnTerminal("set -m; mkfifo pipe; exec 4< <(trap '' TSTP; cat pipe); " + LAUNCHER
+                + " sh -c 'exec \"$@\" 3>pipe' sh" + STUBBORN + "; echo suspended; cat <&4; fg; echo code $?");
         awaitCommand();
         type(CTRL_Z);
         assertThat(output.lines().anyMatch("suspended"::equals)).isTrue();
@@ -260,7 +262,8 @@ final class LockTransparencyTest {
 
     @Test
     void commandThatIsSuspendedJustBeforeItsStartDoesNotRunAfterALoss() throws Exception {
-        long blocker = locks.tryLock(name(), "test", Duration.ofHours(1)).holder().token();
+        long blocker =
+                locks.tryLock(name(), "test", Duration.ofHours(1)).holder().token();
         runOnTerminal("set -m; " + LAUNCHER + " touch ran; echo suspended; read; fg; echo code $?");
         while (shell.isAlive() && waiters() == 0) {
             shell.waitFor(20, TimeUnit.MILLISECONDS);
@@ -356,7 +359,8 @@ final class LockTransparencyTest {
         String line = output.readLine();
         assertThat(line).startsWith("ready ");
         shell.descendants().forEach(started::add);
-        return ProcessHandle.of(Long.parseLong(line.substring("ready ".length()))).orElseThrow();
+        return ProcessHandle.of(Long.parseLong(line.substring("ready ".length())))
+                .orElseThrow();
     }
 
     private ProcessHandle jvm() {
@@ -371,6 +375,9 @@ final class LockTransparencyTest {
     }
 
     private static void send(String signal, ProcessHandle process) throws Exception {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -s " + signal + " " + process.pid()).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder("sh", "-c", "kill -s " + signal + " " + process.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
     }
 }

@@ -133,7 +133,8 @@ final class RecipeCommandsTest {
             holder.nextLine();
             run(75, "lock busy --wait 0 --conflict-exit-code 75 -- true");
             assertThat(cli.err()).contains("'busy' did not become free");
-            assertThat(run(0, "elect busy me --wait 1ms --conflict-exit-code 0 -- false")).isEmpty();
+            assertThat(run(0, "elect busy me --wait 1ms --conflict-exit-code 0 -- false"))
+                    .isEmpty();
             assertThat(cli.err()).isEmpty();
             holder.interrupt();
             assertThat(holder.exitCode()).isZero();

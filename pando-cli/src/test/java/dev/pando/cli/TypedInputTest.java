@@ -1,14 +1,13 @@
 package dev.pando.cli;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.cli.options.HttpServerOptions;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.http.HttpOptions;
-import dev.pando.http.HttpServer;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

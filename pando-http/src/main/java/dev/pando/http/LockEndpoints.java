@@ -121,14 +121,16 @@ final class LockEndpoints {
                 holder -> exchange.respond(json(holder.orElseThrow(() -> held(exchange, name, outcome)))));
     }
 
-    private record Acquisition(ReplicatedLock locks, String table, String name, String owner, Duration timeout) implements LeaseWait<LockHolder> {
+    private record Acquisition(ReplicatedLock locks, String table, String name, String owner, Duration timeout)
+            implements LeaseWait<LockHolder> {
         @Override
         public CompletableFuture<Optional<LockHolder>> obtain(Duration lease) {
             return locks.acquireUnmanagedAsync(name, owner, lease, timeout);
         }
 
         @Override
-        public CompletableFuture<Optional<LockHolder>> confirm(NumberedRequest request, Duration lease, OptionalLong token) {
+        public CompletableFuture<Optional<LockHolder>> confirm(
+                NumberedRequest request, Duration lease, OptionalLong token) {
             return request.confirmLockAsync(table, name, owner, lease, token);
         }
 

@@ -79,7 +79,8 @@ final class QueueEndpoints {
         }
 
         @Override
-        public CompletableFuture<Optional<QueueItem>> confirm(NumberedRequest request, Duration lease, OptionalLong token) {
+        public CompletableFuture<Optional<QueueItem>> confirm(
+                NumberedRequest request, Duration lease, OptionalLong token) {
             return request.confirmTakeAsync(name, lease, token);
         }
 

@@ -24,9 +24,7 @@ final class QuotaEndpoints {
 
     void set(Exchange exchange) {
         Quota ofMap = quota.apply(exchange);
-        respond(
-                exchange,
-                exchange.jsonBody(LIMIT).thenCompose(body -> service.within(ofMap.setAsync(bytes(body)))));
+        respond(exchange, exchange.jsonBody(LIMIT).thenCompose(body -> service.within(ofMap.setAsync(bytes(body)))));
     }
 
     void reset(Exchange exchange) {

@@ -15,10 +15,10 @@ record RequestFields(ObjectNode body) {
     /** Returns a {@linkplain Route#numbered numbered} POST route whose body may have only the given fields. */
     static Route post(String path, Action action, String... allowed) {
         return Route.guarded(
-                "POST",
-                path,
-                exchange -> exchange.then(
-                        exchange.jsonBody(allowed), body -> action.run(exchange, new RequestFields(body))))
+                        "POST",
+                        path,
+                        exchange -> exchange.then(
+                                exchange.jsonBody(allowed), body -> action.run(exchange, new RequestFields(body))))
                 .numbered();
     }
 

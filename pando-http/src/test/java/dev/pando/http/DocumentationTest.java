@@ -1,13 +1,13 @@
 package dev.pando.http;
 
-import dev.pando.Raft;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import dev.pando.Host;
-import dev.pando.Member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.Host;
+import dev.pando.Member;
 import dev.pando.PandoClient;
+import dev.pando.Raft;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ShardedMap;
 import dev.pando.transport.testing.TestAuthority;
@@ -86,10 +86,10 @@ class DocumentationTest {
                                     page, example.group(1))
                             .isTrue();
                     if (example.group(1).contains("client-team-b")) {
-   checkAsTeam(example.group(1), withTls, address.group().contains(":8081"));
-   continue;
- }
- if (address.group().contains(":8081")) {
+                        checkAsTeam(example.group(1), withTls, address.group().contains(":8081"));
+                        continue;
+                    }
+                    if (address.group().contains(":8081")) {
                         check(example, address.group(3), hosts.server(0), apiOfHost);
                         continue;
                     }
@@ -119,10 +119,13 @@ class DocumentationTest {
     }
 
     /** Runs an example of the security page, which reads a key from its team's map or group. */
-    private void checkAsTeam(String command, HttpOptions withTls, boolean isOnHost) throws IOException, InterruptedException {
+    private void checkAsTeam(String command, HttpOptions withTls, boolean isOnHost)
+            throws IOException, InterruptedException {
         if (isOnHost) {
             ServedMap map = new ServedMap("data");
-            try (Host host = Raft.options().dataDir(dir.resolve("teams")).host(":0", group -> map.registerForGroup(Raft.options(), group));
+            try (Host host = Raft.options()
+                            .dataDir(dir.resolve("teams"))
+                            .host(":0", group -> map.registerForGroup(Raft.options(), group));
                     HttpServer server = withTls.map(map).start(host, ":0")) {
                 checkRead(command, server, ReplicatedMap.of(host.start("team-b"), "data"));
             }
@@ -130,15 +133,20 @@ class DocumentationTest {
         }
         ServedMap first = new ServedMap("a-data");
         ServedMap second = new ServedMap("b-data");
-        try (Member member = second.register(first.register(Raft.options())).ephemeral().start(":0");
+        try (Member member = second.register(first.register(Raft.options()))
+                        .ephemeral()
+                        .start(":0");
                 HttpServer server = withTls.maps(List.of(first, second)).start(member, ":0")) {
             checkRead(command, server, ReplicatedMap.of(member, "b-data"));
         }
     }
 
-    private void checkRead(String example, HttpServer server, ReplicatedMap map) throws IOException, InterruptedException {
+    private void checkRead(String example, HttpServer server, ReplicatedMap map)
+            throws IOException, InterruptedException {
         map.put("colour", "blue".getBytes(UTF_8));
-        String command = example.replace("$B/", "").replace("client-team-b", "ann").replaceAll("localhost:808[01]", server.address());
+        String command = example.replace("$B/", "")
+                .replace("client-team-b", "ann")
+                .replaceAll("localhost:808[01]", server.address());
         assertThat(Curl.run(dir, command).output()).as(command).contains("blue");
     }
 

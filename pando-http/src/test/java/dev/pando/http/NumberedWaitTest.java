@@ -99,8 +99,11 @@ final class NumberedWaitTest {
     void retryOfAWaitWhoseGrantEndedBeforeItsConfirmationGetsTheSameResponse() {
         long ended = served.locks.tryLock("l", "ann", HOUR).holder().token();
         served.locks.unlock("l", ended);
-        NumberedRequest first = new NumberedRequest(served.member.clientSession(session), 1, IllegalStateException::new);
-        assertThat(first.confirmLockAsync("locks", "l", "ann", HOUR, OptionalLong.of(ended)).join()).isEmpty();
+        NumberedRequest first =
+                new NumberedRequest(served.member.clientSession(session), 1, IllegalStateException::new);
+        assertThat(first.confirmLockAsync("locks", "l", "ann", HOUR, OptionalLong.of(ended))
+                        .join())
+                .isEmpty();
 
         assertThat(post(LOCK, ACQUIRE, 1).status()).isEqualTo(409);
         assertThat(post(LOCK, ACQUIRE.replace("ann", "bob"), 1).status()).isEqualTo(422);
@@ -121,8 +124,10 @@ final class NumberedWaitTest {
 
     @Test
     void waitThatSkipsANumberAdvisesSendingThatNumberFirst() {
-        try (HttpServer server = RecipeServer.OPTIONS.timeout(Duration.ofMillis(200)).start(served.member, ":0")) {
-            Client.Response response = new Client(server).postJson(LOCK, ACQUIRE, SessionEndpoints.HEADER, session + "/2");
+        try (HttpServer server =
+                RecipeServer.OPTIONS.timeout(Duration.ofMillis(200)).start(served.member, ":0")) {
+            Client.Response response =
+                    new Client(server).postJson(LOCK, ACQUIRE, SessionEndpoints.HEADER, session + "/2");
 
             assertThat(response.status()).isEqualTo(504);
             assertThat(response.json().path("whatToDo").asText()).contains("skipped numbers, send those first");

@@ -43,7 +43,9 @@ final class UniformRoutesTest {
     }
 
     private static List<Route> writes(HttpServer server) {
-        return server.routes().stream().filter(route -> !route.method().equals("GET")).toList();
+        return server.routes().stream()
+                .filter(route -> !route.method().equals("GET"))
+                .toList();
     }
 
     private JsonNode operation(Route route) {
@@ -102,8 +104,15 @@ final class UniformRoutesTest {
                     assertThat(response.status()).isNotEqualTo(500);
                 }
                 for (String invalid : List.of(
-                        "100.5", "100.00000000000000001", "9223372036854775808.0", "1e999999999", "1e-999999999",
-                        "1e99999999999", "'1e2'", "true", "[100]")) {
+                        "100.5",
+                        "100.00000000000000001",
+                        "9223372036854775808.0",
+                        "1e999999999",
+                        "1e-999999999",
+                        "1e99999999999",
+                        "'1e2'",
+                        "true",
+                        "[100]")) {
                     assertThat(send(route, format.formatted(invalid)).status())
                             .as("%s %s", route.path(), format.formatted(invalid))
                             .isEqualTo(400);
@@ -115,7 +124,9 @@ final class UniformRoutesTest {
 
     @Test
     void integerWithAFractionOfZeroKeepsAllItsDigits() {
-        JsonNode sum = served.client.postJson("/counters/visits/add", "{\"delta\": 9007199254740993.0}").json();
+        JsonNode sum = served.client
+                .postJson("/counters/visits/add", "{\"delta\": 9007199254740993.0}")
+                .json();
 
         assertThat(sum.path("valueText").asText()).isEqualTo("9007199254740993");
     }
@@ -131,7 +142,9 @@ final class UniformRoutesTest {
             String duplicate = open + ", " + body.substring(1);
             assertThat(send(route, duplicate).text()).as(route.path()).contains("Duplicate field");
             for (String invalid : List.of(duplicate, open + ", 'other': 1}", body + "{}", "[" + body + "]", open)) {
-                assertThat(send(route, invalid).status()).as("%s %s", route.path(), invalid).isEqualTo(400);
+                assertThat(send(route, invalid).status())
+                        .as("%s %s", route.path(), invalid)
+                        .isEqualTo(400);
             }
         }
     }
@@ -140,12 +153,15 @@ final class UniformRoutesTest {
     void everyWriteUsesItsKeyOrRejectsItAsTheDocumentStates() {
         for (Route route : writes(served.server)) {
             Member member = route.path().equals("/log") ? plain : served.member;
-            String session = member.openClientSession(Duration.ofHours(1)).join().id();
+            String session =
+                    member.openClientSession(Duration.ofHours(1)).join().id();
             String[] key = {SessionEndpoints.HEADER, session + "/1"};
 
             Client.Response first = send(route, body(route), key);
 
-            boolean isUsed = member.clientSession(session).isReused(1, List.of(new byte[0])).join();
+            boolean isUsed = member.clientSession(session)
+                    .isReused(1, List.of(new byte[0]))
+                    .join();
             boolean isDocumented = operation(route).toString().contains("IdempotencyKey");
             assertThat(isUsed).as("%s %s", route.path(), first.text()).isEqualTo(isDocumented);
             assertThat(send(route, body(route), key).text()).as(route.path()).isEqualTo(first.text());
@@ -159,7 +175,10 @@ final class UniformRoutesTest {
     @Test
     void hostIgnoresNoKey(@TempDir Path dir) {
         try (ServedHosts hosts = new ServedHosts(dir, 1, 1)) {
-            String session = hosts.create("g", 0).openClientSession(Duration.ofHours(1)).join().id();
+            String session = hosts.create("g", 0)
+                    .openClientSession(Duration.ofHours(1))
+                    .join()
+                    .id();
             String[] key = {SessionEndpoints.HEADER, session + "/1"};
             Client client = hosts.client(0);
 
@@ -167,7 +186,8 @@ final class UniformRoutesTest {
                 assertThat(client.send(route.method(), path(route), "", key).text())
                         .containsAnyOf(SessionEndpoints.HEADER, "sessions belong to the key's group");
             }
-            assertThat(client.send("DELETE", "/groups/g/quota", "", key).status()).isEqualTo(400);
+            assertThat(client.send("DELETE", "/groups/g/quota", "", key).status())
+                    .isEqualTo(400);
             assertThat(client.send("PUT", "/groups/g/map/k", "v", key).status()).isEqualTo(200);
         }
     }

@@ -184,7 +184,10 @@ public final class AccessControl {
         } catch (Throwable e) { // application code may also throw checked exceptions and errors
             long count = authorizerFailures.incrementAndGet();
             if (Long.bitCount(count) == 1) { // callers can repeat the failure, so the interval doubles
-                LOG.error("The authorizer failed, so the request is denied. Failures so far: {}.", count, Failures.contained(e));
+                LOG.error(
+                        "The authorizer failed, so the request is denied. Failures so far: {}.",
+                        count,
+                        Failures.contained(e));
             }
             return false;
         }

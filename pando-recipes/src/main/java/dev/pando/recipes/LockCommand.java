@@ -145,7 +145,11 @@ sealed interface LockCommand {
 
         @Override
         public boolean isUrgent(LockCommand command) {
-            return command instanceof Renew || command instanceof RenewAll || command instanceof Confirm || command instanceof Detach || command instanceof Unlock;
+            return command instanceof Renew
+                    || command instanceof RenewAll
+                    || command instanceof Confirm
+                    || command instanceof Detach
+                    || command instanceof Unlock;
         }
 
         @Override

@@ -68,10 +68,12 @@ final class LockRelease {
             timer.end();
             released.complete(null);
         });
-        timer.after(TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS), () -> timer.log(() -> {
-            warnOfTimeout();
-            timer.after(0, this::onTimeout); // dependent actions may block
-        }));
+        timer.after(
+                TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS),
+                () -> timer.log(() -> {
+                    warnOfTimeout();
+                    timer.after(0, this::onTimeout); // dependent actions may block
+                }));
     }
 
     private synchronized void warnOfTimeout() {

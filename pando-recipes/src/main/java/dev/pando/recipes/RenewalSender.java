@@ -65,7 +65,8 @@ final class RenewalSender {
                         return;
                     }
                     for (int i = 0; i < batch.size(); i++) {
-                        boolean isHeld = result.done() || (!isSingle && result.renewed().get(i));
+                        boolean isHeld =
+                                result.done() || (!isSingle && result.renewed().get(i));
                         batch.get(i).isHeld.complete(isHeld);
                     }
                 });

@@ -118,7 +118,8 @@ final class LockSimulationTest {
     @EnumSource
     void longLeaseSurvivesAnOutageThatBeginsAtTheGrant(Route route) {
         ReplicatedLock locks = locks(route, 1);
-        LockHandle handle = members.await(acquire(locks, Duration.ofMinutes(1), HOUR)).orElseThrow();
+        LockHandle handle =
+                members.await(acquire(locks, Duration.ofMinutes(1), HOUR)).orElseThrow();
 
         members.isolate(0);
         members.isolate(1);
@@ -143,7 +144,8 @@ final class LockSimulationTest {
         }
         long lastIndex = members.lastIndex();
         members.runFor(30_000);
-        assertThat(members.lastIndex() - lastIndex).isLessThan(100); // for 300 renewals, with the entries that carry time
+        assertThat(members.lastIndex() - lastIndex)
+                .isLessThan(100); // for 300 renewals, with the entries that carry time
 
         members.await(locks.unlockAsync("l7", handles.get(7).token()));
         for (int i = 0; i < 3; i++) {
@@ -152,7 +154,8 @@ final class LockSimulationTest {
         }
 
         assertThat(handles).filteredOn(handle -> handle.lost().isDone()).containsExactly(handles.get(7));
-        assertThat(members.await(locks.listAsync("", null, 100, Consistency.LINEARIZABLE))).hasSize(99);
+        assertThat(members.await(locks.listAsync("", null, 100, Consistency.LINEARIZABLE)))
+                .hasSize(99);
     }
 
     @ParameterizedTest

@@ -29,7 +29,8 @@ final class RenewalSenderTest {
             List<LockCommand.Renew> renewals = new ArrayList<>();
             for (String letter : List.of("a", "b", "c", "d")) {
                 String name = letter.repeat(400);
-                long token = local.tryLock(name, "me", Duration.ofHours(1)).holder().token();
+                long token =
+                        local.tryLock(name, "me", Duration.ofHours(1)).holder().token();
                 renewals.add(new LockCommand.Renew(name, letter.equals("c") ? 1 : token, 600_000));
             }
 
@@ -49,7 +50,8 @@ final class RenewalSenderTest {
         LockCommand.Result result = new LockCommand.Result(false, null, List.of(), List.of(true, false));
 
         assertThat(HexFormat.of().formatHex(LockCommand.CODEC.encode(batch))).isEqualTo("62020161016401620264");
-        assertThat(HexFormat.of().formatHex(LockCommand.Result.CODEC.encode(result))).isEqualTo("0003020100");
+        assertThat(HexFormat.of().formatHex(LockCommand.Result.CODEC.encode(result)))
+                .isEqualTo("0003020100");
         LockCommand confirm = new LockCommand.Confirm(new LockCommand.Renew("a", 1, 100), "b");
         assertThat(HexFormat.of().formatHex(LockCommand.CODEC.encode(confirm))).isEqualTo("43016101640162");
     }

@@ -53,12 +53,17 @@ public final class ElectCommand extends HoldCommand {
             hold(name, candidate, command);
             return;
         }
-        if (Stream.of("--wait", "--ttl", "--conflict-exit-code").anyMatch(spec.commandLine().getParseResult()::hasMatchedOption)) {
+        if (Stream.of("--wait", "--ttl", "--conflict-exit-code")
+                .anyMatch(spec.commandLine().getParseResult()::hasMatchedOption)) {
             throw usageError("--wait, --ttl and --conflict-exit-code require CANDIDATE");
         }
         LockHolder leader = open().holder(name)
-                .orElseThrow(() -> new CommandException(ExitCode.NOT_FOUND, "'" + name + "' has no leader"
-                        + LockHints.forName(name).map(text -> ". " + text).orElse("")));
+                .orElseThrow(() -> new CommandException(
+                        ExitCode.NOT_FOUND,
+                        "'" + name + "' has no leader"
+                                + LockHints.forName(name)
+                                        .map(text -> ". " + text)
+                                        .orElse("")));
         report(() -> json(name, leader.owner(), leader.token()), leader.owner());
     }
 }

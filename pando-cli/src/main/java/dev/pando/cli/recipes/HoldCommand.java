@@ -97,8 +97,8 @@ public abstract class HoldCommand extends LockTableCommand {
         }
         try (LockSupervisor supervisor = new LockSupervisor(name, ttl, System::nanoTime)) {
             try {
-                Optional<LockHandle> acquired =
-                        supervisor.acquire(() -> locks.acquire(name, owner, ttl, maxWait == null ? NO_TIMEOUT : maxWait));
+                Optional<LockHandle> acquired = supervisor.acquire(
+                        () -> locks.acquire(name, owner, ttl, maxWait == null ? NO_TIMEOUT : maxWait));
                 if (acquired.isEmpty()) {
                     reportConflict(name);
                     return;

@@ -67,7 +67,8 @@ final class LauncherChild {
 
     private void readReports(Consumer<Event> listener) {
         // A channel can be interrupted. Without the stream, the scanner would wait for a full buffer.
-        try (Scanner reports = new Scanner(Channels.newInputStream(FileChannel.open(fromParent)), StandardCharsets.US_ASCII)) {
+        try (Scanner reports =
+                new Scanner(Channels.newInputStream(FileChannel.open(fromParent)), StandardCharsets.US_ASCII)) {
             while (reports.hasNextLine()) {
                 String line = reports.nextLine();
                 if (Character.isDigit(line.charAt(0))) {

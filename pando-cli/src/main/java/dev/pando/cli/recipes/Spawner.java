@@ -21,8 +21,7 @@ final class Spawner {
     private final boolean hasOwnGroup = new File(SETSID).canExecute() && !hasTerminal();
 
     /** Starts a script whose output is discarded. Returns null on a system without a POSIX shell. */
-    @Nullable
-    Process startScript(String script) throws IOException {
+    @Nullable Process startScript(String script) throws IOException {
         return hasShell ? startQuietly(builder(List.of(SHELL, "-c", script))) : null;
     }
 
@@ -38,12 +37,17 @@ final class Spawner {
         if (command.get(0).contains("=") || !new File(ENV).canExecute()) {
             return command;
         }
-        Process probe = startQuietly(new ProcessBuilder(UNBLOCK_SIGQUIT)).onExit().join();
-        return probe.exitValue() == 0 ? Stream.concat(UNBLOCK_SIGQUIT.stream(), command.stream()).toList() : command;
+        Process probe =
+                startQuietly(new ProcessBuilder(UNBLOCK_SIGQUIT)).onExit().join();
+        return probe.exitValue() == 0
+                ? Stream.concat(UNBLOCK_SIGQUIT.stream(), command.stream()).toList()
+                : command;
     }
 
     private static Process startQuietly(ProcessBuilder builder) throws IOException {
-        return builder.redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD).start();
+        return builder.redirectOutput(Redirect.DISCARD)
+                .redirectError(Redirect.DISCARD)
+                .start();
     }
 
     /** Leaves a program that Java cannot start to the shell, which gives the reason and exits with 126 or 127. */

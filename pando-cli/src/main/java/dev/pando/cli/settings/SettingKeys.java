@@ -213,8 +213,8 @@ public final class SettingKeys {
     }
 
     private static Optional<String> nearest(String name, Stream<String> keys) {
-        return keys.min(
-                Comparator.<String>comparingInt(key -> Typos.distance(name, key)).thenComparing(Comparator.naturalOrder()));
+        return keys.min(Comparator.<String>comparingInt(key -> Typos.distance(name, key))
+                .thenComparing(Comparator.naturalOrder()));
     }
 
     private static String nameOf(OptionSpec option) {

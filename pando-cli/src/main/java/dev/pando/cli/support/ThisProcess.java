@@ -30,7 +30,13 @@ public final class ThisProcess {
     public static void dieOfInterrupt() throws IOException {
         if (isOwned && new File(SHELL).canExecute()) {
             var unused = Signals.registerDefault("INT");
-            new ProcessBuilder(SHELL, "-c", "kill -s INT " + ProcessHandle.current().pid()).start().onExit().join();
+            new ProcessBuilder(
+                            SHELL,
+                            "-c",
+                            "kill -s INT " + ProcessHandle.current().pid())
+                    .start()
+                    .onExit()
+                    .join();
         }
     }
 }

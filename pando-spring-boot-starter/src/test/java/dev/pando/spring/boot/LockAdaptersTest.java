@@ -177,7 +177,8 @@ final class LockAdaptersTest {
                 assertThat(table.holder("job").orElseThrow().expiresAtMs()).isGreaterThanOrEqualTo(HOUR.toMillis());
                 events.add("extended");
             });
-            assertThat(context.getBean(LockProvider.class).lock(task("open", Duration.ZERO))).isPresent();
+            assertThat(context.getBean(LockProvider.class).lock(task("open", Duration.ZERO)))
+                    .isPresent();
         });
         assertThat(events).containsExactly("extended");
         assertThat(table.holder("open")).isEmpty();

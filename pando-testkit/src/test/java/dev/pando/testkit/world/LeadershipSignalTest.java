@@ -34,7 +34,8 @@ final class LeadershipSignalTest {
         cluster.await(member(successor).transferLeadershipAsync());
 
         assertSignals(false, true);
-        assertThat(signals.get(1)).contains(new Leadership(member(successor).term().number(), index + 1));
+        assertThat(signals.get(1))
+                .contains(new Leadership(member(successor).term().number(), index + 1));
     }
 
     @Test

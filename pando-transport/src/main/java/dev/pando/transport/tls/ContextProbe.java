@@ -108,7 +108,8 @@ final class ContextProbe implements X509TrustManager {
             return new SingleKeyManager(List.of(certificate), keys.getPrivate());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(
-                    "Checking the SSLContext needs ECDSA: " + Failures.messageOf(e) + RuntimeAlgorithms.hint() + ".", e);
+                    "Checking the SSLContext needs ECDSA: " + Failures.messageOf(e) + RuntimeAlgorithms.hint() + ".",
+                    e);
         }
     }
 
