@@ -92,14 +92,17 @@ final class Containers {
         environment.forEach((name, value) -> local.put(name, local(number, value)));
         local.put("PANDO_TIMEOUT", "2m"); // for clients on a loaded host
         local.put("PANDO_ELECTION_TIMEOUT", RealClock.ELECTION_TIMEOUT.toMillis() + "ms");
-        local.put(
-                "JDK_JAVA_OPTIONS",
-                "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + dir.resolve("hosts"));
+        local.putIfAbsent("JDK_JAVA_OPTIONS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 " + hostsFileOption());
         return local;
+    }
+
+    private String hostsFileOption() {
+        return "-Djdk.net.hosts.file=" + dir.resolve("hosts");
     }
 
     private String local(int number, String text) {
         return text.replace("0.0.0.0", ip(number))
+                .replace("PANDO_JVM=", "PANDO_JVM='" + hostsFileOption() + " '") // hooks unset JDK_JAVA_OPTIONS
                 .replace("127.0.0.1:8080", ip(number) + ":" + httpPort)
                 .replaceAll(":8080\\b", ":" + httpPort)
                 .replaceAll(":10240\\b", ":" + raftPort)
