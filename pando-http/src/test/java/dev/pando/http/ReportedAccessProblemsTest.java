@@ -147,7 +147,7 @@ class ReportedAccessProblemsTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "creating a symbolic link needs a privilege")
     void aSwappedSymbolicLinkIsReloadedUnlikeKnativeKafkaBroker3323() throws Exception {
         mountSecret("old");
         Path token = Files.createSymbolicLink(dir.resolve("token"), Path.of("..data/token"));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The rules that all writes share. The routes come from the server, and their bodies from its OpenAPI document. */
+/** What all writes have in common. The routes come from the server, and their bodies from its OpenAPI document. */
 @Tag("slow")
 @Tag("real-clock")
 final class UniformRoutesTest {

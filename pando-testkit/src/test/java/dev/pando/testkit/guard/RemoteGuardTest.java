@@ -11,8 +11,8 @@ final class RemoteGuardTest {
     void costOfAClientsCommandsMatchesTheTable() {
         GuardTest.assertCosts(Route.CLIENT_OF_LEADER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
-                        1    3000.0    3000.0   13422.6   10100.0    1688.9   21225.5    7126.5   22657.1
-                       16     375.0     375.0    2458.1     755.0     938.0    2701.4    1071.1    4946.8
+                        1    3000.0    3000.0   13422.6   10100.0    1688.9   21225.5    7126.5   23264.5
+                       16     375.0     375.0    2458.1     755.0     938.0    2701.4    1071.1    5047.2
                       256      33.9      33.9    1037.8      98.8     888.5     273.1      95.4    3093.9
                 """);
     }

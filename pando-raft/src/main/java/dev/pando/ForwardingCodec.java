@@ -1,0 +1,48 @@
+package dev.pando;
+
+import java.nio.ByteBuffer;
+
+/** A codec that passes each call to another codec, except for the methods that it overrides. */
+interface ForwardingCodec<T> extends Codec<T> {
+    Codec<T> codec();
+
+    @Override
+    default int requiredVersion(T command) {
+        return codec().requiredVersion(command);
+    }
+
+    @Override
+    default AccessRole requiredRole(byte[] encoded, AccessRole usual) {
+        return codec().requiredRole(encoded, usual);
+    }
+
+    @Override
+    default byte[] encode(T value) {
+        return codec().encode(value);
+    }
+
+    @Override
+    default T decode(byte[] bytes) {
+        return codec().decode(bytes);
+    }
+
+    @Override
+    default T decode(ByteBuffer bytes) {
+        return codec().decode(bytes);
+    }
+
+    @Override
+    default long resultChecksum(byte[] encoded) {
+        return codec().resultChecksum(encoded);
+    }
+
+    @Override
+    default int requiredProtocolLevel(T command) {
+        return codec().requiredProtocolLevel(command);
+    }
+
+    @Override
+    default boolean isUrgent(T command) {
+        return codec().isUrgent(command);
+    }
+}
