@@ -50,14 +50,7 @@ final class FleetImportTest {
     @Tag("slow")
     @Test
     void newGroupStartsFromTheFilesOfOneFactory() throws IOException {
-        AtomicLong imported = new AtomicLong();
-        RaftOptions importing = Raft.options().machineInDirectory(TYPE, context -> {
-            SumFile store = new SumFile(context);
-            if (store.load() == 0) {
-                store.store(imported.addAndGet(1_000));
-            }
-            return store;
-        });
+        RaftOptions importing = withImport(Raft.options());
         try (LoopbackHosts hosts = new LoopbackHosts(dir)) {
             List<Host> all = Stream.generate(() -> hosts.add("127.0.0.1:0", name -> importing))
                     .limit(3)
@@ -71,5 +64,44 @@ final class FleetImportTest {
                     .map(host -> host.member("sum").orElseThrow().machine(TYPE).read(0L))
                     .containsOnly(sum);
         }
+    }
+
+    @Tag("slow")
+    @Test
+    void stateMachineAddedToAGroupStartsFromTheFilesOfOneFactory() {
+        RaftOptions before = Raft.options().machine(WordCount.TYPE, WordCount::new);
+        RaftOptions after = withImport(before);
+        List<String> addresses;
+        try (LoopbackHosts hosts = new LoopbackHosts(dir)) {
+            List<Host> all = Stream.generate(() -> hosts.add("127.0.0.1:0", name -> before))
+                    .limit(3)
+                    .toList();
+            hosts.groups(all).create("sum", 3);
+            addresses = all.stream().map(Host::address).toList();
+        }
+        try (LoopbackHosts hosts = new LoopbackHosts(dir)) {
+            List<Host> all = addresses.stream()
+                    .map(address -> hosts.add(address, name -> after))
+                    .toList();
+
+            long sum = hosts.connect(all).group("sum").machine(TYPE).submit(1L);
+
+            assertThat(sum).isGreaterThan(1_000);
+            assertThat(all)
+                    .map(host -> host.member("sum").orElseThrow().machine(TYPE).read(0L))
+                    .containsOnly(sum);
+        }
+    }
+
+    /** Adds a store whose factory imports another sum into each empty directory. */
+    private static RaftOptions withImport(RaftOptions options) {
+        AtomicLong imported = new AtomicLong();
+        return options.machineInDirectory(TYPE, context -> {
+            SumFile store = new SumFile(context);
+            if (store.load() == 0) {
+                store.store(imported.addAndGet(1_000));
+            }
+            return store;
+        });
     }
 }

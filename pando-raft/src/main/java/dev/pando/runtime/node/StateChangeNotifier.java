@@ -49,6 +49,9 @@ final class StateChangeNotifier {
             components.monitor.termChanged(leader);
             term = core.term();
             leader = core.leader();
+            if (components.machines != null) {
+                components.machines.initialFiles().updateLeader();
+            }
             components.statusPublisher.termChanged(); // first, so that callers completed below see the new term
             components.configChanges.leaderChanged();
             components.requests.leaderChanged();

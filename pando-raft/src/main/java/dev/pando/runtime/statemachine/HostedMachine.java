@@ -58,6 +58,8 @@ final class HostedMachine<C, R> {
     /** Whether the state may differ from that of a new instance. Only then is it written to snapshots. */
     private boolean hasState;
 
+    private boolean isRestored;
+
     /** Read by any thread. */
     private volatile Origin origin = Origin.UNKNOWN;
 
@@ -365,6 +367,7 @@ final class HostedMachine<C, R> {
         }
         record.markUsed();
         needsReset = false;
+        isRestored = true;
         hasState = true;
         origin = isCheckpoint ? Origin.readFrom(in) : Origin.UNKNOWN;
         if (!isCheckpoint) {
@@ -429,6 +432,11 @@ final class HostedMachine<C, R> {
     /** Makes snapshots include the state that the factory has created. */
     void keepInitialState() {
         hasState = true;
+    }
+
+    /** Returns whether the state comes from a snapshot. */
+    boolean isRestored() {
+        return isRestored;
     }
 
     Origin origin() {

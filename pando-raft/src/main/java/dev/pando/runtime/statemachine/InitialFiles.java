@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the data that a factory puts into an empty directory. That data is not in the log, so other members may lack
@@ -27,6 +26,9 @@ final class InitialFiles {
 
     /** The instances whose files may hold data, and are not part of snapshots yet. */
     private final List<HostedMachine<?, ?>> pending = new ArrayList<>();
+
+    /** The instances that have returned true from {@link FileStateMachine#hasInitialState}. */
+    private final List<HostedMachine<?, ?>> declared = new ArrayList<>();
 
     /** The cluster's first configuration, if this member has applied it. */
     private Configuration first = Configuration.EMPTY;
@@ -53,6 +55,9 @@ final class InitialFiles {
             Optional<Boolean> hasData = hasData(machine);
             if (hasData.orElse(false) && resources.config().highestLevel() < FeatureLevel.CHECKPOINTS) {
                 throw rejection(machine);
+            }
+            if (hasData.orElse(false)) {
+                declared.add(machine);
             }
             if (hasData.isPresent() ? hasData.get() : hasFiles(machine)) {
                 machine.setOrigin(Origin.ofFiles(resources.environment().random()));
@@ -95,25 +100,28 @@ final class InitialFiles {
     }
 
     static boolean needsAgreement(Configuration configuration, MemberId self) {
-        return configuration.level() >= FeatureLevel.MACHINE_VERSIONS
+        return configuration.level() >= FeatureLevel.CHECKPOINTS
                 && configuration.servers().stream()
                         .anyMatch(server -> !server.id().equals(self));
     }
 
     static boolean isBeingAdded(HostedMachine<?, ?> machine, Configuration configuration) {
-        return configuration.level() >= FeatureLevel.MACHINE_VERSIONS
+        return configuration.level() >= FeatureLevel.CHECKPOINTS
                 && configuration.machine(machine.type().name()).isEmpty();
     }
 
     /** Returns whether another member's files may yet replace those of an instance. Called by any thread. */
-    static boolean isUndecided(@Nullable HostedMachine<?, ?> machine, HostedMachines machines) {
-        return machine != null && machine.origin().hasFiles() && isBeingAdded(machine, machines.configuration());
+    static boolean isUndecided(HostedMachine<?, ?> machine, HostedMachines machines) {
+        return machine.origin().hasFiles() && isBeingAdded(machine, machines.configuration());
     }
 
     /** Halts the instances that have missed the agreement on their files, as on a member that has joined since. */
     void onConfiguration(long index, Configuration previous, Configuration next, HaltController halts) {
         if (index == 1) {
             first = next;
+        }
+        if (previous.level() < FeatureLevel.MACHINE_VERSIONS) {
+            return; // a leader of 0.3 adds a state machine without an agreement
         }
         for (HostedMachine<?, ?> machine : pending) {
             boolean isAdded = isBeingAdded(machine, previous) && !isBeingAdded(machine, next);
@@ -166,7 +174,7 @@ final class InitialFiles {
     }
 
     /** A member that bootstraps with files at this level compacts the first entry before any other receives it. */
-    private boolean hasStartedEmpty(HostedMachine<?, ?> machine) {
+    boolean hasStartedEmpty(HostedMachine<?, ?> machine) {
         return first.level() >= FeatureLevel.MACHINE_VERSIONS
                 && first.machines().stream()
                         .anyMatch(entry -> entry.name().equals(machine.type().name()));
@@ -185,7 +193,12 @@ final class InitialFiles {
         machines.drop(machine.id());
     }
 
+    boolean hasDeclaredData(HostedMachine<?, ?> machine) {
+        return declared.contains(machine);
+    }
+
     void forget(HostedMachine<?, ?> machine) {
+        declared.remove(machine);
         pending.remove(machine);
     }
 }

@@ -2,6 +2,7 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -17,18 +19,12 @@ import org.jspecify.annotations.Nullable;
  * Makes all members continue from the same {@link InitialFiles}. Stores write random ids and timestamps even into an
  * empty database, so members compare each {@link Origin} instead of the files. If both factories have written files,
  * the follower replaces its state with the leader's checkpoint. If only one has, the factories differ, and the follower
- * halts. From protocol level 4 on, the catalog lists a new state machine only after that, so any member can lead it.
+ * halts. From protocol level 3 on, the catalog lists a new state machine only after that, so any member can lead it.
  * Runs on the state machine loop, except where a method says otherwise.
  */
 public final class InitialFilesComparison {
-    /** Followed by the id of a state machine. */
-    private static final String PREFIX = "health.origin.";
-
     /** Keeps a status within its limit. */
     private static final int MAX_MACHINES = 64;
-
-    /** How long a follower serves its own state of a listed state machine while it waits for the leader's checkpoint. */
-    private static final long GRACE_NANOS = 10_000_000_000L;
 
     private final NodeContext node;
     private final EventLoop loop;
@@ -42,6 +38,14 @@ public final class InitialFilesComparison {
 
     /** The index that the leader's checkpoint must cover; 0 if none is needed. Read by any thread. */
     private volatile long neededIndex;
+
+    /** The last report of a leader. Written on the node's loop, like {@link #hasLeader}. */
+    private volatile OriginReport leaderReport = OriginReport.AWAITED;
+
+    private volatile boolean hasLeader;
+
+    /** The log's protocol level at the start or the last leader change. The applied level may be lower. */
+    private volatile int latestLevel;
 
     /** Whether this member has files that its snapshot lacks. */
     private boolean isCheckpointDue;
@@ -64,7 +68,13 @@ public final class InitialFilesComparison {
 
     /** Adds the origins to the metrics of this member's status. Called on the node's loop. */
     public void addMetrics(Map<String, Long> metrics) {
-        if (runner.isRestoring()) {
+        if (!DirectoryFactory.isUsedBy(node.config().options())) {
+            return;
+        }
+        boolean isRestoring = runner.isRestoring();
+        boolean isComplete = !isRestoring && machines.all().stream().noneMatch(this::isWithheld);
+        metrics.put(OriginReport.COMPLETE, isComplete ? 1L : 0L);
+        if (isRestoring) {
             return; // an instance may not have read its origin yet
         }
         machines.all().stream()
@@ -72,15 +82,18 @@ public final class InitialFilesComparison {
                 .sorted(Comparator.comparing(machine -> !isBeingAdded(machine)))
                 .limit(MAX_MACHINES)
                 .forEach(machine ->
-                        metrics.put(PREFIX + machine.id(), machine.origin().id()));
+                        metrics.put(OriginReport.PREFIX + machine.id(), machine.origin().id()));
     }
 
     private boolean isReported(HostedMachine<?, ?> machine) {
         if (!node.isLeader()) {
             return isBeingAdded(machine);
         }
-        boolean isWithheld = InitialFiles.isUndecided(machine, machines) && !runner.hasUsed(machine.id());
-        return machine.directory() != null && !isWithheld;
+        return machine.directory() != null && !isWithheld(machine);
+    }
+
+    private boolean isWithheld(HostedMachine<?, ?> machine) {
+        return InitialFiles.isUndecided(machine, machines) && !runner.hasUsed(machine.id());
     }
 
     private boolean isBeingAdded(HostedMachine<?, ?> machine) {
@@ -111,16 +124,57 @@ public final class InitialFilesComparison {
                 .allMatch(server -> hasSameOrigin(machine, statuses.apply(server.id())));
     }
 
-    private static boolean hasSameOrigin(HostedMachine<?, ?> machine, Packet.@Nullable StatusReply follower) {
-        Long origin = follower == null ? null : follower.vitals().figures().get(PREFIX + machine.id());
-        return origin != null && !new Origin(origin).conflictsWith(machine.origin());
+    private boolean hasSameOrigin(HostedMachine<?, ?> machine, Packet.@Nullable StatusReply follower) {
+        if (follower == null) {
+            return false;
+        }
+        OriginReport report = OriginReport.from(follower.vitals().figures());
+        Origin origin = report.originOf(machine);
+        if (origin == null) { // a member of 0.3 cannot take part
+            return report.isEmpty() && node.configuration().level() < FeatureLevel.MACHINE_VERSIONS;
+        }
+        return !origin.conflictsWith(machine.origin());
+    }
+
+    /** Notes which member leads. Called on the node's loop. */
+    public void updateLeader() {
+        latestLevel = node.configuration().level();
+        hasLeader = node.core().leader() != null;
+        if (node.isLeader()) {
+            leaderReport = OriginReport.NONE;
+        }
     }
 
     /** Called on the node's loop. */
     public void compareWith(Map<String, Long> leaderMetrics) {
-        if (neededIndex != 0 || machines.all().stream().anyMatch(machine -> differs(machine, leaderMetrics))) {
-            loop.execute(() -> compare(leaderMetrics));
+        OriginReport report = OriginReport.from(leaderMetrics);
+        leaderReport = report;
+        if (neededIndex != 0 || machines.all().stream().anyMatch(report::conflictsWith)) {
+            loop.execute(() -> compare(report));
         }
+    }
+
+    /** Returns whether the reads of a state machine must wait, because the cluster may start it from other files. */
+    boolean holdsReads(int id) {
+        HostedMachine<?, ?> machine = machines.get(id);
+        if (machine == null || machine.directory() == null) {
+            return false;
+        }
+        if (InitialFiles.isUndecided(machine, machines)) {
+            return true;
+        }
+        OriginReport report = leaderReport;
+        Origin leaders = report.originOf(machine);
+        if (leaders != null) {
+            return report.conflictsWith(machine) && (canShare() || isEitherEmpty(machine, leaders));
+        }
+        InitialFiles files = machines.lifecycle().initialFiles();
+        if (report.isComplete() || machine.isRestored() || files.hasStartedEmpty(machine)) {
+            return false;
+        }
+        // Below level 4, a store whose files are only bookkeeping may run without a checkpoint for any time.
+        boolean lacksCheckpoint = machine.origin().hasFiles() && latestLevel >= FeatureLevel.MACHINE_VERSIONS;
+        return hasLeader || lacksCheckpoint || files.hasDeclaredData(machine);
     }
 
     /** Returns whether the cluster's protocol level has checkpoints. Called by any thread. */
@@ -128,25 +182,20 @@ public final class InitialFilesComparison {
         return machines.configuration().level() >= FeatureLevel.CHECKPOINTS;
     }
 
-    private static Origin leaderOrigin(HostedMachine<?, ?> machine, Map<String, Long> leaderMetrics) {
-        return new Origin(leaderMetrics.getOrDefault(
-                PREFIX + machine.id(), machine.origin().id()));
+    private static boolean isEitherEmpty(HostedMachine<?, ?> machine, Origin leaders) {
+        return machine.origin().equals(Origin.EMPTY) || leaders.equals(Origin.EMPTY);
     }
 
-    private static boolean differs(HostedMachine<?, ?> machine, Map<String, Long> leaderMetrics) {
-        return machine.origin().conflictsWith(leaderOrigin(machine, leaderMetrics));
-    }
-
-    private void compare(Map<String, Long> leaderMetrics) {
+    private void compare(OriginReport report) {
         if (!machines.isCaughtUp() || runner.isReplaying()) {
             return; // a joining member may yet receive a checkpoint
         }
         List<HostedMachine<?, ?>> differing = machines.all().stream()
                 .filter(machine ->
-                        differs(machine, leaderMetrics) && runner.halts().of(machine.id()) == null)
+                        report.conflictsWith(machine) && runner.halts().of(machine.id()) == null)
                 .toList();
         outdated.retainAll(differing);
-        differing.forEach(machine -> resolve(machine, leaderOrigin(machine, leaderMetrics)));
+        differing.forEach(machine -> resolve(machine, Objects.requireNonNull(report.originOf(machine))));
         if (outdated.isEmpty()) {
             neededIndex = 0;
         } else {
@@ -156,7 +205,7 @@ public final class InitialFilesComparison {
     }
 
     private void resolve(HostedMachine<?, ?> machine, Origin leaders) {
-        if (machine.origin().equals(Origin.EMPTY) || leaders.equals(Origin.EMPTY)) {
+        if (isEitherEmpty(machine, leaders)) {
             String where = leaders.hasFiles() ? "there" : "here";
             String problem = "has started from other files than on the leader. Its factory has filled the empty"
                     + " directory only " + where + ".";
@@ -165,9 +214,6 @@ public final class InitialFilesComparison {
         } else if ((isBeingAdded(machine) || InitialFiles.isShareable(machine, machines))
                 && !outdated.contains(machine)) {
             outdated.add(machine);
-            if (!isBeingAdded(machine)) {
-                loop.schedule(GRACE_NANOS, () -> node.executeUnlessStopped(() -> endGrace(machine)));
-            }
             neededIndex = runner.appliedIndex();
             node.log()
                     .warn(
@@ -176,19 +222,6 @@ public final class InitialFilesComparison {
                             machine.type(),
                             InitialFiles.REMEDY);
         }
-    }
-
-    /** Halts an instance that is still outdated until the checkpoint arrives. Called on the node's loop. */
-    private void endGrace(HostedMachine<?, ?> machine) {
-        boolean isLeader = node.isLeader();
-        loop.execute(() -> {
-            boolean wasOutdated = outdated.remove(machine);
-            if (wasOutdated && !isLeader) {
-                String message = "State machine " + machine.type().name()
-                        + " is halted on this member, because its initial files may differ from the leader's.";
-                runner.diverged(machine.checksums(), message);
-            }
-        });
     }
 
     /** Called on the node's loop. */

@@ -42,6 +42,7 @@ public final class MachineReader {
     private final HostedMachines machines;
     private final HaltController halts;
     private final AppliedIndexWaiters waiters;
+    private final InitialFilesComparison initialFiles;
     private final WaitingQueries waiting;
     private final ConcurrentReads concurrent;
 
@@ -58,7 +59,13 @@ public final class MachineReader {
     /** The result of the query that is running on the state machine loop; null if none is. */
     private volatile @Nullable CompletableFuture<?> running;
 
-    MachineReader(NodeResources resources, HostedMachines machines, HaltController halts, AppliedIndexWaiters waiters) {
+    MachineReader(
+            NodeResources resources,
+            HostedMachines machines,
+            HaltController halts,
+            AppliedIndexWaiters waiters,
+            InitialFilesComparison initialFiles) {
+        this.initialFiles = initialFiles;
         this.loop = resources.loops().machines;
         this.callbackLoop = resources.loops().callbacks;
         this.calls = resources.loops().machineCalls;
@@ -297,7 +304,8 @@ public final class MachineReader {
         }
 
         void begin(long index) {
-            if (!result.isDone() && InitialFiles.isUndecided(machines.get(query.machine()), machines)) {
+            boolean isHeld = initialFiles.holdsReads(query.machine()) && obstacle(query.machine(), index) == null;
+            if (isHeld && !result.isDone()) {
                 loop.schedule(UNDECIDED_RETRY_NANOS, () -> start(index));
                 return;
             }

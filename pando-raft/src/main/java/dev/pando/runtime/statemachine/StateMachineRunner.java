@@ -111,13 +111,13 @@ public final class StateMachineRunner
             clients.holdUntil(new RestartBarrier(node, leader, loop));
         }
         this.stuck = new StuckMonitor(node, resources.loops(), monitor, this, machines);
-        this.reader = new MachineReader(resources, machines, halts, indexWaiters);
+        this.initialFiles = new InitialFilesComparison(node, loop, machines, this, snapshotCopier, this::recover);
+        this.reader = new MachineReader(resources, machines, halts, indexWaiters, initialFiles);
         this.snapshots = new SnapshotScheduler(
                 node, resources, compactor, machines, halts, indexWaiters, snapshotCopier, this::isReplaying);
         this.divergences = new DivergenceHalts(resources, machines, halts, snapshots, this::recover);
         this.skipTargets = new SkipTargets(machines.skips(), halts, snapshots, indexWaiters, this::progress);
         this.storeRepair = new StoreRepair(resources, machines, halts, snapshots, corruption, this::recover);
-        this.initialFiles = new InitialFilesComparison(node, loop, machines, this, snapshotCopier, this::recover);
         this.skips = new SkipApplier(resources, machines, halts, snapshots);
         this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots);
         this.dispatcher = new EntryDispatcher(

@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -37,12 +38,14 @@ final class StoredStateTest {
     private final List<SimulatedMachine> all = cluster.grow(3, 4, build(false));
     private final SimulatedMachine first = all.get(0);
     private final SimulatedMachine third = all.get(2);
+    private final SimulatedCluster older = new SimulatedCluster(3);
     private MachineContext lastContext;
 
     /** Adds numbers. A negative number needs the fix. */
     private static final class Sum implements FileStateMachine<Long, Long> {
         private final boolean isFixed;
         private long sum;
+        private boolean isDeclared;
 
         Sum(MachineContext context, boolean isFixed, int initialBytes) {
             this.isFixed = isFixed;
@@ -65,6 +68,11 @@ final class StoredStateTest {
         }
 
         @Override
+        public Optional<Boolean> hasInitialState() {
+            return isDeclared ? Optional.of(true) : Optional.empty();
+        }
+
+        @Override
         public Long query(Long unused) {
             return sum;
         }
@@ -79,6 +87,7 @@ final class StoredStateTest {
     @AfterEach
     void deleteFiles() {
         cluster.deleteFiles();
+        older.deleteFiles();
     }
 
     private UnaryOperator<RaftOptions> build(boolean isFixed) {
@@ -236,5 +245,97 @@ final class StoredStateTest {
         cluster.up(joiner, MemberBootstrap.Intent.JOIN, first);
 
         assertThat(cluster.await(member(joiner).machine(LATER).submitAsync(0L))).isEqualTo(agreed);
+    }
+
+    private static UnaryOperator<RaftOptions> withImport(long imported) {
+        return options -> options.machineInDirectory(LATER, context -> importing(context, imported));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void resultsOfAStateMachineAddedAtLevelThreeAgree(boolean isRead) {
+        List<SimulatedMachine> members = older.grow(3, 3, build(false));
+        for (SimulatedMachine each : members) {
+            older.restart(each, options -> withImport(100 + each.number()).apply(build(false).apply(options)));
+        }
+        members.forEach(each -> each.stallSnapshotsFor(4_000_000_000L));
+        older.runFor(2_000);
+
+        List<CompletableFuture<Long>> results = members.stream()
+                .map(each -> isRead ? read(each, LATER) : member(each).machine(LATER).submitAsync(0L))
+                .toList();
+
+        assertThat(results).extracting(result -> older.await(result)).containsOnly(100L + older.leader().number());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, false, LINEARIZABLE", "3, true, LOCAL", "4, false, LOCAL"})
+    void followerWithOtherFilesReadsOnlyFromTheLeadersCheckpoint(int level, boolean isDeclared, Consistency consistency) {
+        List<SimulatedMachine> members = older.grow(3, 2, withImport(0));
+        for (SimulatedMachine each : members) {
+            each.setHighestLevel(level);
+            older.restart(each, withImport(100 + each.number()));
+        }
+        members.forEach(each -> each.stallSnapshotsFor(20_000_000_000L));
+        older.runUntil(() -> older.configuration(members.get(0)).level() == level, 15_000, "the level");
+        older.runFor(1_000);
+        List<SimulatedMachine> followers = older.othersThan(older.leader());
+        older.restart(followers.get(0), options -> options.machineInDirectory(LATER, context -> {
+            Sum store = importing(context, 7);
+            store.isDeclared = isDeclared;
+            return store;
+        }));
+
+        List<CompletableFuture<Long>> results = followers.stream()
+                .map(each -> member(each).machine(LATER).readAsync(0L, consistency))
+                .toList();
+
+        assertThat(results).extracting(result -> older.await(result)).containsOnly(100L + older.leader().number());
+    }
+
+    @Test
+    void memberWithoutTheClustersFilesFailsItsFirstRead() {
+        List<SimulatedMachine> members = older.grow(3, 2, withImport(100));
+        for (SimulatedMachine each : members) {
+            each.setHighestLevel(4);
+            older.restart(each, withImport(100));
+        }
+        members.forEach(each -> each.stallSnapshotsFor(20_000_000_000L));
+        older.runUntil(() -> older.configuration(members.get(0)).level() == 4, 15_000, "level 4");
+        SimulatedMachine follower = older.othersThan(older.leader()).get(0);
+
+        older.restart(follower, options -> options.machineInDirectory(LATER, context -> new Sum(context, false, 0)));
+
+        assertThat(older.failureOf(member(follower).machine(LATER).readAsync(0L, Consistency.LINEARIZABLE)))
+                .hasMessageContaining("importDatabases");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4})
+    void storeWithBookkeepingFilesServesLocalReadsAfterARestartWithoutALeader(int level) {
+        List<SimulatedMachine> members = older.grow(3, level, withImport(0));
+        older.runFor(2_000);
+        members.forEach(SimulatedMachine::kill);
+
+        members.get(2).start(MemberBootstrap.Intent.RESUME, List.of());
+        older.runFor(500);
+
+        assertThat(older.millisUntil(read(members.get(2), LATER))).isLessThan(10);
+    }
+
+    @Test
+    void resultComparisonHaltsAMemberWhoseFactoryHasChangedItsCheckpoint() {
+        cluster.await(member(third).machine(TYPE).submitAsync(10L));
+        cluster.await(member(third).compactAsync());
+        cluster.restart(third, options -> options.machineInDirectory(TYPE, context -> {
+            Sum store = new Sum(context, false, 1);
+            store.sum = 1_000;
+            return store;
+        }));
+
+        assertThat(cluster.await(member(first).machine(TYPE).submitAsync(1L))).isEqualTo(11);
+
+        cluster.runUntil(() -> status(third).haltedIndex() != 0, 30_000, "the halt");
+        assertThat(status(first).trouble()).isEmpty();
     }
 }
