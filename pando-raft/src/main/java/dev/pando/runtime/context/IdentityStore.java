@@ -100,7 +100,7 @@ public final class IdentityStore {
 
     /**
      * Records a divergence, so that a restart does not end the halt. Runs {@code then} on the node's loop once the
-     * record is durable. If the disk cannot even take a marker, it logs an error, runs {@code then} anyway, and retries.
+     * record is durable. If the disk is too full for any record, it logs an error, runs {@code then} anyway, and retries.
      */
     public void snapshotIsWrong(int machine, long index, Runnable then) {
         long highest = Math.max(index, wrongSnapshots().getOrDefault(machine, 0L));
@@ -109,7 +109,7 @@ public final class IdentityStore {
                     Level.ERROR,
                     null,
                     "The disk is too full to record a divergence in {}. Free some space before you restart this"
-                            + " member, or replace it: a restart would end the halt.",
+                            + " member, or replace it.",
                     directory.path());
             saveLater();
             then.run();

@@ -307,11 +307,11 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Durably and atomically saves an identity: after a crash, either the old or the new one is present.
      *
-     * <p>The exception is a {@linkplain Identity#isOver terminal} identity on a full disk. It
-     * overwrites the old one in place, and a crash during that write can leave neither.
+     * <p>On a full disk, a {@linkplain Identity#isOver terminal} identity or one with a new divergence may instead
+     * overwrite the old one in place, and a crash during that write can leave neither.
      *
      * @throws IllegalArgumentException if the identity belongs to another member
-     * @throws StorageFullException if the disk is full; the old identity is still present
+     * @throws StorageFullException if the disk is full; the old identity is still present, unless it lacks a divergence
      * @throws StorageException if the write failed; either the old or the new identity may be present
      */
     public void save(Identity newIdentity) throws IOException {

@@ -43,7 +43,20 @@ final class IdentityFile {
     private static final String UNCHECKED = "unchecked";
     private static final String DISPLACED_BY = "displaced-by";
 
+    /** The state of a member that has diverged, and had no disk space for the details. Older versions reject it. */
+    private static final String DIVERGED_STATE = "state DIVERGED";
+
     private IdentityFile() {}
+
+    /** Returns a file with which no member starts. It is shorter than any other identity file of the member. */
+    static byte[] encodeAsDiverged(Identity identity, boolean hasCustomLog) {
+        return ChecksummedText.encode(header(identity, hasCustomLog) + DIVERGED_STATE + "\n");
+    }
+
+    private static String header(Identity identity, boolean hasCustomLog) {
+        String format = hasCustomLog ? CUSTOM_LOG_FORMAT : Integer.toString(FORMAT);
+        return TITLE + format + "\nmember " + identity.member() + "\ncluster " + identity.cluster() + "\n";
+    }
 
     /** Returns whether an identity file, intact or not, is that of a member with a custom log store. */
     static boolean hasCustomLog(byte[] bytes) {
@@ -55,10 +68,7 @@ final class IdentityFile {
     }
 
     static byte[] encode(Identity identity, boolean hasCustomLog) {
-        StringBuilder text = new StringBuilder();
-        text.append(TITLE).append(hasCustomLog ? CUSTOM_LOG_FORMAT : FORMAT).append('\n');
-        text.append("member ").append(identity.member()).append('\n');
-        text.append("cluster ").append(identity.cluster()).append('\n');
+        StringBuilder text = new StringBuilder(header(identity, hasCustomLog));
         text.append("state ").append(identity.state()).append('\n');
         text.append("advertised ").append(identity.advertised()).append('\n');
         Admission admission = identity.admission();
@@ -108,7 +118,7 @@ final class IdentityFile {
      *
      * @param path the file's path, for error messages
      * @throws CorruptLogException if the file is corrupt
-     * @throws StorageException if the file has a newer format
+     * @throws StorageException if the file has a newer format, or comes from {@link #encodeAsDiverged}
      */
     static Identity decode(byte[] bytes, Path path) throws StorageException {
         ChecksummedText text = ChecksummedText.decode(bytes, TITLE);
@@ -118,6 +128,10 @@ final class IdentityFile {
         String format = text.format();
         if (!format.equals(Integer.toString(FORMAT)) && !format.equals(CUSTOM_LOG_FORMAT)) {
             throw new UnknownFormatException(path, format, FORMAT);
+        }
+        if (text.lines().contains(DIVERGED_STATE)) {
+            throw new StorageException(path + " belongs to a member whose state has diverged while its disk was too"
+                    + " full to record the details. Nothing was changed. " + Remedies.BEYOND_REPAIR);
         }
         try {
             return parse(text);

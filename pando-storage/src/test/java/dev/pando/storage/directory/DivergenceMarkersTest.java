@@ -1,6 +1,7 @@
 package dev.pando.storage.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
@@ -31,6 +32,58 @@ final class DivergenceMarkersTest {
 
         DivergenceMarkers.clear(disk, directory);
         assertThat(DataDirectory.identityIn(disk, directory)).contains(saved);
+    }
+
+    @Test
+    void identityIsOverwrittenIfNoMarkerCanBeCreated(@TempDir Path directory) throws IOException {
+        Identity saved = identityOf(new MemberId(1, 2));
+        Identity diverged = saved.withWrongSnapshot(-7, 100);
+        Files.write(directory.resolve("identity"), IdentityFile.encode(saved));
+
+        boolean isSaved = FullDiskIdentity.save(withoutNames(Disk.BLOCK_BYTES), directory, saved, diverged, false);
+
+        assertThat(isSaved).isTrue();
+        assertThat(DataDirectory.identityIn(disk, directory)).contains(diverged);
+    }
+
+    @Test
+    void identityThatCannotGrowPreventsAStartUntilARetrySucceeds(@TempDir Path directory) throws IOException {
+        Identity saved = identityOf(new MemberId(1, 2));
+        Identity diverged = saved.withWrongSnapshot(-7, 100);
+        Path file = Files.write(directory.resolve("identity"), IdentityFile.encode(saved));
+        Disk full = withoutNames(Files.size(file));
+
+        boolean isSaved = FullDiskIdentity.save(full, directory, saved, diverged, false);
+        assertThat(isSaved).isFalse();
+        assertThatThrownBy(() -> DataDirectory.identityIn(disk, directory)).hasMessageContaining("has diverged");
+
+        FullDiskIdentity.save(withoutInodes(), directory, saved, diverged, false);
+        assertThat(DataDirectory.identityIn(disk, directory)).contains(diverged);
+    }
+
+    /** Returns a disk that can create neither files nor links. */
+    private Disk withoutNames(long maxFileBytes) {
+        return (Disk) Proxy.newProxyInstance(
+                Disk.class.getClassLoader(),
+                new Class<?>[] {Disk.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "create" -> throw new DiskFullException("The directory cannot grow.");
+                    case "link" -> false;
+                    case "open" -> limited(disk.open((Path) arguments[0]), maxFileBytes);
+                    default -> method.invoke(disk, arguments);
+                });
+    }
+
+    private static Disk.File limited(Disk.File file, long maxBytes) {
+        return (Disk.File) Proxy.newProxyInstance(
+                Disk.class.getClassLoader(), new Class<?>[] {Disk.File.class}, (proxy, method, arguments) -> {
+                    Object result = method.invoke(file, arguments);
+                    if (method.getName().equals("write") && file.size() > maxBytes) {
+                        file.truncate(maxBytes);
+                        throw new DiskFullException("The file cannot grow.");
+                    }
+                    return result;
+                });
     }
 
     private static Identity identityOf(MemberId member) {
