@@ -98,6 +98,8 @@ public record HostStatus(
      * @param degraded leaders of a group with a member that is unreachable, stalled, repairing or unhealthy
      * @param withoutSpare leaders of a group that can commit, has three or more voters, and has no {@linkplain
      *     Status#spareVoters spare voter}
+     * @param partlyCompared replicas with {@linkplain Vitals#partlyComparedMachines partly compared} state machines.
+     *     Since 0.4
      */
     public record Conditions(
             int leading,
@@ -108,7 +110,23 @@ public record HostStatus(
             int halted,
             int diverged,
             int degraded,
-            int withoutSpare) {}
+            int withoutSpare,
+            int partlyCompared) {
+
+        /** Creates conditions without partly compared replicas. */
+        public Conditions(
+                int leading,
+                int quiescent,
+                int leaderless,
+                int unavailable,
+                int unready,
+                int halted,
+                int diverged,
+                int degraded,
+                int withoutSpare) {
+            this(leading, quiescent, leaderless, unavailable, unready, halted, diverged, degraded, withoutSpare, 0);
+        }
+    }
 
     /**
      * The highest values among the running replicas; 0 if there are none. A percentile is that of the slowest group,

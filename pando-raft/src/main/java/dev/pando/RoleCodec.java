@@ -1,5 +1,6 @@
 package dev.pando;
 
+import dev.pando.internal.argument.ForwardingCodec;
 import java.nio.ByteBuffer;
 import java.util.function.BiFunction;
 

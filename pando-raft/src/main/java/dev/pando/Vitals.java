@@ -13,6 +13,8 @@ package dev.pando;
  * @param waiting the amount of pending work
  * @param divergedMachines the number of state machines whose results have {@linkplain MemberEvent.Kind#DIVERGED
  *     differed}, since this member started, from those of a member that is still in the cluster
+ * @param partlyComparedMachines the number of state machines whose results differ from another member's in a way that
+ *     another encoding may explain, as during an upgrade. A divergence may go undetected meanwhile. Since 0.4
  * @apiNote Application API.
  * @since 0.1
  */
@@ -24,7 +26,21 @@ public record Vitals(
         Elections elections,
         Network network,
         Waiting waiting,
-        long divergedMachines) {
+        long divergedMachines,
+        long partlyComparedMachines) {
+
+    /** Creates metrics in which the number of partly compared state machines is unknown. */
+    public Vitals(
+            long uptimeMs,
+            Storage storage,
+            Appends appends,
+            Writes writes,
+            Elections elections,
+            Network network,
+            Waiting waiting,
+            long divergedMachines) {
+        this(uptimeMs, storage, appends, writes, elections, network, waiting, divergedMachines, -1);
+    }
 
     /** Creates metrics in which the number of diverged state machines is unknown. */
     public Vitals(

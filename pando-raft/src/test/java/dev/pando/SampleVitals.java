@@ -15,6 +15,7 @@ public final class SampleVitals {
                 new Vitals.Elections(n++, n++),
                 new Vitals.Network(n++, n++, n++),
                 new Vitals.Waiting(n++, n++, n++),
+                n++,
                 n);
     }
 }

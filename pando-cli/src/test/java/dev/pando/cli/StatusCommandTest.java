@@ -36,7 +36,8 @@ final class StatusCommandTest {
                         "p90Micros":800,"p99Micros":1000,"p999Micros":1500,"maxMicros":8000}},
                         "elections":{"begun":1,"leaders":1},
                         "network":{"connections":2,"sentBytes":12000000,"receivedBytes":null},
-                        "waiting":{"appends":0,"uncommitted":0,"unapplied":0},"divergedMachines":0},
+                        "waiting":{"appends":0,"uncommitted":0,"unapplied":0},"divergedMachines":0,
+                        "partlyComparedMachines":null},
                         "events":[{"number":1,"atMs":4000,"kind":"LEADER","term":1,
                         "about":"1a2b3c4d000000000000000000000001","detail":"Leads in term 1."}]}
                         """.replace("\n", "") + "\n");

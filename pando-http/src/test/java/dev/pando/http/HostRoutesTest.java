@@ -292,7 +292,8 @@ class HostRoutesTest {
                 vitals.elections(),
                 vitals.network(),
                 vitals.waiting(),
-                vitals.divergedMachines());
+                vitals.divergedMachines(),
+                vitals.partlyComparedMachines());
         return new Status(
                 status.cluster(),
                 status.self(),

@@ -104,6 +104,10 @@ final class HostMeters {
                 "replicas.diverged",
                 "Replicas whose command results have differed from those of a current member.",
                 Conditions::diverged);
+        condition(
+                "replicas.partly.compared",
+                "Replicas whose command results are compared only in part with another member's.",
+                Conditions::partlyCompared);
     }
 
     private void entries() {

@@ -118,6 +118,10 @@ public final class PandoMetrics implements MeterBinder {
                     "pando.machines.diverged",
                     "State machines whose results have differed from those of a current member.",
                     status -> status.vitals().divergedMachines());
+            gauge(
+                    "pando.machines.partly.compared",
+                    "State machines whose results are compared only in part with another member's.",
+                    status -> status.vitals().partlyComparedMachines());
         }
 
         void log() {

@@ -53,7 +53,7 @@ final class StatusPacketsTest {
                 .containsEntry("storage.firstIndex", 101L)
                 .containsEntry("appends.commit.count", 112L)
                 .containsEntry("waiting.unapplied", 134L)
-                .hasSize(36);
+                .hasSize(37);
     }
 
     /** Another version of Pando may send such a status. */

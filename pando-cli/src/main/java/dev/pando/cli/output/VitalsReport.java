@@ -35,6 +35,10 @@ final class VitalsReport {
         if (now.divergedMachines() > 0) {
             lines.add("diverged    " + now.divergedMachines() + " of the state machines; see this member's log");
         }
+        if (now.partlyComparedMachines() > 0) {
+            lines.add("compared    " + now.partlyComparedMachines()
+                    + " of the state machines only in part; see this member's log");
+        }
         events(status, lines);
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();
     }

@@ -1,5 +1,7 @@
 package dev.pando.internal.evolution;
 
+import dev.pando.Codec;
+import dev.pando.internal.argument.ForwardingCodec;
 import dev.pando.internal.format.Checksums;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -28,7 +30,8 @@ public final class MachineCode {
     private boolean hasUnknownSettings;
 
     /** @param machine an instance that its factory has just returned */
-    public MachineCode(Object machine, Object codec) {
+    public MachineCode(Object machine, Codec<?> results) {
+        Codec<?> codec = ForwardingCodec.unwrap(results);
         this.type = machine.getClass().isHidden() ? machine.getClass().getNestHost() : machine.getClass();
         this.settings = Checksums.extend(ofValue(machine, DEPTH), ofValue(codec, DEPTH));
         if (codec.getClass().getPackageName().equals("dev.pando.json")) {

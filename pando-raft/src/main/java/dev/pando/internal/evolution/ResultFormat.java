@@ -2,6 +2,7 @@ package dev.pando.internal.evolution;
 
 import dev.pando.Codec;
 import dev.pando.MachineType;
+import dev.pando.internal.argument.ForwardingCodec;
 import dev.pando.internal.format.Checksums;
 import java.util.Collections;
 import java.util.Map;
@@ -61,11 +62,12 @@ public record ResultFormat(long id, Kind kind, boolean isClosed) {
 
     /** Calls no code of the application. Reads class files the first time that it meets a class. */
     public static ResultFormat of(MachineType<?, ?> type) {
-        Class<?> codec = type.results().getClass();
+        Codec<?> results = ForwardingCodec.unwrap(type.results());
+        Class<?> codec = results.getClass();
         if (type.kind().startsWith("pando/") || codec == Codec.longs().getClass()) {
             return STABLE;
         }
-        JsonSource json = codec.getPackageName().equals("dev.pando.json") ? JSON_CODECS.get(type.results()) : null;
+        JsonSource json = codec.getPackageName().equals("dev.pando.json") ? JSON_CODECS.get(results) : null;
         if (json != null) {
             TypeFingerprint result = TypeFingerprint.of(json.type());
             long id = Checksums.extend(result.value(), json.hasDefaultMapper() ? 0 : json.kind().code);

@@ -11,8 +11,11 @@ record CodeId(long build, long settings) {
      * member. An equal result is taken as evidence of the latter.
      */
     boolean isSameAs(CodeId other, boolean hadEqualResult) {
-        boolean isSameBuild = build != MachineCode.UNKNOWN && build == other.build;
         boolean hasSameSettings = settings != MachineCode.UNKNOWN && settings == other.settings;
-        return isSameBuild && (hasSameSettings || hadEqualResult);
+        return isSameBuild(other) && (hasSameSettings || hadEqualResult);
+    }
+
+    boolean isSameBuild(CodeId other) {
+        return build != MachineCode.UNKNOWN && build == other.build;
     }
 }

@@ -102,6 +102,8 @@ public final class DivergenceDetector {
             List<Divergence> divergences,
             Set<MemberId> contradicting,
             long divergedMachines,
+            List<PartialComparison.Notice> notices,
+            long partlyComparedMachines,
             boolean hasUnreported,
             boolean isConfirmed) {}
 
@@ -259,6 +261,16 @@ public final class DivergenceDetector {
         for (Divergence divergence : output.divergences()) {
             monitor.record(MemberEvent.Kind.DIVERGED, divergence.about(), divergence.describe());
         }
+        monitor.metrics().setPartlyComparedMachines(output.partlyComparedMachines());
+        output.notices().forEach(this::report);
+    }
+
+    private void report(PartialComparison.Notice notice) {
+        if (notice.isError()) {
+            monitor.record(MemberEvent.Kind.FAILURE, notice.about(), notice.message());
+        } else {
+            node.log().warn("{}", notice.message());
+        }
     }
 
     // The rest runs on the state machine loop.
@@ -278,7 +290,9 @@ public final class DivergenceDetector {
         List<Addressed> toSend = takeUnsent(input.ready()); // before a halt, so that the others report it too
         Set<MemberId> unresolved = new TreeSet<>();
         List<Divergence> divergences = new ArrayList<>();
+        List<PartialComparison.Notice> notices = new ArrayList<>();
         long diverged = 0;
+        long partlyCompared = 0;
         boolean hasUnreported = false;
         boolean areAllConfirmed = true;
         for (MachineComparison machine : machines.values()) {
@@ -286,7 +300,8 @@ public final class DivergenceDetector {
             if (divergence != null) {
                 divergences.add(divergence);
             }
-            logOtherEncodings(machine);
+            notices.addAll(machine.takeNotices(machineLoop.nanoTime()));
+            partlyCompared += machine.isPartlyCompared() ? 1 : 0;
             diverged += machine.hasDiverged() ? 1 : 0;
             hasUnreported |= machine.hasUnreported();
             machine.markOutvotedPeers(input.configuration(), node.self());
@@ -298,20 +313,10 @@ public final class DivergenceDetector {
                 divergences,
                 Set.copyOf(unresolved),
                 diverged,
+                notices,
+                partlyCompared,
                 hasUnreported,
                 areAllConfirmed || input.isOverdue());
-    }
-
-    private void logOtherEncodings(MachineComparison machine) {
-        for (MemberId member : machine.takeOtherEncodings()) {
-            node.log()
-                    .warn(
-                            "Member {} encodes results of state machine {} differently, so they are compared only in part."
-                                    + " That is expected during an upgrade, and ends when both run the same build with"
-                                    + " the same settings. If they already do, their states may have diverged.",
-                            member.brief(),
-                            machine.own().machine());
-        }
     }
 
     /** Halts a state machine whose results are wrong. Returns whether a voter has confirmed them. */

@@ -35,8 +35,8 @@ final class MachineComparison {
     /** The members whose results have differed. Equal results later do not show that their state is equal again. */
     private final Set<MemberId> diverged = new TreeSet<>();
 
-    /** The members whose other encoding has been logged. */
-    private List<MemberId> otherEncodings = List.of();
+    /** The members that may have another encoding. An entry stays until a new instance has been compared in full. */
+    private final Map<MemberId, PartialComparison> partials = new TreeMap<>();
 
     private ResultChecksums own;
 
@@ -71,7 +71,8 @@ final class MachineComparison {
 
     /** Forgets the members that have left the cluster. */
     void retain(Configuration configuration) {
-        for (Set<MemberId> members : List.of(peers.keySet(), sentIndexes.keySet(), unreported.keySet(), diverged)) {
+        for (Set<MemberId> members :
+                List.of(peers.keySet(), partials.keySet(), sentIndexes.keySet(), unreported.keySet(), diverged)) {
             members.removeIf(member -> !configuration.contains(member));
         }
         if (diverged.isEmpty()) {
@@ -147,16 +148,23 @@ final class MachineComparison {
         return new Divergence(own.machine(), earliest, agreeing, differing);
     }
 
-    /** Returns the members whose results have come to differ in a way that proves nothing, since the last call. */
-    List<MemberId> takeOtherEncodings() {
-        List<MemberId> logged = otherEncodings;
-        otherEncodings = peers.entrySet().stream()
-                .filter(peer -> peer.getValue().hasOtherEncoding())
-                .map(Map.Entry::getKey)
-                .toList();
-        return otherEncodings.stream()
-                .filter(member -> !logged.contains(member))
-                .toList();
+    /** Returns what is due to be reported of the results that differ in a way that proves nothing. */
+    List<PartialComparison.Notice> takeNotices(long nowNanos) {
+        List<PartialComparison.Notice> notices = new ArrayList<>();
+        peers.forEach((member, peer) -> {
+            if (peer.hasOtherEncoding()) {
+                PartialComparison partial =
+                        partials.computeIfAbsent(member, id -> new PartialComparison(own.machine(), id, nowNanos));
+                partial.addDueNotice(nowNanos, peer.hasSameRelease(own), notices);
+            } else if (peer.hasCompared()) {
+                partials.remove(member);
+            }
+        });
+        return notices;
+    }
+
+    boolean isPartlyCompared() {
+        return !partials.isEmpty();
     }
 
     ResultChecksums own() {

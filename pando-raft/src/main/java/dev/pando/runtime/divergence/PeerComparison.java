@@ -203,9 +203,18 @@ final class PeerComparison {
         return mismatch;
     }
 
+    boolean hasCompared() {
+        return comparedIndex != 0;
+    }
+
     /** Returns whether checksums have differed in a way that another encoding may explain. */
     boolean hasOtherEncoding() {
         return hasOtherEncoding;
+    }
+
+    /** Returns whether the peer is known to have this member's build, codec and version. */
+    boolean hasSameRelease(ResultChecksums own) {
+        return peerFormat == own.format().id() && own.codeId().isSameBuild(peerCode);
     }
 
     private static void remember(Set<Long> differences, long difference) {

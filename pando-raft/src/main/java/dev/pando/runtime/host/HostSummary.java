@@ -111,7 +111,8 @@ final class HostSummary {
                 count(Running::isHalted),
                 count(each -> each.vitals().divergedMachines() > 0),
                 count(Running::isDegraded),
-                count(Running::lacksSpare));
+                count(Running::lacksSpare),
+                count(each -> each.vitals().partlyComparedMachines() > 0));
     }
 
     private HostStatus.Worst worst() {

@@ -34,6 +34,7 @@ public final class NodeMetrics {
     private final AtomicLong scrubbedBytes = new AtomicLong();
     private final AtomicLong repairs = new AtomicLong();
     private volatile long divergedMachines;
+    private volatile long partlyComparedMachines;
 
     NodeMetrics(EventLoop node, LogStore store, Transport transport) {
         this.node = node;
@@ -100,6 +101,10 @@ public final class NodeMetrics {
         divergedMachines = count;
     }
 
+    public void setPartlyComparedMachines(long count) {
+        partlyComparedMachines = count;
+    }
+
     private static void add(AtomicLong count, long more) {
         count.lazySet(count.get() + more);
     }
@@ -126,6 +131,7 @@ public final class NodeMetrics {
                 new Vitals.Elections(elections.get(), leaders.get()),
                 new Vitals.Network(traffic.connections(), traffic.sentBytes(), traffic.receivedBytes()),
                 waiting,
-                divergedMachines);
+                divergedMachines,
+                partlyComparedMachines);
     }
 }

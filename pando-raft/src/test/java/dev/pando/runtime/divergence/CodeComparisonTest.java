@@ -64,6 +64,14 @@ final class CodeComparisonTest {
     }
 
     @Test
+    void lambdasOfCodecWrappersAreNoSettings() {
+        Codec<?> wrapped = ResultEncodingsTest.wrapped(MAPS);
+
+        assertThat(diverge(instance(new NewMachine(), wrapped, OLD), instance(new NewMachine(), wrapped, NEW)))
+                .isTrue();
+    }
+
+    @Test
     void otherKeysAreNoDivergenceWithAnotherClass() {
         assertThat(newKeyCounts(new Machine(true), new NewMachine(), OLD)).isFalse();
     }

@@ -73,9 +73,14 @@ final class ResultEncodingsTest {
     }
 
     private static boolean finds(ResultChecksums own, ResultChecksums peer) {
+        return compare(own, peer).isContradicting();
+    }
+
+    private static PeerComparison compare(ResultChecksums own, ResultChecksums peer) {
         PeerComparison comparison = new PeerComparison(1);
         comparison.receive(ChecksumReport.of(packetOf(peer)));
-        return comparison.compare(own) != null;
+        comparison.compare(own);
+        return comparison;
     }
 
     private static boolean diverge(ResultChecksums one, ResultChecksums other) {
@@ -144,8 +149,24 @@ final class ResultEncodingsTest {
 
         assertThat(diverge(own, last(new Binary(), "b"))).isTrue();
         assertThat(diverge(own, last(new NewBinary(), "b"))).isFalse();
+        assertThat(compare(own, last(new NewBinary(), "b")).hasOtherEncoding()).isTrue();
         assertThat(diverge(own, instance(new Binary(), 1, "b", 100))).isFalse();
         assertThat(diverge(own, last(new NewBinary(), REJECTED))).isTrue();
+    }
+
+    @Test
+    void wrappedCodecsAreComparedLikeTheCodecsInside() {
+        ResultChecksums own = last(wrapped(new Binary()), "a");
+
+        assertThat(diverge(own, last(wrapped(new NewBinary()), "b"))).isFalse();
+        assertThat(diverge(own, last(new Binary(), "b"))).isTrue();
+        for (Codec<?> codec : List.of(TREES, JsonCodec.of(Receipt.class), Codec.longs(), Codec.strings())) {
+            assertThat(last(wrapped(codec), "a").format()).isEqualTo(last(codec, "a").format());
+        }
+    }
+
+    static Codec<?> wrapped(Codec<?> codec) {
+        return codec.withRequiredVersion(command -> 0).withRequiredRole((request, usual) -> usual);
     }
 
     @Test
@@ -161,6 +182,7 @@ final class ResultEncodingsTest {
             ResultChecksums upgraded = last(codec, "{'sum':1,'currency':'EUR'}");
 
             assertThat(finds(upgraded, withoutStructure)).isFalse();
+            assertThat(compare(upgraded, withoutStructure).hasOtherEncoding()).isTrue();
             assertThat(packetOf(upgraded).machine()).isNotEqualTo("m");
             assertThat(ChecksumReport.machineOf(packetOf(upgraded))).isEqualTo("m");
         }

@@ -1,10 +1,17 @@
-package dev.pando;
+package dev.pando.internal.argument;
 
+import dev.pando.AccessRole;
+import dev.pando.Codec;
 import java.nio.ByteBuffer;
 
 /** A codec that passes each call to another codec, except for the methods that it overrides. */
-interface ForwardingCodec<T> extends Codec<T> {
+public interface ForwardingCodec<T> extends Codec<T> {
     Codec<T> codec();
+
+    /** Returns the codec inside any number of wrappers, which alone decides the encoding. */
+    static Codec<?> unwrap(Codec<?> codec) {
+        return codec instanceof ForwardingCodec<?> wrapper ? unwrap(wrapper.codec()) : codec;
+    }
 
     @Override
     default int requiredVersion(T command) {

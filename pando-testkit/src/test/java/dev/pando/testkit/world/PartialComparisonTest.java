@@ -1,0 +1,151 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.MachineType;
+import dev.pando.MemberEvent;
+import dev.pando.StateMachine;
+import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Results that cannot be compared show in the status, and only delay the detection of a divergence. */
+@Tag("slow")
+final class PartialComparisonTest {
+    private static final MachineType<Long, String> TYPE = new MachineType<>("m", Codec.longs(), Codec.strings());
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final List<SimulatedMachine> all = new ArrayList<>();
+    private Sum newest;
+
+    private static final class Sum implements StateMachine<Long, String> {
+        private final String template;
+        private long sum;
+
+        Sum(String template) {
+            this.template = template;
+        }
+
+        @Override
+        public String apply(CommandContext context, Long command) {
+            sum += command;
+            return template.replace("#", Long.toString(sum));
+        }
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            out.write((int) sum);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            sum = in.read();
+        }
+    }
+
+    private void install(SimulatedMachine host, int version, String template) {
+        host.tune(options -> options.electionTimeout(Duration.ofSeconds(2)).machine(TYPE.withVersion(version), () -> {
+            newest = new Sum(template);
+            return newest;
+        }));
+    }
+
+    private void start(String template) {
+        for (int i = 0; i < 3; i++) {
+            SimulatedMachine host = cluster.machine();
+            host.setHighestLevel(4);
+            install(host, 0, template);
+            cluster.up(host, all.isEmpty() ? Intent.START : Intent.JOIN, all.toArray(SimulatedMachine[]::new));
+            all.add(host);
+        }
+    }
+
+    /** Compacts the log first, so that the new code has no command to replay. */
+    private void upgrade(int position, int version, String template) {
+        SimulatedMachine host = all.get(position);
+        cluster.await(member(host).compactAsync());
+        host.kill();
+        install(host, version, template);
+        cluster.up(host, Intent.RESUME);
+        cluster.runFor(10_000);
+    }
+
+    private void submit() {
+        cluster.await(member(all.get(0)).machine(TYPE).submitAsync(1L));
+        cluster.runFor(5_000);
+    }
+
+    private static long partlyCompared(SimulatedMachine host) {
+        return member(host).status().vitals().partlyComparedMachines();
+    }
+
+    private List<Boolean> haveReported(String text) {
+        return all.stream()
+                .map(host -> member(host).status().events().stream()
+                        .map(MemberEvent::detail)
+                        .anyMatch(detail -> detail.contains(text)))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1 | old #      | new #
+            1 | {"old":#}  | {"new":#}
+            0 | {"old#":1} | {"new#":1}
+            """)
+    void divergenceDuringAnUpgradeIsDetectedByTheFirstResultAfterIt(int version, String before, String after) {
+        start(before);
+        submit();
+        upgrade(2, version, after);
+        newest.sum += 100;
+        for (int position = 1; position >= 0; position--) {
+            submit();
+            assertThat(all).map(PartialComparisonTest::partlyCompared).containsOnly(1L);
+            cluster.runFor(30_000);
+            assertThat(all).map(PartialComparisonTest::partlyCompared).containsOnly(1L);
+            upgrade(position, version, after);
+        }
+        assertThat(haveReported("is halted")).containsOnly(false);
+
+        submit();
+
+        assertThat(haveReported("has diverged, and is halted")).containsExactly(false, false, true);
+        assertThat(all).map(PartialComparisonTest::partlyCompared).containsOnly(0L);
+    }
+
+    @Test
+    void otherFieldsFromTheSameBuildAndVersionAreAnErrorWithoutAHalt() {
+        start("{\"old\":#}");
+        upgrade(2, 0, "{\"new\":#}");
+
+        submit();
+
+        assertThat(haveReported("may have diverged")).containsOnly(true);
+        assertThat(haveReported("is halted")).containsOnly(false);
+    }
+
+    @Test
+    void otherEncodingBecomesAnErrorAfterAnHour() {
+        start("old #");
+        upgrade(2, 1, "new #");
+        submit();
+
+        cluster.runFor(Duration.ofMinutes(59).toMillis());
+        assertThat(haveReported("may have diverged")).containsOnly(false);
+
+        cluster.runFor(Duration.ofMinutes(2).toMillis());
+        assertThat(haveReported("may have diverged")).containsOnly(true);
+        assertThat(haveReported("is halted")).containsOnly(false);
+    }
+}
