@@ -74,7 +74,7 @@ final class ConnectionMutants {
             Mutant.of(
                     "message-sender-is-not-checked",
                     "A Raft message counts although its sender is not the connection's member.",
-                    RAFT.edit("runtime/node/PacketRouter", "message.from().equals(sender) &&", "")),
+                    RAFT.edit("runtime/node/PacketRouter", "!message.from().equals(sender) ||", "")),
             Mutant.of(
                     "dialled-connection-ignores-raised-level",
                     "A dialled connection opens although the protocol level rose during its handshake.",

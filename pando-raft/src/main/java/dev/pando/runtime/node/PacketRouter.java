@@ -19,6 +19,7 @@ import dev.pando.runtime.repair.RepairRequestHandler;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -263,13 +264,41 @@ final class PacketRouter {
     }
 
     private void step(MemberId sender, Message message) {
-        if (message.from().equals(sender) && message.to().equals(node.self()) && !shouldDrop(message)) {
+        if (!message.from().equals(sender) || !message.to().equals(node.self())) {
+            return;
+        }
+        if (!shouldDrop(message)) {
             if (message instanceof Message.VoteRequest request) {
                 components.peers.onVoteRequest(request);
             }
             components.readiness.received(message);
             node.step(new Event.Received(message));
+        } else if (message instanceof Message.AppendRequest request && commitsHeldEntries(request)) {
+            components.readiness.received(request);
+            node.step(new Event.Received(withoutEntries(request)));
         }
+    }
+
+    /**
+     * Whether a request may commit entries that this member already has, and that its callers may await. After a leader
+     * change, it can be the only such request for as long as this member's disk is full.
+     */
+    private boolean commitsHeldEntries(Message.AppendRequest request) {
+        return request.previousIndex() <= node.core().lastIndex()
+                && Math.min(request.commitIndex(), request.previousIndex()) > node.commitIndex();
+    }
+
+    private static Message withoutEntries(Message.AppendRequest request) {
+        return new Message.AppendRequest(
+                request.from(),
+                request.to(),
+                request.term(),
+                request.previousIndex(),
+                request.previousTerm(),
+                List.of(),
+                request.commitIndex(),
+                0, // confirming the round could tell the leader that a removal in the entries has arrived
+                request.leaseFree());
     }
 
     /**

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member with a full disk keeps running, and catches up once space is freed. */
 final class FullDiskTest {
@@ -106,10 +108,11 @@ final class FullDiskTest {
     }
 
     /** The first transfers fail, because their targets cannot store the whole log either. */
-    @Test
-    void blockedLeaderTransfersLeadershipOnceAFollowerHasDiskSpace() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 6}) // with seed 6, the former leader is too far behind to accept its successor's entry
+    void blockedLeaderTransfersLeadershipOnceAFollowerHasDiskSpace(int seed) {
         SimulatedCluster cluster =
-                SimulatedCluster.withUncommitted(3, 1, Raft.options().segmentBytes(SEGMENT_BYTES), 32 << 10);
+                SimulatedCluster.withUncommitted(3, seed, Raft.options().segmentBytes(SEGMENT_BYTES), 32 << 10);
         SimulatedMachine full = cluster.leader();
         List<SimulatedMachine> others = cluster.othersThan(full);
         fill(full);
