@@ -53,6 +53,7 @@ final class OptionValues implements Cloneable {
     @Nullable ThreadFactory threadFactory;
 
     boolean readReplica;
+    boolean witness;
 
     @Nullable MemberId replaces;
 

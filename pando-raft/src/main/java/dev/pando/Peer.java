@@ -8,10 +8,16 @@ import dev.pando.core.membership.MemberId;
  * @param id the member's id, which lasts as long as its data
  * @param address the address at which other members reach it, as {@code host:port}; {@code unknown-ID.invalid:0} if
  *     another member has taken its address and it has not reported a new one
+ * @param isWitness whether the member is a {@linkplain RaftOptions#witness witness}. Since 0.4
  * @apiNote Application API.
  * @since 0.1
  */
-public record Peer(MemberId id, String address) {
+public record Peer(MemberId id, String address, boolean isWitness) {
+
+    /** Creates a full member. */
+    public Peer(MemberId id, String address) {
+        this(id, address, false);
+    }
     /** Returns the abbreviated id and the address. */
     @Override
     public String toString() {

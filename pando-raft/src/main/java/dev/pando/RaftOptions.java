@@ -262,6 +262,16 @@ public final class RaftOptions {
     }
 
     /**
+     * Makes the member join as a witness: a voter that stores the log and the other members' snapshots, but runs no
+     * state machines and serves no application. Two full members and a witness tolerate the loss of any one of them.
+     *
+     * @since 0.4
+     */
+    public RaftOptions witness() {
+        return with(b -> b.witness = true);
+    }
+
+    /**
      * Makes the member {@link #join} as the replacement for a member whose data is permanently lost. The old member is
      * removed as the new one is added, at the same or a different address. The join waits for as long as the old member
      * still responds.
@@ -730,6 +740,15 @@ public final class RaftOptions {
         return current.readReplica;
     }
 
+    /**
+     * Returns whether {@link #witness} is set.
+     *
+     * @since 0.4
+     */
+    public boolean isWitness() {
+        return current.witness;
+    }
+
     /** Returns the leadership priority, 0 to 100. */
     public int priority() {
         return current.priority;
@@ -811,6 +830,7 @@ public final class RaftOptions {
                 + (current.advertise == null ? "" : ", advertise=" + current.advertise)
                 + (current.peers.isEmpty() ? "" : ", peers=" + current.peers)
                 + (current.readReplica ? ", readReplica" : "")
+                + (current.witness ? ", witness" : "")
                 + ", tls=" + (current.tls != null) + ", electionTimeoutMs=" + current.electionTimeoutMs
                 + ", machines="
                 + current.machines.stream()

@@ -72,6 +72,9 @@ public final class FeatureLevel {
     /** The catalog records each state machine's active version and random seed, and members state their versions. */
     public static final int MACHINE_VERSIONS = 4;
 
+    /** Configurations mark the members that are witnesses. */
+    public static final int WITNESSES = 4;
+
     /** Part of every message that rejects a member whose level is too low. Not all of them have a code. */
     public static final String REACHED = " has reached protocol level ";
 

@@ -113,6 +113,11 @@ public record Configuration(
         return !isVoter(id) && has(replicas, id);
     }
 
+    /** Returns whether the member is a witness, whether or not it votes. */
+    public boolean isWitness(MemberId id) {
+        return server(id).map(Server::isWitness).orElse(false);
+    }
+
     public boolean contains(MemberId id) {
         return isVoter(id) || has(learners, id) || has(replicas, id);
     }
@@ -233,7 +238,9 @@ public record Configuration(
     }
 
     private static List<Server> at(List<Server> servers, Server moved) {
-        return servers.stream().map(s -> s.id().equals(moved.id()) ? moved : s).toList();
+        return servers.stream()
+                .map(s -> s.id().equals(moved.id()) ? new Server(s.id(), moved.address(), s.isWitness()) : s)
+                .toList();
     }
 
     private static List<Server> minus(List<Server> servers, MemberId id) {

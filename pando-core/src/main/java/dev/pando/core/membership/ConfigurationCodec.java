@@ -20,6 +20,9 @@ final class ConfigurationCodec {
 
     private static final int MAX_SERVERS = 1000;
 
+    /** Ends a witness's address field. It has no field of its own, for the reason given in {@link KindField}. */
+    private static final String WITNESS_MARK = "\0witness";
+
     private ConfigurationCodec() {}
 
     static byte[] encode(Configuration configuration) {
@@ -39,7 +42,7 @@ final class ConfigurationCodec {
             out.putShort((short) group.size());
             for (Server server : group) {
                 out.putLong(server.id().high()).putLong(server.id().low());
-                putText(out, server.address());
+                putText(out, addressField(server));
             }
         }
         if (format == WITH_MACHINES) {
@@ -64,7 +67,7 @@ final class ConfigurationCodec {
         int length = 1 + (2 + groups.size()) * Short.BYTES;
         for (List<Server> group : groups) {
             for (Server server : group) {
-                length += 2 * Long.BYTES + maxLength(server.address());
+                length += 2 * Long.BYTES + maxLength(addressField(server));
             }
         }
         for (CatalogEntry machine : machines) {
@@ -123,9 +126,21 @@ final class ConfigurationCodec {
         }
         List<Server> servers = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            servers.add(new Server(new MemberId(in.getLong(), in.getLong()), text(in, "member address")));
+            MemberId id = new MemberId(in.getLong(), in.getLong());
+            servers.add(server(id, text(in, "member address")));
         }
         return servers;
+    }
+
+    private static String addressField(Server server) {
+        return server.isWitness() ? server.address() + WITNESS_MARK : server.address();
+    }
+
+    private static Server server(MemberId id, String addressField) {
+        if (!addressField.endsWith(WITNESS_MARK)) {
+            return new Server(id, addressField);
+        }
+        return new Server(id, addressField.substring(0, addressField.length() - WITNESS_MARK.length()), true);
     }
 
     private static List<CatalogEntry> machines(ByteBuffer in, int level) {

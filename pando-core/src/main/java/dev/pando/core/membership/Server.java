@@ -5,10 +5,17 @@ package dev.pando.core.membership;
  *
  * @param id the member's id
  * @param address the {@code host:port} at which other members reach it; resolved again for each connection
+ * @param isWitness whether the member stores the log and snapshots without running state machines. Fixed when the
+ *     member joins. Since 0.4
  * @apiNote Application API.
  * @since 0.1
  */
-public record Server(MemberId id, String address) implements Comparable<Server> {
+public record Server(MemberId id, String address, boolean isWitness) implements Comparable<Server> {
+
+    /** Creates a full member. */
+    public Server(MemberId id, String address) {
+        this(id, address, false);
+    }
 
     /** Orders by id, so that equal configurations have equal encodings. */
     @Override
