@@ -1,6 +1,7 @@
 package dev.pando.runtime.health;
 
 import dev.pando.Readiness;
+import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeContext;
@@ -8,6 +9,7 @@ import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.transport.Packet;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -123,6 +125,10 @@ public final class ClusterHealth {
                         isComparing && !own.isHalted() ? MachineHealth.Progress.NONE : own, isLogAtLimit, reachesQuorum)
                 : Map.of();
         MachineHealth local = machines.get();
+        if (local != null && own.isHalted()) {
+            metrics = new TreeMap<>(metrics);
+            metrics.putAll(RunReports.metrics(local.skipTargets().runs()));
+        }
         if (local != null && local.stuck().wasRecentlySlow()) {
             metrics = HealthReport.withSlow(metrics);
         }
@@ -265,6 +271,22 @@ public final class ClusterHealth {
             poller.pollSoon(member);
         }
         return fate;
+    }
+
+    /** Returns the runs that this leader and its responsive followers know of. */
+    RunReports runReports() {
+        Map<MemberId, Map<String, Long>> reports = new TreeMap<>();
+        MachineHealth own = machines.get();
+        if (own != null) {
+            reports.put(node.self(), RunReports.metrics(own.skipTargets().runs()));
+        }
+        for (FollowerStatus follower : node.core().followers()) {
+            Packet.StatusReply status = poller.of(follower.member());
+            if (status != null && node.isResponsive(follower.member())) {
+                reports.put(follower.member(), status.vitals().figures());
+            }
+        }
+        return new RunReports(reports);
     }
 
     private static @Nullable HealthReport parse(Packet.@Nullable StatusReply status) {

@@ -1,11 +1,13 @@
 package dev.pando.runtime.health;
 
 import dev.pando.core.FollowerStatus;
+import dev.pando.core.membership.MemberId;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.internal.format.Postponement;
 import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
+import dev.pando.storage.snapshot.Runs;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.nio.ByteBuffer;
@@ -50,6 +52,8 @@ public final class SkipCheck {
 
         /** Returns how an earlier request for the entry rules out a different one, or null if none does. */
         @Nullable String whyNotAgain(Remedy remedy, long index);
+
+        Runs runs();
     }
 
     public SkipCheck(NodeContext node, ClusterHealth health) {
@@ -119,7 +123,13 @@ public final class SkipCheck {
                 return rejection(remedy, "member " + follower.member().brief() + " " + describe(fate, target));
             }
         }
-        return result;
+        if (result != null || isForced) {
+            return result;
+        }
+        MemberId doubted = health.runReports().inDoubt(machine, target);
+        return doubted == null
+                ? null
+                : rejection(remedy, "member " + doubted.brief() + " " + describeDoubt(remedy, target));
     }
 
     /** Notes that the log now ends with a skip request. */
@@ -165,7 +175,7 @@ public final class SkipCheck {
                 + " Deploy code that applies the entry.";
         return remedy == Remedy.SKIP
                 ? doubt + " To drop the command anyway, use forceSkip() (pando skip --force)."
-                : doubt;
+                : doubt + " To postpone the deadline anyway, stop that member, and ask another.";
     }
 
     /** Returns whether a halted leader understands a forced skip. An older one needs no force. */

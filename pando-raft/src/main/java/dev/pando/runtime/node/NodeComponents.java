@@ -233,6 +233,9 @@ public final class NodeComponents {
                         requests,
                         this::copySnapshot,
                         this::toClient);
+        if (machines != null) {
+            incarnations.onConnected(machines.halts().runObserver(loops.machines));
+        }
         retention = new LogRetention(node, resources, compactor, repairCoordinator);
         pressure = machines == null ? null : new PressureCompaction(node, resources, compactor, machines);
         compactions = new CompactionRequests(

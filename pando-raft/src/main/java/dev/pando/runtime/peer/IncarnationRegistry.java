@@ -3,6 +3,7 @@ package dev.pando.runtime.peer;
 import dev.pando.core.membership.MemberId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Tracks the incarnation (a random id generated at each start) of each other member, to detect a data directory that is
@@ -25,12 +26,19 @@ public final class IncarnationRegistry {
     /** Incarnations confirmed as copies: another one still responds at the member's address. */
     private final Map<MemberId, Long> copies = new ConcurrentHashMap<>();
 
+    private ObjLongConsumer<MemberId> listener = (member, incarnation) -> {};
+
     /** The response to a process that connects as a member. */
     public enum Answer {
         WELCOME,
         /** Another process ran this member a moment ago; retry after the probe. */
         RETRY,
         COPY
+    }
+
+    /** Sets the listener for each incarnation that responds at a member's address. Called before the node starts. */
+    public void onConnected(ObjLongConsumer<MemberId> listener) {
+        this.listener = listener;
     }
 
     public Answer check(MemberId member, long incarnation) {
@@ -64,6 +72,7 @@ public final class IncarnationRegistry {
             copies.put(member, other);
         }
         current.put(member, incarnation);
+        listener.accept(member, incarnation);
     }
 
     /** Records that no process is known at the member's address. */

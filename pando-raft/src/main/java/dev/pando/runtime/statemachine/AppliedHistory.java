@@ -1,11 +1,13 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.RegisteredMachine;
+import dev.pando.core.membership.MemberId;
 import dev.pando.internal.LongMap;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.snapshot.AppliedFile;
+import dev.pando.storage.snapshot.Runs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -18,7 +20,10 @@ import java.util.TreeMap;
  *
  * <p>After a crash, these indexes are too low, so the member may have applied any entry that it finds in its log. Only a
  * <em>ceiling</em> proves otherwise. The member records one when a state machine halts, and durably removes it before
- * that state machine applies a later entry. Runs on the state machine loop.
+ * that state machine applies a later entry.
+ *
+ * <p>A run can also leave no trace on its own disk, so members record each other's {@link Runs}. Runs on the state
+ * machine loop.
  */
 final class AppliedHistory {
     private static final long NO_CEILING = Long.MAX_VALUE;
@@ -34,6 +39,9 @@ final class AppliedHistory {
     /** Whether the file could not be read, and so may hold any ceiling. */
     private boolean isUnread;
 
+    /** Accounts for the current run only once that has closed. */
+    private volatile Runs runs = Runs.NONE;
+
     private static final class Position {
         final int machine;
         long index;
@@ -44,6 +52,9 @@ final class AppliedHistory {
 
         /** The ceiling that the file may hold. */
         long ceiling = NO_CEILING;
+
+        /** Where the state machine last halted in this run; 0 if it has not, or has passed its ceiling since. */
+        long haltIndex;
 
         Position(int machine, long earlierLimit) {
             this.earlierLimit = earlierLimit;
@@ -72,11 +83,27 @@ final class AppliedHistory {
         return positionOf(machine).earlierLimit;
     }
 
-    /** Records a halted state machine's ceiling, unless it has one. */
-    void halted(int machine) {
+    /** Returns the runs to report, which include the current one. Called by any thread. */
+    Runs runs() {
+        return runs.withAccounted(resources.incarnation(), Runs.ALL_MACHINES, Long.MAX_VALUE);
+    }
+
+    /** Notes another member's current run. Unless a state machine is halted, the next halt or close saves it. */
+    void sawRun(MemberId member, long run, long lastIndex) {
+        load();
+        Runs before = runs;
+        runs = before.withSeen(member.toString(), run, lastIndex);
+        if (!runs.equals(before) && byId.values().stream().anyMatch(each -> each.haltIndex != 0)) {
+            tryWrite(true);
+        }
+    }
+
+    /** Records a halted state machine's ceiling, once for each halt. */
+    void halted(int machine, long index) {
         load();
         Position position = positionOf(machine);
-        if (position.ceiling == NO_CEILING) {
+        if (position.haltIndex != index) {
+            position.haltIndex = index;
             setCeiling(position);
             tryWrite(true);
         }
@@ -95,6 +122,7 @@ final class AppliedHistory {
             return;
         }
         position.ceiling = NO_CEILING;
+        position.haltIndex = 0;
         try {
             write(true);
         } catch (IOException e) {
@@ -106,15 +134,18 @@ final class AppliedHistory {
 
     /** Saves the indexes of a closing member, with ceilings if its log has entries after the applied index. */
     void close(long appliedIndex) {
-        if (appliedIndex >= resources.store().lastIndex()) {
-            save();
-            return;
-        }
         load();
-        for (RegisteredMachine<?, ?> machine : resources.config().options().machines()) {
-            setCeiling(positionOf(machine.type().id()));
+        runs = runs();
+        if (appliedIndex < resources.store().lastIndex()) {
+            for (RegisteredMachine<?, ?> machine : resources.config().options().machines()) {
+                setCeiling(positionOf(machine.type().id()));
+            }
+            tryWrite(false);
+        } else if (runs.seen().isEmpty()) {
+            save();
+        } else {
+            tryWrite(false); // other members have seen this run
         }
-        tryWrite(false);
     }
 
     private Position positionOf(int machine) {
@@ -155,14 +186,18 @@ final class AppliedHistory {
     private void write(boolean isDurable) throws IOException {
         Map<Integer, Long> indexes = new TreeMap<>();
         Map<Integer, Long> ceilings = new TreeMap<>();
+        Runs saved = runs;
         for (Position position : byId.values()) {
+            if (position.haltIndex != 0) {
+                saved = saved.withAccounted(resources.incarnation(), position.machine, position.haltIndex);
+            }
             indexes.put(position.machine, position.index);
             if (position.ceiling != NO_CEILING) {
                 ceilings.put(position.machine, position.ceiling);
             }
         }
         AppliedFile file = file();
-        file.write(new AppliedFile.Bounds(indexes, ceilings));
+        file.write(new AppliedFile.Bounds(indexes, ceilings, saved));
         if (isDurable) {
             file.sync();
         }
@@ -176,6 +211,7 @@ final class AppliedHistory {
         isLoaded = true;
         try {
             AppliedFile.Bounds bounds = file().read();
+            runs = bounds.runs();
             bounds.ceilings().forEach((machine, index) -> {
                 positionOf(machine).ceiling = index;
                 positionOf(machine).earlierLimit = index;

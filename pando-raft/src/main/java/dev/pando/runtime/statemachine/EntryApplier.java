@@ -184,7 +184,7 @@ final class EntryApplier {
             return count;
         }
         if (count < run.size()) {
-            halts.passedOver(id);
+            halts.passedOver(halt);
         }
         if (!isReplay) {
             reportHalted(run, count, halt);

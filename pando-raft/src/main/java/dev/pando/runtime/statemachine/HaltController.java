@@ -1,14 +1,18 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.membership.MemberId;
 import dev.pando.internal.format.Remedy;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.storage.snapshot.Runs;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -142,14 +146,28 @@ public final class HaltController {
         history.add(machine, index);
     }
 
+    Runs runs() {
+        return history.runs();
+    }
+
+    /** Returns the listener for other members' incarnations, which is called on the node's event loop. */
+    public ObjLongConsumer<MemberId> runObserver(EventLoop machineLoop) {
+        return (member, run) -> {
+            if (!node.isStopped()) {
+                long lastIndex = node.core().lastIndex();
+                machineLoop.execute(() -> history.sawRun(member, run, lastIndex));
+            }
+        };
+    }
+
     /** Must succeed before a state machine applies entries up to an index. */
     void beforeApplying(int machine, long index) throws IOException {
         history.beforeApplying(machine, index);
     }
 
     /** Notes that a halted state machine has not applied an entry. */
-    void passedOver(int machine) {
-        history.halted(machine);
+    void passedOver(Halt halt) {
+        history.halted(halt.machine(), halt.index());
     }
 
     /** Returns, by id, the index up to which an earlier process may have applied each halted state machine's entries. */

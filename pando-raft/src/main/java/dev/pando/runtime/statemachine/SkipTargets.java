@@ -3,6 +3,7 @@ package dev.pando.runtime.statemachine;
 import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.health.MachineHealth;
 import dev.pando.runtime.health.SkipCheck;
+import dev.pando.storage.snapshot.Runs;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,11 @@ public final class SkipTargets implements SkipCheck.Targets {
     @Override
     public @Nullable String whyNotAgain(Remedy remedy, long index) {
         return remedy == Remedy.SKIP ? null : registry.postponed().whyNotAgain(index);
+    }
+
+    @Override
+    public Runs runs() {
+        return halts.runs();
     }
 
     /** Returns the remedy that a status offers. */

@@ -13,6 +13,9 @@ public final class DurableFiles {
     /** Ends the name of a file that is still being written. */
     public static final String UNFINISHED = ".new";
 
+    /** An empty file that a start keeps. Releases that do not maintain ceilings delete it as unfinished. */
+    public static final String CEILINGS_MARKER = "ceilings" + UNFINISHED;
+
     private DurableFiles() {}
 
     /** Creates or replaces a file atomically and durably. On a full disk, it leaves nothing behind. */

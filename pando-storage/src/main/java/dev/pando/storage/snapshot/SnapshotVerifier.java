@@ -5,6 +5,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.Finding;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.SurveyedFile;
+import dev.pando.storage.files.DurableFiles;
 import dev.pando.storage.snapshot.format.CheckpointInput;
 import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
@@ -69,7 +70,7 @@ public final class SnapshotVerifier {
                 files.add(new SurveyedFile(path, file.size(), contents, check(file, path, named)));
             } else if (name.equals(SnapshotNames.INCOMING_STATE)) {
                 files.add(incoming(file, path));
-            } else if (!name.equals(SnapshotNames.INCOMING)) {
+            } else if (!name.equals(SnapshotNames.INCOMING) && !name.equals(DurableFiles.CEILINGS_MARKER)) {
                 String note = SnapshotNames.isUnfinished(name)
                         ? "the snapshot was never finished; the next start deletes it."
                         : SnapshotNames.checkpointFileId(name) != null

@@ -2,6 +2,7 @@ package dev.pando.testkit.disaster;
 
 import dev.pando.MachinesStatus;
 import dev.pando.runtime.local.LocalMember;
+import dev.pando.testkit.workload.MachineOperator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,7 +24,7 @@ record Tools(Site site, Commands commands, Disks disks, Backups backups, List<Di
         for (MachinesStatus.MachineStatus machine :
                 member.status().machines().map(MachinesStatus::details).orElse(List.of())) {
             if (machine.haltedIndex() != 0) {
-                CompletableFuture<?> unused = member.skipAsync(machine.haltedIndex());
+                CompletableFuture<?> unused = MachineOperator.skipPoison(member, machine);
             }
         }
     }

@@ -17,6 +17,7 @@ import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.testkit.situation.Situation;
+import dev.pando.testkit.workload.MachineOperator;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -175,7 +176,8 @@ public final class Commands {
             if (machine.name().equals(IdSet.SPARE.name())) {
                 member.retireAsync(machine.name()).thenRun(() -> site.reached.reached(Situation.MACHINE_RETIRED));
             } else {
-                member.skipAsync(machine.haltedIndex()).thenRun(() -> site.reached.reached(Situation.COMMAND_SKIPPED));
+                MachineOperator.skipPoison(member, machine)
+                        .thenRun(() -> site.reached.reached(Situation.COMMAND_SKIPPED));
             }
         }
     }

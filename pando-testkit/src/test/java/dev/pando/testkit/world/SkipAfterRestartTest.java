@@ -10,8 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.ClientSession;
 import dev.pando.NotDoneException;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +43,71 @@ final class SkipAfterRestartTest extends BuildsScenario {
         cluster.await(member(third).forceSkipAsync(index));
 
         assertThat(all).extracting(host -> outcome(read(host, A))).containsOnly("0");
+    }
+
+    private void assertSkipNeedsForce() {
+        long index = status(first).haltedIndex();
+        assertThat(cluster.failureOf(member(first).skipAsync(index))).hasMessageContaining("may have applied");
+        cluster.await(member(first).forceSkipAsync(index));
+    }
+
+    private void restoreAndRun(SimulatedMachine host, Map<Path, byte[]> files) {
+        host.crash();
+        host.disk().wipe();
+        host.disk().load(files);
+        host.tune(Build.USUAL);
+        cluster.up(host, Intent.RESUME);
+        cluster.runFor(3_000);
+    }
+
+    @Test
+    void commandThatWasAppliedButNeverStoredNeedsForce() {
+        crashAndRun(third, Build.CORRECTED);
+        third.stallLogFor(1_000_000_000L);
+        assertThat(cluster.await(submit(third, A, "!"))).isEqualTo("1");
+        crashAndRun(third, Build.USUAL);
+
+        assertSkipNeedsForce();
+    }
+
+    @Test
+    void ceilingOnADiskThatWentBackProvesNothingEvenAfterAllHaveRestarted() {
+        poison();
+        Map<Path, byte[]> copy = third.disk().files();
+        crashAndRun(third, Build.CORRECTED);
+        assertThat(cluster.await(read(third, A))).isEqualTo("1");
+        third.crash();
+        crashAndRun(first, Build.USUAL);
+        crashAndRun(second, Build.USUAL);
+        restoreAndRun(third, copy);
+        crashAndRun(third, Build.USUAL);
+
+        assertSkipNeedsForce();
+    }
+
+    @Test
+    void ceilingProvesNothingAfterAnOlderReleaseHasStarted() {
+        poison();
+        Map<Path, byte[]> files = new TreeMap<>(third.disk().files());
+        files.keySet().removeIf(path -> path.toString().endsWith(".new")); // as an older release does
+        restoreAndRun(third, files);
+        crashAndRun(third, Build.USUAL);
+
+        assertSkipNeedsForce();
+    }
+
+    @Test
+    void earlierCrashAndCloseAndLaterJoinNeedNoForce() {
+        crashAndRun(second, Build.USUAL);
+        member(third).closeAsync(false);
+        cluster.runFor(3_000);
+        third.kill();
+        long index = poison();
+        cluster.up(third, Intent.RESUME);
+        startJoining(Build.USUAL, true);
+        cluster.runFor(3_000);
+
+        cluster.await(member(first).skipAsync(index));
     }
 
     @Test

@@ -72,7 +72,7 @@ public final class SnapshotNames {
     }
 
     public static boolean isUnfinished(String name) {
-        return name.endsWith(DurableFiles.UNFINISHED);
+        return name.endsWith(DurableFiles.UNFINISHED) && !name.equals(DurableFiles.CEILINGS_MARKER);
     }
 
     public static boolean isIncoming(String name) {

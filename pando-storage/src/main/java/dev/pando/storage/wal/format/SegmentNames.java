@@ -28,7 +28,7 @@ public final class SegmentNames {
     }
 
     public static boolean isUnfinished(String name) {
-        return name.endsWith(DurableFiles.UNFINISHED);
+        return name.endsWith(DurableFiles.UNFINISHED) && !name.equals(DurableFiles.CEILINGS_MARKER);
     }
 
     /** Returns whether a name is that of a segment or of an index file. */
