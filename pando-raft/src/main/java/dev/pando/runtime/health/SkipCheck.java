@@ -54,6 +54,12 @@ public final class SkipCheck {
         @Nullable String whyNotAgain(Remedy remedy, long index);
 
         Runs runs();
+
+        /** Stops this member's status from offering a request that it has rejected because of an unaccounted run. */
+        void markInDoubt(long index);
+
+        /** Returns whether other code could apply the entry that caused a halt. No code applies a raw entry. */
+        boolean isApplicable(long index);
     }
 
     public SkipCheck(NodeContext node, ClusterHealth health) {
@@ -95,7 +101,16 @@ public final class SkipCheck {
         if (obstacle != null) {
             return rejection(remedy, "the leader reports for entry " + target + " that " + obstacle);
         }
-        return checkFollowers(remedy, machine, target, isForced);
+        Refusal refusal = checkFollowers(remedy, machine, target, isForced);
+        if (refusal != null || isForced || !targets.isApplicable(target)) {
+            return refusal;
+        }
+        MemberId doubted = health.runReports().inDoubt(machine, target);
+        if (doubted == null) {
+            return null;
+        }
+        targets.markInDoubt(target);
+        return rejection(remedy, "member " + doubted.brief() + " " + describeDoubt(remedy, target));
     }
 
     private @Nullable Refusal checkFollowers(Remedy remedy, int machine, long target, boolean isForced) {
@@ -123,13 +138,7 @@ public final class SkipCheck {
                 return rejection(remedy, "member " + follower.member().brief() + " " + describe(fate, target));
             }
         }
-        if (result != null || isForced) {
-            return result;
-        }
-        MemberId doubted = health.runReports().inDoubt(machine, target);
-        return doubted == null
-                ? null
-                : rejection(remedy, "member " + doubted.brief() + " " + describeDoubt(remedy, target));
+        return result;
     }
 
     /** Notes that the log now ends with a skip request. */

@@ -14,6 +14,7 @@ public final class SkipTargets implements SkipCheck.Targets {
     private final SnapshotScheduler snapshots;
     private final AppliedIndexWaiters applied;
     private final Supplier<MachineHealth.Progress> progress;
+    private volatile long inDoubtIndex;
 
     SkipTargets(
             SkipRegistry registry,
@@ -78,10 +79,22 @@ public final class SkipTargets implements SkipCheck.Targets {
         return halts.runs();
     }
 
+    @Override
+    public void markInDoubt(long index) {
+        inDoubtIndex = index;
+    }
+
+    @Override
+    public boolean isApplicable(long index) {
+        Halt halt = halts.causedBy(index);
+        return halt != null && halt.isFailureAtEntry();
+    }
+
     /** Returns the remedy that a status offers. */
     Remedy remedyFor(Halt halt) {
-        boolean isApplied =
-                halt.isFailureAtEntry() && whyUnsafe(halt.remedy(), halt.machine(), halt.index(), false) != null;
+        boolean isApplied = halt.isFailureAtEntry()
+                && (halt.index() == inDoubtIndex
+                        || whyUnsafe(halt.remedy(), halt.machine(), halt.index(), false) != null);
         return isApplied ? Remedy.RESTART : halt.remedy();
     }
 }

@@ -2,7 +2,6 @@ package dev.pando.testkit.disaster;
 
 import dev.pando.MachinesStatus;
 import dev.pando.runtime.local.LocalMember;
-import dev.pando.testkit.workload.MachineOperator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,7 +23,7 @@ record Tools(Site site, Commands commands, Disks disks, Backups backups, List<Di
         for (MachinesStatus.MachineStatus machine :
                 member.status().machines().map(MachinesStatus::details).orElse(List.of())) {
             if (machine.haltedIndex() != 0) {
-                CompletableFuture<?> unused = MachineOperator.skipPoison(member, machine);
+                CompletableFuture<?> unused = member.forceSkipAsync(machine.haltedIndex());
             }
         }
     }

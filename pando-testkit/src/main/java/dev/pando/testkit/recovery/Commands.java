@@ -17,7 +17,6 @@ import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.testkit.situation.Situation;
-import dev.pando.testkit.workload.MachineOperator;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -176,7 +175,7 @@ public final class Commands {
             if (machine.name().equals(IdSet.SPARE.name())) {
                 member.retireAsync(machine.name()).thenRun(() -> site.reached.reached(Situation.MACHINE_RETIRED));
             } else {
-                MachineOperator.skipPoison(member, machine)
+                member.forceSkipAsync(machine.haltedIndex())
                         .thenRun(() -> site.reached.reached(Situation.COMMAND_SKIPPED));
             }
         }

@@ -2,7 +2,6 @@ package dev.pando.testkit.workload;
 
 import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
-import dev.pando.NotDoneException;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
@@ -20,7 +19,7 @@ import java.util.function.Consumer;
  * Acts as an operator who watches each member's state machines. When one has halted, the operator skips the command or
  * retires the state machine. A halt anywhere but at the state machine's own poison is a violation.
  */
-public final class MachineOperator {
+final class MachineOperator {
     private static final long POLL_NANOS = 300_000_000;
 
     private final World world;
@@ -119,16 +118,10 @@ public final class MachineOperator {
 
     /**
      * Skips a poison command. A member that crashed before it recorded the halt cannot tell whether it has applied the
-     * command, and accepts only a forced skip. Forcing is safe, because poison fails everywhere.
+     * command, and accepts only a forced skip. Forcing is safe, because poison fails everywhere. The operator forces
+     * at once, because without a catalog a rejection would end the session of the member's other commands.
      */
-    public static CompletableFuture<Void> skipPoison(LocalMember member, MachineStatus halted) {
-        try {
-            return member.skipAsync(halted.haltedIndex())
-                    .exceptionallyCompose(failure -> failure instanceof NotDoneException
-                            ? member.forceSkipAsync(halted.haltedIndex())
-                            : CompletableFuture.failedFuture(failure));
-        } catch (IllegalArgumentException rejected) {
-            return member.forceSkipAsync(halted.haltedIndex()); // throws again if the rejection had another reason
-        }
+    static CompletableFuture<Void> skipPoison(LocalMember member, MachineStatus halted) {
+        return member.forceSkipAsync(halted.haltedIndex());
     }
 }
