@@ -30,8 +30,8 @@ final class FaultyAppMutants {
                     "A skip undoes a command that a responsive follower has applied.",
                     RAFT.edit(
                             "runtime/health/SkipCheck",
-                            "return checkFollowers(remedy, machine, target, isForced);",
-                            "return null;")),
+                            "refusal = checkFollowers(remedy, machine, target, isForced);",
+                            "refusal = null;")),
             mutant(
                     "faulty-new-encoding-halts",
                     "Members of two releases halt each other over the encoding of a result.",
