@@ -7,6 +7,7 @@ public final class RejectionMarks {
     public static final String HALT_LIMIT = "The log has reached its size limit";
     public static final String REBUILDING = "to be rebuilt from a snapshot";
     public static final String WRONG_SNAPSHOT = "compact the leader's log";
+    public static final String RESULT_WITHHELD = "The command is committed, but this member withholds its result. ";
 
     private RejectionMarks() {}
 }

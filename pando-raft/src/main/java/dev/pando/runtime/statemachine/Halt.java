@@ -109,9 +109,9 @@ record Halt(
         return CommandOutcome.encodeHalted(index, forCommand(cachedMessage()));
     }
 
-    /** Returns an outcome that reports only the halt, and nothing about the command. */
+    /** Returns the outcome that replaces a cached result, which may be that of another state machine. */
     byte[] encodedOutcome() {
-        return CommandOutcome.encodeHalted(index, cachedMessage());
+        return CommandOutcome.encodeHalted(index, RejectionMarks.RESULT_WITHHELD + cachedMessage());
     }
 
     private String forCommand(String text) {

@@ -56,7 +56,9 @@ final class HealthyOperations {
                         || (message.contains("session") && !mayLoseSession(host) && !isLeftInDoubt(host, cause));
         // A concurrent read fails when a snapshot replaces its state machine.
         boolean isInterruptedRead = String.valueOf(cause.getMessage()).contains(RejectionMarks.REBUILDING);
-        if (isCausedByMistake && !isInterruptedRead && !isAtHaltLimit(cause)) {
+        // A diverged member cannot tell which cached results are wrong, and a retry may reach no other member.
+        boolean isWithheld = String.valueOf(cause.getMessage()).contains(RejectionMarks.RESULT_WITHHELD);
+        if (isCausedByMistake && !isInterruptedRead && !isWithheld && !isAtHaltLimit(cause)) {
             onViolation.accept(
                     new Violation(NAME, "a sound operation on " + type + " failed on " + host + ": " + cause, cause));
         }

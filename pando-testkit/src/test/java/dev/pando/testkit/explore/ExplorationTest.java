@@ -28,7 +28,7 @@ final class ExplorationTest {
                     case PRE_VOTES -> 80_000;
                     case ANY_ORDER -> 350_000;
                     case ONE_TO_TWO_TO_ONE -> 400_000;
-                    case ONE_TO_ONE -> 600_000;
+                    case ONE_TO_ONE -> 550_000;
                     case COMPACTION -> 600_000;
                     case SWAP -> 750_000;
                     case THREE_TO_ONE_AT_ONCE -> 900_000;
