@@ -30,7 +30,7 @@ public record Members(Roster roster, Status status) {
     private static List<Peer> peers(Status status, Predicate<MemberStatus> which) {
         return status.members().stream()
                 .filter(which)
-                .map(member -> new Peer(member.id(), member.address()))
+                .map(member -> new Peer(member.id(), member.address(), member.isWitness()))
                 .toList();
     }
 }

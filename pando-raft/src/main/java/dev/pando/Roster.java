@@ -1,6 +1,7 @@
 package dev.pando;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The membership of a cluster (a configuration, in Raft's terms). Each member appears once.
@@ -26,5 +27,18 @@ public record Roster(long index, List<Peer> voters, List<Peer> learners, List<Pe
     /** Creates a roster without read replicas. */
     public Roster(long index, List<Peer> voters, List<Peer> learners) {
         this(index, voters, learners, List.of());
+    }
+
+    /**
+     * Returns the {@linkplain RaftOptions#witness witnesses}. Each is also in the list for its role, normally
+     * {@link #voters}.
+     *
+     * @since 0.4
+     */
+    public List<Peer> witnesses() {
+        return Stream.of(voters, learners, replicas)
+                .flatMap(List::stream)
+                .filter(Peer::isWitness)
+                .toList();
     }
 }

@@ -193,6 +193,7 @@ public record Status(
      * @param roundTripMicros the recent time from a leader's request to the member's response, which may include an
      *     fsync, or -1 if unknown
      * @param protocolLevel the highest protocol level that the member supports or is capped at, or -1 if unknown
+     * @param isWitness whether the member is a {@linkplain RaftOptions#witness witness}, in any role; since 0.4
      */
     public record MemberStatus(
             MemberId id,
@@ -203,7 +204,22 @@ public record Status(
             long lag,
             long lastContactMs,
             long roundTripMicros,
-            int protocolLevel) {
+            int protocolLevel,
+            boolean isWitness) {
+
+        /** Creates the status of a full member. */
+        public MemberStatus(
+                MemberId id,
+                String address,
+                String role,
+                String state,
+                long matchIndex,
+                long lag,
+                long lastContactMs,
+                long roundTripMicros,
+                int protocolLevel) {
+            this(id, address, role, state, matchIndex, lag, lastContactMs, roundTripMicros, protocolLevel, false);
+        }
 
         /**
          * Returns the percentage of the leader's log that the member has, 0 to 100, or -1 if unknown. This shows a

@@ -113,7 +113,7 @@ final class Membership {
     private @Nullable Obstacle readdress(LeaderState leader, Event.Readdress event) {
         Configuration current = state.configuration();
         Server moved = event.moved();
-        if (current.servers().contains(moved)) {
+        if (current.contains(moved.id()) && current.withAddress(moved).equals(current)) {
             reportChange(event.requestId(), state.configurationAt());
             return null;
         }

@@ -22,6 +22,6 @@ public final class UnknownAddress {
     }
 
     public static boolean isListedFor(Server server) {
-        return of(server.id()).equals(server);
+        return of(server.id()).address().equals(server.address());
     }
 }

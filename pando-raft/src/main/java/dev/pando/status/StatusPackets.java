@@ -4,6 +4,7 @@ import dev.pando.MachinesStatus;
 import dev.pando.MemberEvent;
 import dev.pando.Status;
 import dev.pando.Vitals;
+import dev.pando.core.membership.MemberId;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.Remedy;
 import dev.pando.transport.Packet;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -83,6 +85,7 @@ public final class StatusPackets {
         if (isComplete) {
             status.machines().ifPresent(machines -> addRemedies(machines, metrics));
         }
+        WitnessMarks.add(status.members(), metrics);
         metrics.put(SPARE_VOTERS, (long) status.spareVoters());
         if (isForwarding) {
             metrics.put(FORWARDING, 1L);
@@ -178,6 +181,7 @@ public final class StatusPackets {
 
     /** Converts a packet, estimating the spare voters from its members. */
     private static Status estimated(Packet.StatusReply reply) {
+        Set<MemberId> witnesses = WitnessMarks.of(reply);
         return new Status(
                 reply.cluster(),
                 reply.self(),
@@ -190,7 +194,7 @@ public final class StatusPackets {
                 reply.configurationIndex(),
                 reply.level(),
                 reply.members().stream()
-                        .map(member -> member(member, reply.lastIndex()))
+                        .map(member -> member(member, reply.lastIndex(), witnesses.contains(member.id())))
                         .sorted(Comparator.comparing(Status.MemberStatus::id))
                         .toList(),
                 machines(reply.machines(), reply.vitals().figures()),
@@ -199,7 +203,7 @@ public final class StatusPackets {
                 events(reply.vitals().events()));
     }
 
-    private static Status.MemberStatus member(Packet.MemberStatus member, long lastIndex) {
+    private static Status.MemberStatus member(Packet.MemberStatus member, long lastIndex, boolean isWitness) {
         return new Status.MemberStatus(
                 member.id(),
                 member.address(),
@@ -209,7 +213,8 @@ public final class StatusPackets {
                 member.matchIndex() < 0 ? -1 : Math.max(0, lastIndex - member.matchIndex()),
                 member.lastContactMs(),
                 member.roundTripMicros(),
-                member.level() == 0 ? -1 : member.level());
+                member.level() == 0 ? -1 : member.level(),
+                isWitness);
     }
 
     private static Optional<MachinesStatus> machines(

@@ -142,6 +142,16 @@ public record Configuration(
                 .toList();
     }
 
+    /** Every server that runs state machines, which is all but the witnesses, sorted by id. */
+    public List<Server> fullMembers() {
+        return servers().stream().filter(server -> !server.isWitness()).toList();
+    }
+
+    /** Returns whether a voter that is no witness exists: in joint consensus, whether C_new has one. */
+    public boolean hasFullVoter() {
+        return voters.stream().anyMatch(server -> !server.isWitness());
+    }
+
     public Optional<Server> server(MemberId id) {
         for (List<Server> servers : List.of(voters, outgoing, learners, replicas)) {
             Server found = find(servers, id);

@@ -113,7 +113,8 @@ final class IdentityResolver {
         return new Admission(
                 contacts,
                 options.isReadReplica() || before.isReplica(),
-                replaced == null ? before.replaced() : replaced);
+                replaced == null ? before.replaced() : replaced,
+                options.isWitness());
     }
 
     /**

@@ -65,7 +65,7 @@ public final class ActivationCheck {
         if (replayIndex == 0) {
             replayIndex = node.commitIndex();
         }
-        return node.configuration().servers().stream()
+        return node.configuration().fullMembers().stream()
                 .allMatch(server -> health.get().hasRunTo(server.id(), replayIndex));
     }
 }

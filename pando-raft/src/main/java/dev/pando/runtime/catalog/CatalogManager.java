@@ -70,6 +70,9 @@ public final class CatalogManager {
 
     public void tick() {
         isAgreeing = false;
+        if (node.config().isWitness()) {
+            return;
+        }
         boolean staysRaw = registry.isRaw() && node.configuration().machines().isEmpty();
         if (staysRaw || !node.isLeader() || !hasCatalog() || !node.hasAppliedOwnTerm()) {
             return;
@@ -194,6 +197,9 @@ public final class CatalogManager {
 
     /** Returns why a server that is not a member yet may not join, or null if it may. */
     public Packet.@Nullable Refusal checkJoin(Packet.Join join) {
+        if (join.server().isWitness()) {
+            return null;
+        }
         List<Packet.MachineRef> offered = join.machines();
         if (offered == null) { // an older version, or a request that an older member forwarded
             return hasCatalog()
@@ -224,6 +230,9 @@ public final class CatalogManager {
 
     /** Returns why a state machine cannot be retired, or null if it can be or already is. */
     public Packet.@Nullable Refusal checkRetirement(String name) {
+        if (node.config().isWitness()) {
+            return Rejections.busy("The leader is a witness, which retires no state machine. Retry once a full member leads.");
+        }
         if (node.configuration().machine(name).isPresent()) {
             return usage.isHalted() ? null : seedGate.rejection(); // no second voter can join during a halt
         }

@@ -18,8 +18,8 @@ import java.util.function.ToIntFunction;
 
 /**
  * Decides which version of each state machine the cluster can activate: the lowest that its members support. Learners
- * and read replicas count. An unreachable member holds every version back, because it may return with other code. So
- * does one that fails the {@link ActivationCheck}. Runs on the node's event loop.
+ * and read replicas count, but witnesses do not. An unreachable member holds every version back, because it may return
+ * with other code. So does one that fails the {@link ActivationCheck}. Runs on the node's event loop.
  */
 public final class MachineVersions {
     private final NodeContext node;
@@ -58,7 +58,7 @@ public final class MachineVersions {
         }
         int common = MachineRegistry.versionIn(declared, entry.name());
         if (common > entry.version()) {
-            for (Server server : node.configuration().servers()) {
+            for (Server server : node.configuration().fullMembers()) {
                 common = Math.min(common, confirmedVersion(server.id(), entry.name()));
             }
         }
@@ -120,7 +120,7 @@ public final class MachineVersions {
     }
 
     private List<MemberId> awaited(Packet.MachineRef own) {
-        return node.configuration().servers().stream()
+        return node.configuration().fullMembers().stream()
                 .map(Server::id)
                 .filter(member -> confirmedVersion(member, own.name()) < own.version())
                 .toList();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machines that each member has registered, as it last stated them. Members that support only protocol level
- * 1 state nothing. Runs on the node's event loop.
+ * 1 state nothing, and searches among the members leave out witnesses. Runs on the node's event loop.
  */
 public final class MemberRegistrations {
     private final NodeContext node;
@@ -53,7 +53,7 @@ public final class MemberRegistrations {
     /** Returns each versioned state machine as the member with its highest version has stated it. */
     Collection<Packet.MachineRef> newest() {
         Map<String, Packet.MachineRef> byName = new HashMap<>();
-        for (Server server : node.configuration().servers()) {
+        for (Server server : node.configuration().fullMembers()) {
             for (Packet.MachineRef machine : of(server)) {
                 if (machine.version() > 0) {
                     byName.merge(
@@ -106,6 +106,6 @@ public final class MemberRegistrations {
     }
 
     private Stream<Server> servers() {
-        return node.configuration().servers().stream();
+        return node.configuration().fullMembers().stream();
     }
 }

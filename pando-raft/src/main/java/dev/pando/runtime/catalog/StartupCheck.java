@@ -58,6 +58,9 @@ public final class StartupCheck {
      * @param contents reads the log and the snapshot
      */
     public static @Nullable String mismatch(RaftOptions options, Configuration latest, Supplier<Contents> contents) {
+        if (options.isWitness()) {
+            return null;
+        }
         List<Packet.MachineRef> registered = new MachineRegistry(options.machines()).refs();
         if (latest.level() < FeatureLevel.MACHINE_CATALOG) {
             return withoutCatalog(registered, contents.get(), options.acceptsMixedLog());

@@ -61,6 +61,11 @@ public record NodeConfig(RaftOptions options, CoreOptions core, int highestLevel
                 highestLevel, DirectoryFactory.isUsedBy(options) ? FeatureLevel.CHECKPOINTS : ProtocolLevel.AUTOMATIC);
     }
 
+    /** Whether this member is a witness. A member whose data directory records the other role does not start. */
+    public boolean isWitness() {
+        return options.isWitness();
+    }
+
     public int maxEntryBytes() {
         return options.maxEntryBytes();
     }

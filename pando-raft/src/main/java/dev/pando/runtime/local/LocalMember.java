@@ -81,7 +81,7 @@ public final class LocalMember implements Member, AccessControlled {
         this.callbacks = resources.loops().callbacks;
         this.log = new LocalLog(node, components, resources.store(), loops);
         this.sync = new LocalSync(node, components.requests, callbacks, loops.guard);
-        this.self = new Peer(node.self(), node.advertised());
+        this.self = new Peer(node.self(), node.advertised(), node.config().isWitness());
         this.group = resources.environment().groupName();
         this.access = resources.access();
         this.timeoutMs = node.config().joinTimeoutMs();

@@ -66,7 +66,7 @@ public final class LocalSync implements Sync {
     }
 
     Peer member() {
-        return new Peer(node.self(), node.advertised());
+        return new Peer(node.self(), node.advertised(), node.config().isWitness());
     }
 
     /** Runs a task on the callback loop after a delay. */

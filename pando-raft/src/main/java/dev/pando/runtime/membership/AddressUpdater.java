@@ -44,7 +44,7 @@ public final class AddressUpdater {
         }
         isRequestInFlight = true;
         attempts++;
-        Server self = new Server(node.self(), node.advertised());
+        Server self = new Server(node.self(), node.advertised(), node.config().isWitness());
         if (attempts % 2 == 1) {
             int highestLevel = levels.highest();
             leaderRequests.handle(

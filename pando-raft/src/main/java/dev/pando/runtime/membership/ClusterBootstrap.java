@@ -121,6 +121,7 @@ public final class ClusterBootstrap {
     /** Any other member needs the checks of an ordinary join. */
     private boolean isLikeThisMember(Packet.Join join) {
         return !join.isReplica()
+                && !join.server().isWitness()
                 && join.replaced() == null
                 && join.highestLevel() >= node.config().baseLevel()
                 && join.machines() != null

@@ -236,6 +236,10 @@ public final class ConfigChangeQueue {
             rejectFirst(pending, rejection);
             return;
         }
+        if (join != null && join.server().isWitness() && levels.current() < FeatureLevel.WITNESSES) {
+            raiseLevelForWitness(pending);
+            return;
+        }
         submitted = true;
         deferred = false;
         if (join == null || node.core().wasRemoved(join.server().id())) {
@@ -243,6 +247,17 @@ public final class ConfigChangeQueue {
         } else {
             claimAddress(pending, join.server(), join.replaced(), pending.change());
         }
+    }
+
+    /** Raises the protocol level. The request is submitted again once that is committed. */
+    private void raiseLevelForWitness(PendingChange pending) {
+        Packet.Refusal rejection = WitnessAdmission.checkLevels(node.configuration(), levels);
+        if (rejection != null) {
+            rejectFirst(pending, rejection);
+            return;
+        }
+        defer();
+        levels.demand(FeatureLevel.WITNESSES);
     }
 
     private void propose(PendingChange pending, LongFunction<Event> change) {

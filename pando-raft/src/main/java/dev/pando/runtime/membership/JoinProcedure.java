@@ -278,6 +278,11 @@ final class JoinProcedure {
                 fail("The node at this address does not belong to a cluster yet.", null);
                 return;
             }
+            if (admission.isWitness() && welcome.level() < FeatureLevel.WITNESSES) {
+                stop(); // that member could not decode the request
+                lifecycle.joinRejected(address + ": " + WitnessAdmission.unsupportedBy(welcome.member(), welcome.level()));
+                return;
+            }
             if (node.cluster().equals(ClusterId.UNKNOWN)
                     && resources.environment().groupName() == null) {
                 choose(opened, welcome);
@@ -316,7 +321,7 @@ final class JoinProcedure {
                 isUnchecked = level < FeatureLevel.MACHINE_REGISTRATIONS;
                 List<Packet.MachineRef> machines =
                         new MachineRegistry(node.config().options().machines()).refs();
-                Server self = new Server(node.self(), node.advertised());
+                Server self = new Server(node.self(), node.advertised(), node.config().isWitness());
                 opened.send(
                         node.group(),
                         new Packet.Join(

@@ -100,23 +100,23 @@ final class ClusterSurvey {
         if (id.equals(node.self())) {
             long durable = node.core().durableIndex();
             return new Status.MemberStatus(
-                    id, address, role(id), ownState(), durable, lagOf(durable), 0, 0, components.level.highest());
+                    id, address, role(id), ownState(), durable, lagOf(durable), 0, 0, components.level.highest(), server.isWitness());
         }
         int known = components.peers.announcedLevel(id);
         int level = known == 0 ? -1 : known;
         if (follower == null) {
-            return new Status.MemberStatus(id, address, role(id), "unknown", -1, -1, -1, -1, level);
+            return new Status.MemberStatus(id, address, role(id), "unknown", -1, -1, -1, -1, level, server.isWitness());
         }
         int silentTicks =
                 components.quiescence == null ? follower.silentTicks() : components.quiescence.silentTicks(follower);
         long silentMs = (long) silentTicks * node.config().core().tickMs();
         String state = state(follower, silentMs);
         if (!follower.hasAnswered()) {
-            return new Status.MemberStatus(id, address, role(id), state, -1, -1, -1, -1, level);
+            return new Status.MemberStatus(id, address, role(id), state, -1, -1, -1, -1, level, server.isWitness());
         }
         long match = follower.matchIndex();
         long roundTrip = components.peers.roundTripMicros(id);
-        return new Status.MemberStatus(id, address, role(id), state, match, lagOf(match), silentMs, roundTrip, level);
+        return new Status.MemberStatus(id, address, role(id), state, match, lagOf(match), silentMs, roundTrip, level, server.isWitness());
     }
 
     private long lagOf(long matchIndex) {

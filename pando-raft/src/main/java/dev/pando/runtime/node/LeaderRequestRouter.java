@@ -7,13 +7,16 @@ import dev.pando.core.message.Message;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.leadership.LeadershipTransfers;
+import dev.pando.runtime.membership.WitnessAdmission;
 import dev.pando.runtime.read.ReadIndexBatcher;
 import dev.pando.runtime.read.ReadIndexHandler;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -111,6 +114,12 @@ public final class LeaderRequestRouter implements LeaderRequests {
 
     /** Forwards a join request. If the leader is too old to check the joining member's state machines, this one does. */
     private void forwardJoin(Packet.Join join, Consumer<Packet> reply) {
+        if (join.server().isWitness() && leaderLacks(FeatureLevel.WITNESSES)) {
+            MemberId leader = Objects.requireNonNull(node.core().leader());
+            String detail = WitnessAdmission.unsupportedBy(leader, components.peers.level(leader));
+            reply.accept(new Packet.Refused(join.requestId(), Rejections.invalid(detail)));
+            return;
+        }
         boolean isLeaderOld = leaderLacks(FeatureLevel.MACHINE_REGISTRATIONS);
         Packet.Refusal mismatch = isLeaderOld && join.machines() != null ? components.catalog.checkJoin(join) : null;
         if (mismatch != null) {

@@ -161,7 +161,7 @@ public final class StatusPublisher {
                                 member.lag(),
                                 member.lastContactMs() + elapsedMs,
                                 member.roundTripMicros(),
-                                member.protocolLevel()))
+                                member.protocolLevel(), member.isWitness()))
                 .toList();
     }
 
@@ -291,7 +291,7 @@ public final class StatusPublisher {
     private static Status.MemberStatus withoutProgress(Status.MemberStatus member) {
         String role = member.role().equals("leader") ? "voter" : member.role();
         return new Status.MemberStatus(
-                member.id(), member.address(), role, "unknown", -1, -1, -1, -1, member.protocolLevel());
+                member.id(), member.address(), role, "unknown", -1, -1, -1, -1, member.protocolLevel(), member.isWitness());
     }
 
     /** Called on the node's event loop. */
@@ -352,13 +352,13 @@ public final class StatusPublisher {
         MemberId leader = node.core().leader();
         return leader == null
                 ? Optional.empty()
-                : node.configuration().server(leader).map(s -> new Peer(s.id(), s.address()));
+                : node.configuration().server(leader).map(s -> new Peer(s.id(), s.address(), s.isWitness()));
     }
 
     private static List<Peer> peers(Configuration configuration, Predicate<MemberId> which) {
         return configuration.servers().stream()
                 .filter(server -> which.test(server.id()))
-                .map(server -> new Peer(server.id(), server.address()))
+                .map(server -> new Peer(server.id(), server.address(), server.isWitness()))
                 .toList();
     }
 }

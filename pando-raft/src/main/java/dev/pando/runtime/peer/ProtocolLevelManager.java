@@ -128,8 +128,7 @@ public final class ProtocolLevelManager {
         int common = current < ProtocolLevel.AUTOMATIC ? current : highest;
         for (FollowerStatus follower : node.core().followers()) {
             others.add(follower.member());
-            int connected = peers.level(follower.member());
-            common = Math.min(common, connected != 0 ? connected : lastLevels.getOrDefault(follower.member(), 0));
+            common = Math.min(common, lastKnown(follower.member()));
         }
         if (common >= level) {
             node.request(
@@ -139,6 +138,12 @@ public final class ProtocolLevelManager {
                     });
         }
         return common >= level;
+    }
+
+    /** Returns the level that a member supports, or supported when it was last connected; 0 if that is unknown. */
+    public int lastKnown(MemberId member) {
+        int connected = member.equals(node.self()) ? highest : peers.level(member);
+        return connected != 0 ? connected : lastLevels.getOrDefault(member, 0);
     }
 
     private void raise(int automatic) {

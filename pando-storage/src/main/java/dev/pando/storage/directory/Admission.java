@@ -10,17 +10,23 @@ import org.jspecify.annotations.Nullable;
  * @param via the {@code host:port} addresses to join through; empty for the member that bootstraps the cluster
  * @param isReplica whether the member joins as a non-voting read replica
  * @param replaced the member that this one replaces because its disk was lost; null if none
+ * @param isWitness whether the member is a witness; since 0.4
  * @hidden Internal.
  * @since 0.1
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Admission(
-        List<String> via, boolean isReplica, @Nullable MemberId replaced) {
+        List<String> via, boolean isReplica, @Nullable MemberId replaced, boolean isWitness) {
     /** The admission of the member that bootstraps a cluster. */
     public static final Admission NONE = new Admission(List.of(), false, null);
 
     public Admission {
         via = List.copyOf(via);
         via.forEach(Identity::checkLine);
+    }
+
+    /** Creates the admission of a full member. */
+    public Admission(List<String> via, boolean isReplica, @Nullable MemberId replaced) {
+        this(via, isReplica, replaced, false);
     }
 }

@@ -28,6 +28,9 @@ final class IdentityFile {
 
     private static final String REPLICA = "replica";
 
+    /** Older versions reject this role, so they never run a witness's data as a full member. */
+    private static final String WITNESS = "witness";
+
     /** A line that older versions ignore, so for them the member is simply removed. */
     private static final String MAY_REJOIN = "rejoin allowed";
 
@@ -77,6 +80,8 @@ final class IdentityFile {
         }
         if (admission.isReplica()) {
             text.append("as ").append(REPLICA).append('\n');
+        } else if (admission.isWitness()) {
+            text.append("as ").append(WITNESS).append('\n');
         }
         if (admission.replaced() != null) {
             text.append("replaces ").append(admission.replaced()).append('\n');
@@ -147,7 +152,7 @@ final class IdentityFile {
                 ClusterId.parse(text.required("cluster")),
                 Identity.State.valueOf(text.required("state")),
                 text.required("advertised"),
-                new Admission(text.values("via"), isReplica(text), replaced(text)),
+                admission(text),
                 text.lines().contains(MAY_REJOIN),
                 text.lines().contains(LONE_SEED),
                 entryLimit == null ? 0 : Integer.parseInt(entryLimit),
@@ -184,12 +189,12 @@ final class IdentityFile {
         return wrong;
     }
 
-    private static boolean isReplica(ChecksummedText text) {
+    private static Admission admission(ChecksummedText text) {
         String as = text.optional("as");
-        if (as != null && !as.equals(REPLICA)) {
+        if (as != null && !as.equals(REPLICA) && !as.equals(WITNESS)) {
             throw new IllegalArgumentException("the line 'as' has the unknown role '" + as + "'.");
         }
-        return as != null;
+        return new Admission(text.values("via"), REPLICA.equals(as), replaced(text), WITNESS.equals(as));
     }
 
     private static @Nullable MemberId replaced(ChecksummedText text) {

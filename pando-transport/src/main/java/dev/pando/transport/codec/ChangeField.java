@@ -15,14 +15,16 @@ final class ChangeField {
     private static final int PROMOTE = 2;
     private static final int DEMOTE = 3;
     private static final int REMOVE = 4;
+    private static final int ADD_WITNESS_LEARNER = 5;
+    private static final int ADD_WITNESS_REPLICA = 6;
 
     private ChangeField() {}
 
     static void write(Change change, Output out) throws IOException {
         if (change instanceof Change.AddLearner add) {
-            write(ADD_LEARNER, add.server(), out);
+            write(add.server().isWitness() ? ADD_WITNESS_LEARNER : ADD_LEARNER, add.server(), out);
         } else if (change instanceof Change.AddReplica add) {
-            write(ADD_REPLICA, add.server(), out);
+            write(add.server().isWitness() ? ADD_WITNESS_REPLICA : ADD_REPLICA, add.server(), out);
         } else {
             int code = change instanceof Change.Promote ? PROMOTE : change instanceof Change.Demote ? DEMOTE : REMOVE;
             out.u8(code);
@@ -41,6 +43,8 @@ final class ChangeField {
         return switch (code) {
             case ADD_LEARNER -> new Change.AddLearner(new Server(member, in.text()));
             case ADD_REPLICA -> new Change.AddReplica(new Server(member, in.text()));
+            case ADD_WITNESS_LEARNER -> new Change.AddLearner(new Server(member, in.text(), true));
+            case ADD_WITNESS_REPLICA -> new Change.AddReplica(new Server(member, in.text(), true));
             case PROMOTE -> new Change.Promote(member);
             case DEMOTE -> new Change.Demote(member);
             case REMOVE -> new Change.Remove(member);

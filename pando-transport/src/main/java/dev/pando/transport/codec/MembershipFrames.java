@@ -3,6 +3,7 @@ package dev.pando.transport.codec;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.core.membership.Server;
 import dev.pando.transport.Packet;
 import dev.pando.transport.internal.Failures;
 import java.io.IOException;
@@ -20,12 +21,16 @@ final class MembershipFrames {
             new FrameType<>(56, Packet.Transfer.class, MembershipFrames::write, MembershipFrames::transfer),
             new FrameType<>(57, Packet.Transferred.class, MembershipFrames::write, MembershipFrames::transferred));
 
+    // The roles in a join request. A full voter's is 0.
+    private static final int AS_REPLICA = 1;
+    private static final int AS_WITNESS = 2;
+
     private MembershipFrames() {}
 
     private static void write(Packet.Join join, Output out) throws IOException {
         out.u64(join.requestId());
         out.server(join.server());
-        out.flag(join.isReplica());
+        out.u8((join.isReplica() ? AS_REPLICA : 0) | (join.server().isWitness() ? AS_WITNESS : 0));
         out.optionalMember(join.replaced());
         out.u16(join.highestLevel());
         out.flag(join.forwarded());
@@ -36,10 +41,16 @@ final class MembershipFrames {
     }
 
     private static Packet.Join join(Input in) throws WireFormatException {
+        long id = in.i64();
+        Server server = in.server();
+        int role = in.u8();
+        if (role > AS_WITNESS) {
+            throw new WireFormatException("A join request has the unknown role " + role + ".");
+        }
         return new Packet.Join(
-                in.i64(),
-                in.server(),
-                in.flag(),
+                id,
+                new Server(server.id(), server.address(), role == AS_WITNESS),
+                role == AS_REPLICA,
                 in.optionalMember(),
                 in.u16(),
                 in.flag(),

@@ -1,0 +1,51 @@
+package dev.pando.runtime.membership;
+
+import dev.pando.core.feature.FeatureLevel;
+import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.membership.Server;
+import dev.pando.runtime.context.Rejections;
+import dev.pando.runtime.peer.ProtocolLevelManager;
+import dev.pando.transport.Packet;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether a cluster can reach the protocol level that its first witness needs. Runs on the node's event loop. */
+public final class WitnessAdmission {
+
+    private static final String NEEDS_LEVEL = "A witness needs protocol level " + FeatureLevel.WITNESSES + ", but ";
+
+    private WitnessAdmission() {}
+
+    /** Returns why the leader cannot raise the level, or null if it can. */
+    static Packet.@Nullable Refusal checkLevels(Configuration configuration, ProtocolLevelManager levels) {
+        if (levels.highest() < FeatureLevel.WITNESSES) { // the leader's limit also caps its connections
+            return Rejections.invalid(unsupportedBy("the leader", levels.highest()));
+        }
+        for (Server server : configuration.servers()) {
+            int level = levels.lastKnown(server.id());
+            if (level == 0) {
+                return Rejections.busy(NEEDS_LEVEL + "member " + server.id().brief() + " at " + server.address()
+                        + " has not confirmed that it supports it. Start that member, or remove it if it is lost.");
+            }
+            if (level < FeatureLevel.WITNESSES) {
+                return Rejections.invalid(unsupportedBy(server.id(), level));
+            }
+        }
+        if (configuration.level() < ProtocolLevel.AUTOMATIC) {
+            return Rejections.busy(NEEDS_LEVEL + "the cluster is still at level " + configuration.level()
+                    + ". If it stays there, look for the reason in the leader's warnings.");
+        }
+        return null;
+    }
+
+    /** Describes a member whose protocol level keeps a witness from joining. */
+    public static String unsupportedBy(MemberId member, int level) {
+        return unsupportedBy("member " + member.brief(), level);
+    }
+
+    private static String unsupportedBy(String member, int level) {
+        return NEEDS_LEVEL + member + " supports at most level " + level
+                + ". Upgrade all members, and raise or unset maxProtocolLevel (--max-protocol-level).";
+    }
+}
