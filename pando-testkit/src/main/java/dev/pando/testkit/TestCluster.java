@@ -5,7 +5,6 @@ import dev.pando.NoLeaderException;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.inprocess.InProcessNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -44,8 +44,8 @@ public final class TestCluster implements AutoCloseable {
     private final Path directory;
     private final InProcessNetwork network = new InProcessNetwork();
 
-    /** The latest handle of each member, running or not. Changed only while holding this object's monitor. */
-    private final List<Member> members = new CopyOnWriteArrayList<>();
+    /** The latest process of each member, running or not. Changed only while holding this object's monitor. */
+    private final List<TestProcess> processes = new CopyOnWriteArrayList<>();
 
     /** Guarded by this object's monitor. */
     private final List<PandoClient> clients = new ArrayList<>();
@@ -53,8 +53,7 @@ public final class TestCluster implements AutoCloseable {
     private volatile boolean isClosed;
 
     private TestCluster(RaftOptions options, Path directory) {
-        boolean hasDefaultSegments = options.segmentBytes() == Raft.options().segmentBytes();
-        this.options = hasDefaultSegments ? options.segmentBytes(SEGMENT_BYTES) : options;
+        this.options = options;
         this.directory = directory;
     }
 
@@ -80,9 +79,9 @@ public final class TestCluster implements AutoCloseable {
         }
         TestCluster cluster = new TestCluster(options, createDirectory());
         try {
-            cluster.members.add(cluster.optionsOf(0).start(address(0)));
+            cluster.processes.add(cluster.launch(0, options, placed -> placed.start(address(0))));
             for (int i = 1; i < size; i++) {
-                cluster.members.add(cluster.optionsOf(i).join(address(i), cluster.addresses()));
+                cluster.addMember();
             }
             return cluster;
         } catch (RuntimeException | Error e) {
@@ -103,10 +102,59 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    private RaftOptions optionsOf(int index) {
-        return options.dataDir(directory.resolve(host(index)))
-                .advertise(address(index))
-                .transport(() -> network.transport(host(index)));
+    private TestProcess launch(int index, RaftOptions given, Function<RaftOptions, Member> how) {
+        boolean hasDefaultSegments = given.segmentBytes() == Raft.options().segmentBytes();
+        RaftOptions placed = given.segmentBytes(hasDefaultSegments ? SEGMENT_BYTES : given.segmentBytes())
+                .dataDir(directory.resolve(host(index)))
+                .advertise(address(index));
+        return TestProcess.start(placed, network.transport(host(index)), how);
+    }
+
+    /**
+     * Adds a member with the options that the cluster was started with; see {@link #addMember(RaftOptions)}.
+     *
+     * @since 0.4
+     */
+    public Member addMember() {
+        return addMember(options);
+    }
+
+    /**
+     * Adds a member with an empty data directory, and returns once it has joined. Earlier partitions do not affect it.
+     * If the join fails, this method throws what {@link RaftOptions#join} throws, and the next member gets the index.
+     *
+     * @param options the member's options and state machines, adjusted as for {@link #start(int, RaftOptions)}
+     * @since 0.4
+     */
+    public synchronized Member addMember(RaftOptions options) {
+        Objects.requireNonNull(options, "options");
+        checkOpen();
+        int index = processes.size();
+        Path leftover = directory.resolve(host(index));
+        if (Files.exists(leftover)) { // from a failed join
+            deleteDirectory(leftover);
+        }
+        processes.add(launch(index, options, placed -> placed.join(address(index), addresses())));
+        return member(index);
+    }
+
+    /**
+     * Adds a {@linkplain RaftOptions#witness witness}, and returns once it votes. It takes only the election timeout,
+     * the join timeout and the maximum entry size from the cluster's options. For a witness with other options, use
+     * {@link #addMember(RaftOptions)}.
+     *
+     * @since 0.4
+     */
+    public Member addWitness() {
+        return addMember(Raft.options()
+                .witness()
+                .electionTimeout(Duration.ofMillis(options.electionTimeoutMs()))
+                .joinTimeout(options.joinTimeout())
+                .maxEntryBytes(options.maxEntryBytes()));
+    }
+
+    private List<Member> handles() {
+        return processes.stream().<Member>map(TestProcess::member).toList();
     }
 
     private static String host(int index) {
@@ -118,7 +166,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private List<String> addresses() {
-        return IntStream.range(0, members.size()).mapToObj(TestCluster::address).toList();
+        return IntStream.range(0, processes.size()).mapToObj(TestCluster::address).toList();
     }
 
     /**
@@ -127,16 +175,16 @@ public final class TestCluster implements AutoCloseable {
      * @param index the member's position in start order, from 0
      */
     public Member member(int index) {
-        if (index < 0 || index >= members.size()) {
+        if (index < 0 || index >= processes.size()) {
             throw new IllegalArgumentException(
-                    "The test cluster has no member " + index + ". Use 0 to " + (members.size() - 1) + ".");
+                    "The test cluster has no member " + index + ". Use 0 to " + (processes.size() - 1) + ".");
         }
-        return members.get(index);
+        return processes.get(index).member();
     }
 
-    /** Returns the running members in start order, including partitioned ones. */
+    /** Returns the running members in start order, including witnesses and partitioned ones. */
     public List<Member> members() {
-        return members.stream().filter(member -> !member.closed().isDone()).toList();
+        return handles().stream().filter(member -> !member.closed().isDone()).toList();
     }
 
     /**
@@ -166,14 +214,14 @@ public final class TestCluster implements AutoCloseable {
     /**
      * Waits until one of the members that are running now leads and can commit: it has committed an entry of its term,
      * and a quorum has confirmed its leadership during this call. A partitioned leader that has yet to step down is
-     * therefore never returned. Nothing is appended to the log.
+     * therefore never returned, and neither is a witness. Nothing is appended to the log.
      *
      * @throws NoLeaderException on timeout; the message gives the state of each member
      * @throws dev.pando.InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
      */
     public Member awaitLeader(Duration timeout) {
         checkOpen();
-        return TestClusterLeader.await(List.copyOf(members), timeout);
+        return TestClusterLeader.await(handles(), timeout);
     }
 
     private Duration timeout() {
@@ -183,24 +231,49 @@ public final class TestCluster implements AutoCloseable {
 
     /**
      * Stops a member as {@link Member#close} does, and keeps its data. A leader first transfers leadership; to prevent
-     * that, {@link #partition} it first. Does nothing if the member is already stopped.
+     * that, use {@link #crash}. Does nothing if the member is already stopped.
      */
     public void stop(Member member) {
-        members.get(indexOf(member)).close();
+        member(indexOf(member)).close();
     }
 
     /**
-     * Starts a member again with its data, after stopping it if it is running. It catches up in the background.
+     * Stops a member as if its process were killed. Its connections break, and it writes nothing more: it transfers no
+     * leadership, takes no last checkpoint and does not close its log. Its pending calls and {@link Member#closed}
+     * fail. Does nothing if the member is already stopped.
+     *
+     * <p>The JVM goes on, so the state machines and a custom log store are still closed, to free their resources.
+     *
+     * @since 0.4
+     */
+    public void crash(Member member) {
+        processes.get(indexOf(member)).crash();
+    }
+
+    /**
+     * Starts a member again with its data and its latest options, after stopping it if it is running. It catches up in
+     * the background.
      *
      * @return the member's new handle; the old one stays closed
      */
     public synchronized Member restart(Member member) {
-        checkOpen();
+        return restart(member, processes.get(indexOf(member)).options());
+    }
+
+    /**
+     * Like {@link #restart(Member)}, with other options or other state machine code. If the start fails, this method
+     * throws what {@link RaftOptions#resume} throws, and the member stays stopped with its earlier options.
+     *
+     * @param options all of the member's options and state machines, adjusted as for {@link #start(int, RaftOptions)}
+     * @since 0.4
+     */
+    public synchronized Member restart(Member member, RaftOptions options) {
+        Objects.requireNonNull(options, "options");
         int index = indexOf(member);
-        members.get(index).close();
-        Member restarted = optionsOf(index).resume(address(index));
-        members.set(index, restarted);
-        return restarted;
+        checkOpen();
+        member(index).close();
+        processes.set(index, launch(index, options, placed -> placed.resume(address(index))));
+        return member(index);
     }
 
     /**
@@ -213,13 +286,13 @@ public final class TestCluster implements AutoCloseable {
         checkOpen();
         List<String> inside =
                 Stream.of(side).map(member -> host(indexOf(member))).toList();
-        List<String> outside = IntStream.range(0, members.size())
+        List<String> outside = IntStream.range(0, processes.size())
                 .mapToObj(TestCluster::host)
                 .filter(host -> !inside.contains(host))
                 .toList();
         if (inside.isEmpty() || outside.isEmpty()) {
             throw new IllegalArgumentException("A partition needs members on both sides, but "
-                    + (members.size() - outside.size()) + " of " + members.size() + " were given. Pass one side only.");
+                    + (processes.size() - outside.size()) + " of " + processes.size() + " were given. Pass one side only.");
         }
         network.partition(inside, outside);
     }
@@ -230,8 +303,9 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private int indexOf(Member member) {
-        for (int i = 0; i < members.size(); i++) {
-            if (members.get(i).self().id().equals(member.self().id())) {
+        Objects.requireNonNull(member, "member");
+        for (int i = 0; i < processes.size(); i++) {
+            if (member(i).self().id().equals(member.self().id())) {
                 return i;
             }
         }
@@ -261,9 +335,9 @@ public final class TestCluster implements AutoCloseable {
             clients.forEach(client -> steps.add(client::close));
         }
         // The data is discarded, so a leadership transfer would only take time.
-        members.forEach(member -> steps.add(((LocalMember) member)::closeImmediately));
-        members.forEach(member -> steps.add(member::close)); // waits for the last notifications
-        steps.add(this::deleteDirectory);
+        processes.forEach(process -> steps.add(process.member()::closeImmediately));
+        handles().forEach(member -> steps.add(member::close)); // waits for the last notifications
+        steps.add(() -> deleteDirectory(directory));
         runAll(steps);
     }
 
@@ -286,7 +360,7 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    private void deleteDirectory() {
+    private static void deleteDirectory(Path directory) {
         try (Stream<Path> paths = Files.walk(directory)) {
             for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
@@ -303,6 +377,6 @@ public final class TestCluster implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "TestCluster with " + members().size() + " of " + members.size() + " members running, in " + directory;
+        return "TestCluster with " + members().size() + " of " + processes.size() + " members running, in " + directory;
     }
 }

@@ -26,7 +26,7 @@ final class TestClusterLeader {
         List<Member.Subscription> subscriptions = new ArrayList<>();
         try {
             for (Member member : members) {
-                if (!member.closed().isDone()) {
+                if (!member.closed().isDone() && !member.self().isWitness()) {
                     subscriptions.add(member.onTerm(term -> confirm(member, term, leader)));
                 }
             }
