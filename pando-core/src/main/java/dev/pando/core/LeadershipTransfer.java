@@ -2,6 +2,7 @@ package dev.pando.core;
 
 import dev.pando.core.Outcome.Reason;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,9 @@ final class LeadershipTransfer {
         MemberId target = target(leader, event);
         Progress progress = target == null ? null : leader.followers.get(target);
         if (target == null) {
-            String detail = "No other voter has responded within an election timeout.";
+            boolean hasWitness = state.configuration().voters().stream().anyMatch(Server::isWitness);
+            String detail =
+                    "No other " + (hasWitness ? "full voter" : "voter") + " has responded within an election timeout.";
             state.reject(requestId, Reason.UNREACHABLE, detail);
         } else if (progress == null || !state.configuration().isLastingVoter(target)) {
             String detail = "The transfer target must be a voter other than the leader, but was " + target + ".";
@@ -59,14 +62,15 @@ final class LeadershipTransfer {
 
     /**
      * Returns the responsive voter with the longest log, preferring healthy ones. In joint consensus only voters of
-     * C_new qualify (§4.3).
+     * C_new qualify (§4.3). A witness never does, because it would transfer leadership back.
      */
     private @Nullable MemberId mostUpToDateVoter(LeaderState leader) {
         Progress best = null;
         for (Progress progress : leader.followers.values()) {
             boolean isCandidate =
                     state.configuration().isLastingVoter(progress.member) && !progress.isUnresponsive(state.options);
-            if (isCandidate && (best == null || isBetter(leader, progress, best))) {
+            boolean isWitness = state.configuration().isWitness(progress.member);
+            if (isCandidate && !isWitness && (best == null || isBetter(leader, progress, best))) {
                 best = progress;
             }
         }

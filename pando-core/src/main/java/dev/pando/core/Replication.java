@@ -265,13 +265,15 @@ final class Replication {
     /**
      * Picks the member to serve a snapshot (§5.1). To spare the leader, it prefers a responsive follower that has the
      * compacted entries; that follower reports for itself whether its snapshot is recent enough. Followers that need a
-     * snapshot are spread round-robin over the sources.
+     * snapshot are spread round-robin over the sources. A witness serves only as the leader, because it cannot
+     * notice that its snapshot holds a diverged state.
      */
     private MemberId sourceFor(LeaderState leader, Progress recipient) {
         List<MemberId> sources = new ArrayList<>();
         int turn = 0;
         for (Progress progress : leader.followers.values()) {
-            if (progress.mayServeSnapshot(log.baseIndex(), state.options)) {
+            boolean isWitness = state.configuration().isWitness(progress.member);
+            if (!isWitness && progress.mayServeSnapshot(log.baseIndex(), state.options)) {
                 sources.add(progress.member);
             } else if (progress.needsSnapshot(log.baseIndex()) && progress.member.compareTo(recipient.member) < 0) {
                 turn++;

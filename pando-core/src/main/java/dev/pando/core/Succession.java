@@ -25,19 +25,34 @@ final class Succession {
         this.roles = roles;
     }
 
-    /** Returns how many voters come before a member. The order is by id, starts after the leader and wraps around. */
+    /**
+     * Returns how many voters come before a member. The order is by id, starts after the leader and wraps around.
+     * Witnesses come last, because a witness that wins must transfer its leadership.
+     */
     static int turnOf(MemberId member, MemberId leader, Configuration configuration) {
         List<Server> voters = configuration.voters();
         int before = 0;
         boolean isListed = false;
+        boolean isWitness = isWitnessAmong(voters, member);
         for (int i = 0; i < voters.size(); i++) {
             MemberId voter = voters.get(i).id();
             isListed |= voter.equals(member);
-            if (!voter.equals(leader) && precedes(voter, member, leader)) {
+            boolean isEarlier = voters.get(i).isWitness() == isWitness ? precedes(voter, member, leader) : isWitness;
+            if (!voter.equals(leader) && isEarlier) {
                 before++;
             }
         }
         return isListed ? before : voters.size();
+    }
+
+    /** Allocates nothing, because it runs for each append request. */
+    private static boolean isWitnessAmong(List<Server> voters, MemberId member) {
+        for (int i = 0; i < voters.size(); i++) {
+            if (voters.get(i).isWitness() && voters.get(i).id().equals(member)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean precedes(MemberId one, MemberId other, MemberId leader) {
@@ -79,15 +94,20 @@ final class Succession {
 
     /**
      * Gives up this member's turn after it has granted a pre-vote. If two members take their turns at once, the one with
-     * the older log gives up, or else the one with the higher id.
+     * the older log gives up, or else a witness, or else the one with the higher id.
      */
     void onPreVoteGranted(VoteRequest request) {
         boolean isSameLog = request.lastIndex() == state.log.lastIndex() && request.lastTerm() == state.log.lastTerm();
         if (state.timer.isAwaitingTurn()) {
             state.timer.start(state.random);
-        } else if (isInTurn() && (!isSameLog || request.from().compareTo(state.self) < 0)) {
+        } else if (isInTurn() && (!isSameLog || yieldsTo(request.from()))) {
             roles.becomeFollower();
         }
+    }
+
+    private boolean yieldsTo(MemberId other) {
+        boolean isWitness = state.configuration().isWitness(state.self);
+        return isWitness == state.configuration().isWitness(other) ? other.compareTo(state.self) < 0 : isWitness;
     }
 
     /** Returns whether this member is running the pre-vote of its turn. */

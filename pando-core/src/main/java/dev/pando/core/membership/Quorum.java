@@ -22,6 +22,16 @@ public final class Quorum {
                 && (!configuration.isJoint() || isMajority(configuration.outgoing(), in));
     }
 
+    /** Like {@link #isQuorum}, as if the witnesses were not voters. It decides on results, never on the log. */
+    public static boolean isQuorumOfFullVoters(Configuration configuration, Predicate<MemberId> in) {
+        boolean hasOutgoing = !configuration.isJoint() || isMajority(withoutWitnesses(configuration.outgoing()), in);
+        return hasOutgoing && isMajority(withoutWitnesses(configuration.voters()), in);
+    }
+
+    private static List<Server> withoutWitnesses(List<Server> voters) {
+        return voters.stream().filter(voter -> !voter.isWitness()).toList();
+    }
+
     /**
      * Returns the largest value, such as a log index, that a quorum has reached.
      *

@@ -232,7 +232,7 @@ public final class DivergenceDetector {
             partnersFrom = configuration;
             partners.clear();
             for (Server server : configuration.servers()) {
-                if (configuration.isVoter(node.self()) || configuration.isVoter(server.id())) {
+                if (!server.isWitness() && (configuration.isVoter(node.self()) || configuration.isVoter(server.id()))) {
                     partners.add(server.id());
                 }
             }

@@ -189,7 +189,7 @@ final class MachineComparison {
             PeerComparison peer = peers.get(voter.id());
             if (peer != null
                     && peer.isContradicting()
-                    && (isOneEnough || Quorum.isQuorum(configuration, id -> sidesWith(id, peer)))) {
+                    && (isOneEnough || Quorum.isQuorumOfFullVoters(configuration, id -> sidesWith(id, peer)))) {
                 return peer.firstMismatch();
             }
         }
@@ -203,7 +203,7 @@ final class MachineComparison {
     void markOutvotedPeers(Configuration configuration, MemberId self) {
         for (PeerComparison peer : peers.values()) {
             Mismatch range = peer.firstMismatch();
-            if (range != null && Quorum.isQuorum(configuration, id -> id.equals(self) || agreesOn(id, range))) {
+            if (range != null && Quorum.isQuorumOfFullVoters(configuration, id -> id.equals(self) || agreesOn(id, range))) {
                 peer.markOutvoted();
             }
         }

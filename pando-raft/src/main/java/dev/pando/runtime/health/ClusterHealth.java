@@ -120,7 +120,7 @@ public final class ClusterHealth {
      */
     public Map<String, Long> metrics(boolean isComparing, boolean isLogAtLimit, boolean reachesQuorum) {
         MachineHealth.Progress own = progress();
-        Map<String, Long> metrics = hasMachines()
+        Map<String, Long> metrics = machines.get() != null
                 ? HealthReport.metrics(
                         isComparing && !own.isHalted() ? MachineHealth.Progress.NONE : own, isLogAtLimit, reachesQuorum)
                 : Map.of();
@@ -149,8 +149,9 @@ public final class ClusterHealth {
         return machines.get();
     }
 
+    /** Returns whether the cluster's full members run state machines. */
     boolean hasMachines() {
-        return machines.get() != null;
+        return node.config().isWitness() ? !node.configuration().machines().isEmpty() : machines.get() != null;
     }
 
     boolean isLogAtLimit() {
@@ -205,6 +206,12 @@ public final class ClusterHealth {
         return reported != null && reported.haltedIndex() == 0 && reported.appliedIndex() >= index;
     }
 
+    /** Returns the index up to which another member's health is known; 0 if it has not reported. */
+    public long checkedIndexOf(MemberId member) {
+        HealthReport report = of(member);
+        return report == null ? 0 : report.checkedIndex();
+    }
+
     public boolean isKnownUnhealthy(MemberId member) {
         HealthReport report = of(member);
         return report != null && report.problem() != null;
@@ -213,7 +220,7 @@ public final class ClusterHealth {
     /** Returns whether a member is healthy at an index, is not stalled or under repair, and could win an election. */
     public boolean isFitToLead(MemberId member, long index) {
         Packet.StatusReply status = poller.of(member);
-        if (status == null) {
+        if (status == null || node.configuration().isWitness(member)) {
             return false;
         }
         HealthReport report = HealthReport.of(status);

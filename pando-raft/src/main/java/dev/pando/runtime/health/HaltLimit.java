@@ -64,6 +64,7 @@ public final class HaltLimit {
     private boolean mayHaveHealthyVoter() {
         for (Server voter : node.configuration().voters()) {
             if (!voter.id().equals(node.self())
+                    && !voter.isWitness()
                     && node.isResponsive(voter.id())
                     && health.stateOf(voter.id()).equals(ClusterHealth.OK)) {
                 return true;

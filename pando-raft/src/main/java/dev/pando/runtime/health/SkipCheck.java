@@ -126,6 +126,9 @@ public final class SkipCheck {
                 || node.configuration().machines().isEmpty();
         Refusal result = null;
         for (FollowerStatus follower : node.core().followers()) {
+            if (node.configuration().isWitness(follower.member())) {
+                continue; // it applies nothing
+            }
             if (!node.isResponsive(follower.member())) {
                 continue;
             }

@@ -115,6 +115,8 @@ public final class VoterChecks {
 
     /** The last healthy voter may have the only correct state. */
     private Outcome.@Nullable Refused checkOneStaysHealthy(Set<MemberId> staying, Set<MemberId> leaving, Start start) {
+        staying.removeIf(node.configuration()::isWitness);
+        leaving.removeIf(node.configuration()::isWitness);
         staying.removeIf(member -> !node.isResponsive(member));
         leaving.removeIf(member -> !node.isResponsive(member));
         if (staying.isEmpty() || leaving.isEmpty()) {

@@ -65,7 +65,7 @@ public final class LeaderPriorityMonitor {
     }
 
     public void tick() {
-        if (!node.isLeader()) {
+        if (!node.isLeader() || node.config().isWitness()) { // see WitnessHandover
             ticks = 0;
             wasHealthy = true;
             return;

@@ -88,6 +88,13 @@ public final class LeadershipTransfers {
     }
 
     private void begin(Packet.Transfer request, Consumer<Packet> reply) {
+        MemberId target = request.target();
+        if (target != null && node.configuration().isWitness(target)) {
+            String detail = "Member " + target.brief() + " is a witness, which cannot serve as the leader."
+                    + " Transfer leadership to a full voter.";
+            reply.accept(Rejections.response(request.requestId(), Packet.Refusal.Code.INVALID, detail));
+            return;
+        }
         if (node.self().equals(request.target())) {
             reply.accept(new Packet.Transferred(request.requestId(), node.term(), node.self()));
             return;
@@ -112,7 +119,8 @@ public final class LeadershipTransfers {
         String problem = null;
         for (Server voter : node.configuration().voters()) {
             MemberId id = voter.id();
-            if (!id.equals(node.self()) && node.isResponsive(id) && (target == null || id.equals(target))) {
+            boolean isCandidate = !id.equals(node.self()) && !voter.isWitness() && node.isResponsive(id);
+            if (isCandidate && (target == null || id.equals(target))) {
                 problem = problems.apply(id);
                 if (problem == null) {
                     break;
@@ -186,7 +194,7 @@ public final class LeadershipTransfers {
                 leader != null && node.term() >= (leaderReply == null ? transfer.term + 1 : leaderReply.term());
         if (leaderReply != null && (isObserved || leaderReply.leader() == null)) {
             complete(transfer, reportedOutcome(transfer));
-        } else if (leader != null && isObserved) {
+        } else if (leader != null && isObserved && !node.configuration().isWitness(leader)) { // a witness passes it on
             complete(transfer, outcome(transfer, leader));
         }
     }

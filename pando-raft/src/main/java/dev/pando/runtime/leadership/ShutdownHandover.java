@@ -67,13 +67,14 @@ public final class ShutdownHandover {
         }
     }
 
-    /** Returns the connected voter with the longest log, preferring healthy ones; null if this member leads none. */
+    /** Returns the connected full voter with the longest log, preferring healthy ones; null if this member leads none. */
     private @Nullable MemberId successor() {
         return !node.isLeader()
                 ? null
                 : node.core().followers().stream()
                         .filter(follower ->
                                 node.configuration().isVoter(follower.member()) && peers.isOpen(follower.member()))
+                        .filter(follower -> !node.configuration().isWitness(follower.member()))
                         .max(Comparator.comparing(
                                         (FollowerStatus follower) -> !health.isKnownUnhealthy(follower.member()))
                                 .thenComparingLong(FollowerStatus::matchIndex))

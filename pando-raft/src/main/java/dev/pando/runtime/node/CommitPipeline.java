@@ -108,7 +108,7 @@ final class CommitPipeline implements SnapshotListener {
         boolean fits = machine == 0
                 ? registry.isRaw()
                 : registry.type(machine) != null || (machine == OperatorEntries.MACHINE && !registry.isRaw());
-        if (fits || node.config().options().acceptsMixedLog()) {
+        if (fits || acceptsAnyContent()) {
             return;
         }
         String problem = describeMismatch("Entry " + entry.index()
@@ -123,10 +123,14 @@ final class CommitPipeline implements SnapshotListener {
     /** A snapshot may cover every entry by which {@link #checkFirstUse} would recognize a mismatched join. */
     private void checkSnapshot(boolean hasStateMachines) {
         MachineRegistry registry = components.registry;
-        if (hasStateMachines == registry.isRaw() && !node.config().options().acceptsMixedLog()) {
+        if (hasStateMachines == registry.isRaw() && !acceptsAnyContent()) {
             components.lifecycle.failUncheckedJoin(describeMismatch(
                     "The cluster's snapshot " + (hasStateMachines ? "holds state machines" : "is of a raw log")));
         }
+    }
+
+    private boolean acceptsAnyContent() {
+        return node.config().isWitness() || node.config().options().acceptsMixedLog();
     }
 
     private String describeMismatch(String found) {

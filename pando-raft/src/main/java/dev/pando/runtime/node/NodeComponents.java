@@ -23,6 +23,7 @@ import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.health.VoterChecks;
 import dev.pando.runtime.leadership.LeaderPriorityMonitor;
 import dev.pando.runtime.leadership.StalledLeaderMonitor;
+import dev.pando.runtime.leadership.WitnessHandover;
 import dev.pando.runtime.log.Applier;
 import dev.pando.runtime.log.AsyncLogWriter;
 import dev.pando.runtime.log.CatchUpLimiter;
@@ -43,6 +44,8 @@ import dev.pando.runtime.recovery.RecoveryGuard;
 import dev.pando.runtime.repair.HaltedCompaction;
 import dev.pando.runtime.repair.RepairCoordinator;
 import dev.pando.runtime.repair.StateRepair;
+import dev.pando.runtime.repair.WitnessCompaction;
+import dev.pando.runtime.repair.WitnessSource;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.CompactionRequests;
 import dev.pando.runtime.snapshot.ExportServer;
@@ -130,6 +133,9 @@ public final class NodeComponents {
     final ClusterHealth health;
     final VoterChecks voterChecks;
     final HaltedCompaction haltedCompaction;
+    final WitnessSource witnessSource;
+    final @Nullable WitnessCompaction witnessCompaction;
+    final @Nullable WitnessHandover witnessHandover;
     final ReadinessCheck readiness;
     final @Nullable StateRepair stateRepair;
     final PacketRouter packetRouter;
@@ -171,7 +177,7 @@ public final class NodeComponents {
                 this::connect,
                 this::committedLevel,
                 event -> onConnectionEvent(node, event),
-                this::onResponse,
+                (from, packet) -> onResponse(node, from, packet),
                 this::onRejected,
                 member -> {
                     sendRegistrations(member);
@@ -237,9 +243,13 @@ public final class NodeComponents {
             incarnations.onConnected(machines.halts().runObserver(loops.machines));
         }
         retention = new LogRetention(node, resources, compactor, repairCoordinator);
-        pressure = machines == null ? null : new PressureCompaction(node, resources, compactor, machines);
+        witnessHandover = config.isWitness() ? new WitnessHandover(node, peers, health) : null;
+        witnessCompaction =
+                config.isWitness() ? new WitnessCompaction(node, resources, dialer, poller, compactor) : null;
+        PressureCompaction.Machines snapshotter = config.isWitness() ? witnessCompaction : machines;
+        pressure = snapshotter == null ? null : new PressureCompaction(node, resources, compactor, snapshotter);
         compactions = new CompactionRequests(
-                node, resources, compactor, retention, machines == null ? null : machines.snapshots()::takeNow);
+                node, resources, compactor, retention, snapshotter == null ? null : snapshotter::snapshot);
         appends = new AppendRouter(node, sessions, memberSession, validator, seedGate, peers, machines);
         timers = machines == null ? null : new TimerScheduler(node, machines, validator);
         restartCleanup = machines == null ? null : new RestartCleanup(node, sessions, memberSession, machines.reader());
@@ -248,6 +258,7 @@ public final class NodeComponents {
                 : new DivergenceDetector(node, resources, peers, monitor, machines, readiness::hasCaughtUpOnce);
         stateRepair =
                 machines == null || divergence == null ? null : new StateRepair(node, poller, machines, divergence);
+        witnessSource = new WitnessSource(node, resources, health, machines, stateRepair);
         skips = new SkipHandler(node, machines, requests, memberSession);
 
         quiescence = resources.environment().quiesces()
@@ -320,7 +331,7 @@ public final class NodeComponents {
         return machines == null || machines.initialFiles().agreeOn(machine, poller::of);
     }
 
-    private void onResponse(MemberId from, Packet packet) {
+    private void onResponse(NodeContext node, MemberId from, Packet packet) {
         if (poller.received(from, packet)) {
             voterChecks.update();
             configChanges.retry();
@@ -328,7 +339,7 @@ public final class NodeComponents {
                 stateRepair.onStatusOf(from);
             }
             Packet.StatusReply ofLeader = poller.ofLeader();
-            if (machines != null && ofLeader != null) {
+            if (machines != null && ofLeader != null && !node.configuration().isWitness(ofLeader.self())) {
                 machines.initialFiles().compareWith(ofLeader.vitals().figures());
             }
         } else {

@@ -177,6 +177,9 @@ public final class RaftNode implements NodeContext {
         components.exports.tick(writer.diskFull() != null);
         components.compactor.tick(writer.diskFull() != null);
         components.retention.tick();
+        if (components.witnessCompaction != null) {
+            components.witnessCompaction.tick();
+        }
         components.monitor.tick(writer.waitingNanos(), writer.diskFull());
         components.stalledLeader.tick(writer.waitingNanos(), writer.sinceNanos());
         components.lifecycle.tick();
@@ -207,6 +210,9 @@ public final class RaftNode implements NodeContext {
     private void flush() {
         if (started) {
             components.voterChecks.beforeOutput();
+            if (components.witnessHandover != null) {
+                components.witnessHandover.proceed();
+            }
             processAllReady();
             if (quiescence != null && quiescence.afterTasks()) {
                 processAllReady();
@@ -415,6 +421,9 @@ public final class RaftNode implements NodeContext {
         components.packetRouter.close();
         components.repairCoordinator.close();
         components.haltedCompaction.close();
+        if (components.witnessCompaction != null) {
+            components.witnessCompaction.endCopy();
+        }
         if (components.pressure != null) {
             components.pressure.close();
         }

@@ -313,6 +313,7 @@ public final class StatusPublisher {
                 isComparing(),
                 components.validator.haltLimit().isReached(),
                 Quorum.isQuorum(node.configuration(), id -> id.equals(node.self()) || components.peers.isOpen(id))));
+        components.witnessSource.addMetrics(metrics);
         if (components.stateRepair != null) {
             components.stateRepair.addMetrics(metrics);
         }

@@ -37,6 +37,12 @@ final class SnapshotCopy implements RepairConnection.Handler {
     /** A throttled source serves one request in several chunks. Only the last write may continue the transfer. */
     private int pendingWrites;
 
+    /** The highest index of a snapshot that may become the current one. */
+    private long approvedIndex = Long.MAX_VALUE;
+
+    /** The download, while it is complete and waits for approval. */
+    private @Nullable SnapshotReceiver unapproved;
+
     private boolean isEnded;
 
     enum Result {
@@ -140,6 +146,21 @@ final class SnapshotCopy implements RepairConnection.Handler {
             requestNext(download);
         } else if (!isEnded) {
             connection.close();
+            unapproved = download;
+            completeIfApproved();
+        }
+    }
+
+    /** Keeps a snapshot beyond an index from becoming the current one, until a later call allows it. */
+    void approveUpTo(long index) {
+        approvedIndex = index;
+        completeIfApproved();
+    }
+
+    private void completeIfApproved() {
+        SnapshotReceiver download = unapproved;
+        if (download != null && !isEnded && download.snapshot().point().index() <= approvedIndex) {
+            unapproved = null;
             onDisk(() -> {
                 Result result = download.complete() == null ? Result.RETRY : Result.COPIED;
                 node.loop().execute(() -> finish(result));

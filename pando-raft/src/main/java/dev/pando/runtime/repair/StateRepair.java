@@ -84,7 +84,12 @@ public final class StateRepair {
         return metric(status, OUTVOTED) != 0;
     }
 
-    private boolean isDisputed() {
+    /** Returns whether the sender of a status is a leader that a voter contradicts. */
+    static boolean isDisputed(Packet.@Nullable StatusReply status) {
+        return metric(status, DISPUTED) != 0;
+    }
+
+    boolean isDisputed() {
         return divergence.contradicting().stream()
                 .anyMatch(
                         member -> node.configuration().isVoter(member) && metric(poller.of(member), WRONG_STATE) == 0);

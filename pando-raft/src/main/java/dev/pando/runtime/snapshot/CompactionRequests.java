@@ -66,7 +66,7 @@ public final class CompactionRequests {
      * @param result completes on the callback loop; may never complete if the member stops
      */
     public void begin(long upTo, CompletableFuture<Compaction> result) {
-        if (snapshotMachines != null && upTo != CompactionIndex.NONE) {
+        if (snapshotMachines != null && upTo != CompactionIndex.NONE && !isWitnessOfRawLog()) {
             reject(
                     result,
                     "This log belongs to state machines, so it is compacted up to their current state. Leave out the"
@@ -87,6 +87,11 @@ public final class CompactionRequests {
         } else {
             discard(upTo, ATTEMPTS, result);
         }
+    }
+
+    /** Such a witness needs no index, because it deletes only what its leader has deleted. */
+    private boolean isWitnessOfRawLog() {
+        return node.config().isWitness() && retention.isRaw();
     }
 
     private void discard(long upTo, int attempts, CompletableFuture<Compaction> result) {

@@ -51,6 +51,9 @@ public final class LogCompactor {
 
     private long snapshotIndex;
 
+    /** The index up to which entries may be deleted. Only a witness has a limit. Used only on the node's event loop. */
+    private long maxBaseIndex;
+
     /** Takes a snapshot. Called on the snapshot loop. */
     public interface SnapshotTask {
         /**
@@ -87,6 +90,7 @@ public final class LogCompactor {
         this.store = resources.store();
         this.retention = new CatchUpRetention(node, store::logBytes, isConnected);
         this.backups = new BackupRetention(node, store::logBytes);
+        maxBaseIndex = node.config().isWitness() ? 0 : Long.MAX_VALUE;
         snapshotIndex = resources.snapshotIndex();
         previousSnapshotIndex = snapshotIndex;
     }
@@ -107,6 +111,10 @@ public final class LogCompactor {
      * @param done completes on the callback loop
      */
     public void begin(long lastIndex, SnapshotTask task, CompletableFuture<Void> done) {
+        if (node.config().isWitness()) {
+            complete(done, new NotDoneException("A witness takes no snapshots. Compact the log on the full members."));
+            return;
+        }
         if (lastIndex > node.appliedIndex()) {
             complete(
                     done,
@@ -314,11 +322,22 @@ public final class LogCompactor {
         compact(new CompletableFuture<>());
     }
 
+    /**
+     * Lets a witness delete the entries up to an index, as far as its snapshot covers them. That includes a copy that
+     * became current while its transfer was being ended. Called on the node's event loop.
+     */
+    public void limitBase(long index) {
+        long allowedBefore = Math.min(maxBaseIndex, snapshotIndex);
+        maxBaseIndex = index;
+        snapshotIndex = Math.min(resources.snapshotIndex(), node.appliedIndex());
+        isPostponed |= Math.min(maxBaseIndex, snapshotIndex) > allowedBefore;
+    }
+
     /** @param then runs on the writer loop, unless the disk fails */
     private void deleteSegments(Runnable then) {
         isPostponed = false;
         long wanted = Math.max(previousSnapshotIndex, Math.min(snapshotIndex, minFollowerMatchIndex()));
-        long upTo = backups.limit(wanted);
+        long upTo = backups.limit(Math.min(wanted, maxBaseIndex));
         boolean isOverLimit = retention.isOverLimit();
         resources.loops().writer.execute(() -> {
             try {

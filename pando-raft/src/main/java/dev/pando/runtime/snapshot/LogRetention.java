@@ -110,7 +110,7 @@ public final class LogRetention {
     }
 
     public void tick() {
-        if (retainBytes == 0 && retainMs == 0) {
+        if ((retainBytes == 0 && retainMs == 0) || node.config().isWitness()) {
             return;
         }
         long nowNanos = node.loop().nanoTime();

@@ -1,0 +1,175 @@
+package dev.pando.runtime.repair;
+
+import dev.pando.NotDoneException;
+import dev.pando.core.membership.Server;
+import dev.pando.internal.loop.LogThrottle;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.metrics.StatusPoller;
+import dev.pando.runtime.peer.PeerDialer;
+import dev.pando.runtime.snapshot.LogCompactor;
+import dev.pando.runtime.snapshot.PressureCompaction;
+import dev.pando.transport.Packet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compacts a witness's log with copies of the snapshots that its leader {@linkplain WitnessOffer offers}. A copy
+ * replaces the current snapshot only once the leader's results up to its index have been compared. Runs on the node's
+ * event loop, except for the methods of {@link PressureCompaction.Machines}.
+ */
+public final class WitnessCompaction implements PressureCompaction.Machines {
+    /** The back-off starts at half an election timeout, and doubles this many times. Requests fail after that. */
+    private static final int MAX_DOUBLINGS = 6;
+
+    private final NodeContext node;
+    private final NodeResources resources;
+    private final PeerDialer dialer;
+    private final StatusPoller poller;
+    private final LogCompactor compactor;
+    private final LogThrottle throttle;
+    private final List<Request> requests = new ArrayList<>();
+
+    private @Nullable SnapshotCopy copy;
+    private long copyTerm;
+    private int failures;
+    private long retryAtNanos;
+
+    /** The index of the snapshot that was current during a dispute, and may be the wrong side's; otherwise 0. */
+    private long suspectIndex;
+
+    // As of the last tick. Read by any thread.
+    private volatile long appliedIndex;
+    private volatile boolean canSnapshot;
+
+    /** A caller that waits for a snapshot up to an index. */
+    private record Request(long index, CompletableFuture<Void> done) {}
+
+    public WitnessCompaction(
+            NodeContext node, NodeResources resources, PeerDialer dialer, StatusPoller poller, LogCompactor compactor) {
+        this.node = node;
+        this.resources = resources;
+        this.dialer = dialer;
+        this.poller = poller;
+        this.compactor = compactor;
+        this.throttle = new LogThrottle(node.loop());
+        this.retryAtNanos = node.loop().nanoTime();
+    }
+
+    public void tick() {
+        Packet.StatusReply leader = poller.ofLeader();
+        WitnessOffer offer = leader == null ? null : WitnessOffer.of(leader);
+        appliedIndex = node.appliedIndex();
+        canSnapshot = offer != null && offer.takesSnapshotsOnRequest();
+        if (StateRepair.isDisputed(leader)) {
+            onDispute();
+        }
+        boolean isCorrupt = resources.store().snapshots().isDamaged(); // its repair makes a copy of its own
+        if (leader == null || offer == null || isCorrupt || node.isStopped()) {
+            endCopy();
+            failRequests();
+            return;
+        }
+        if (copyTerm != node.term()) {
+            endCopy(); // the source may have been found wrong since
+            copyTerm = node.term();
+            failures = 0;
+            retryAtNanos = node.loop().nanoTime();
+        }
+        compactor.limitBase(offer.maxBaseIndex());
+        completeRequests(offer);
+        if (copy != null) {
+            copy.approveUpTo(offer.comparedIndex());
+        } else if (node.loop().nanoTime() - retryAtNanos >= 0) {
+            node.configuration().server(leader.self()).ifPresent(source -> copyIfDue(source, offer));
+        }
+    }
+
+    private void onDispute() {
+        suspectIndex = resources.snapshotIndex();
+        if (throttle.isDue()) {
+            node.log()
+                    .warn("The full members' results differ, so this witness copies no snapshot, and its log grows."
+                            + " Replace the member whose state is wrong.");
+        }
+    }
+
+    private void copyIfDue(Server source, WitnessOffer offer) {
+        long minIndex = wantedIndex(offer);
+        if (minIndex <= resources.snapshotIndex() || minIndex > node.appliedIndex()) {
+            return;
+        }
+        copy = new SnapshotCopy(
+                node, resources, dialer, source, minIndex, node::appliedIndex, result -> finished(source, result));
+        copy.approveUpTo(offer.comparedIndex());
+    }
+
+    /** A query for a later index than the offered one makes the leader take a snapshot, which a retry then copies. */
+    private long wantedIndex(WitnessOffer offer) {
+        long index = offer.snapshotIndex();
+        if (offer.takesSnapshotsOnRequest() && suspectIndex != 0) {
+            index = Math.max(index, suspectIndex + 1);
+        }
+        if (offer.takesSnapshotsOnRequest() && !requests.isEmpty()) {
+            index = Math.max(index, requests.get(0).index());
+        }
+        return index;
+    }
+
+    private void finished(Server source, SnapshotCopy.Result result) {
+        copy = null;
+        if (result == SnapshotCopy.Result.COPIED) {
+            failures = 0;
+            compactor.copied(source.id());
+            return;
+        }
+        retryAtNanos = node.loop().nanoTime() + ((node.config().electionTimeoutNanos() / 2) << failures);
+        if (failures < MAX_DOUBLINGS) {
+            failures++;
+        } else {
+            failRequests();
+        }
+    }
+
+    private void completeRequests(WitnessOffer offer) {
+        long coveredIndex = resources.snapshotIndex();
+        boolean hasNewest = !offer.takesSnapshotsOnRequest() && offer.snapshotIndex() <= coveredIndex;
+        while (!requests.isEmpty() && (hasNewest || requests.get(0).index() <= coveredIndex)) {
+            requests.remove(0).done().complete(null);
+        }
+    }
+
+    private void failRequests() {
+        while (!requests.isEmpty()) {
+            NotDoneException failure = new NotDoneException("This witness could not copy a healthy leader's snapshot,"
+                    + " and takes none itself. Check the cluster's status, and retry. Nothing has changed.");
+            requests.remove(0).done().completeExceptionally(failure);
+        }
+    }
+
+    @Override
+    public long appliedIndex() {
+        return appliedIndex;
+    }
+
+    @Override
+    public boolean canSnapshot() {
+        return canSnapshot;
+    }
+
+    /** Gets a snapshot of all that is committed, or the leader's current one if the log is raw. */
+    @Override
+    public void snapshot(CompletableFuture<Void> done) {
+        node.executeUnlessStopped(() -> requests.add(new Request(node.appliedIndex(), done)));
+    }
+
+    /** Discards the copy in progress, if there is one. */
+    public void endCopy() {
+        if (copy != null) {
+            copy.end();
+            copy = null;
+        }
+    }
+}
