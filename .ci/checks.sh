@@ -110,6 +110,14 @@ operator_seeds() {
     --seed $((101 + ($1 - 1) * applications)) --seeds $((${2:-1} * applications))
 }
 
+# witness_seeds PART [COUNT]: simulates clusters with a witness, without and with an operator, for COUNT parts.
+witness_seeds() {
+  local per_part=6
+  local options=(--witnesses 1 --seed $((101 + ($1 - 1) * per_part)) --seeds $((${2:-1} * per_part)))
+  simulate witness.json "${options[@]}" --operations-per-second 60
+  simulate witness-operator.json "${options[@]}" --operator
+}
+
 # fleet_seed_options PART [COUNT]: the same for fleets.
 fleet_seed_options() {
   echo "--groups 3 --seed $((101 + ($1 - 1) * fleet_seeds_per_part)) --seeds $((${2:-1} * fleet_seeds_per_part))"

@@ -37,7 +37,7 @@ final class ClusterOperatorRun extends Run {
 
     @Override
     void start() {
-        site.grow(plan.members(), () -> pass(SLICE_NANOS));
+        site.grow(plan, () -> pass(SLICE_NANOS));
         operator.backUp();
     }
 

@@ -5,6 +5,7 @@ import dev.pando.RaftOptions;
 import dev.pando.Status;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.cluster.Cluster;
+import dev.pando.testkit.cluster.FullMembers;
 import dev.pando.testkit.cluster.MembershipStatus;
 import dev.pando.testkit.fault.ClusterFaults;
 import dev.pando.testkit.fault.Faults;
@@ -57,6 +58,7 @@ final class ClusterRun extends Run implements Cluster.Host {
 
     private final @Nullable Mistakes mistakes;
     private final Faults faults;
+    private final WitnessChecks witnesses;
     private final LeaderCount leaders = new LeaderCount();
     private long lastScanNanos;
 
@@ -91,13 +93,22 @@ final class ClusterRun extends Run implements Cluster.Host {
             load = application.create(world, cluster, history, plan.workload(), this::violated);
         }
         faults = new ClusterFaults(
-                world, cluster, history, reporter, mistakeFaults, load::enlargeNextWrite, plan.workload());
+                world, cluster, history, reporter, mistakeFaults, load::enlargeNextWrite, plan);
         Invariants.of(history, world::nowWithJumpsNanos).forEach(history::add);
         Situations.detectors(history, reached, faults::isPartitioned).forEach(history::add);
+        witnesses = new WitnessChecks(world, cluster, history, this::violated);
+        if (hasWitnesses()) {
+            Invariants.ofWitnesses().forEach(history::add);
+            history.add(Situations.ofWitnesses(history, reached));
+        }
         track(history, leaders);
         if (trace != Trace.NONE) {
             history.add(reporter);
         }
+    }
+
+    private boolean hasWitnesses() {
+        return !plan.witnesses().isEmpty();
     }
 
     private long termAt(long index) {
@@ -121,7 +132,11 @@ final class ClusterRun extends Run implements Cluster.Host {
         cluster.bootstrap();
         while (cluster.memberships().size() < plan.members()) {
             await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster to add its next member");
-            cluster.join(false);
+            if (plan.witnesses().contains(cluster.memberships().size())) {
+                cluster.joinAsWitness();
+            } else {
+                cluster.join(false);
+            }
         }
         await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster to reach its planned size");
     }
@@ -149,7 +164,7 @@ final class ClusterRun extends Run implements Cluster.Host {
         cluster.restartStrandedMembers();
         load.stop();
         await(this::isSettled, SETTLE_NANOS, "all members to have the same log after the faults were healed");
-        List<CompletableFuture<?>> probes = load.probes(cluster.running());
+        List<CompletableFuture<?>> probes = load.probes(FullMembers.among(cluster.running()));
         await(
                 () -> probes.stream().allMatch(CompletableFuture::isDone) && isSettled(),
                 SETTLE_NANOS,
@@ -160,6 +175,9 @@ final class ClusterRun extends Run implements Cluster.Host {
             await(this::isSettled, SETTLE_NANOS, "all members to have the same state after the last mistakes");
             mistakes.repeatDefect(faults.counts().keySet(), this::await);
             await(this::isSettled, SETTLE_NANOS, "all members to have the same state after the last defect");
+        }
+        if (!witnesses.areLogsBounded()) {
+            await(() -> witnesses.areLogsBounded() && isSettled(), SETTLE_NANOS, "the witnesses to compact their logs");
         }
         await(this::isQuiet, SETTLE_NANOS, "the task and network queues to drain");
     }
@@ -175,7 +193,7 @@ final class ClusterRun extends Run implements Cluster.Host {
                     .sum());
         }
         checkStoredLogs(history);
-        cluster.running().forEach(machine -> load.checkIsSame(machine, history.committed()));
+        FullMembers.among(cluster.running()).forEach(machine -> load.checkIsSame(machine, history.committed()));
         pass(SLICE_NANOS);
         load.verify(history.committed());
         throwViolation();
@@ -191,6 +209,7 @@ final class ClusterRun extends Run implements Cluster.Host {
                 || cluster.administration().hasInFlight()
                 || !cluster.with(MembershipStatus.LEAVING).isEmpty()
                 || cluster.leader() == null
+                || witnesses.isLeading()
                 || cluster.misplaced() != null
                 || !cluster.isLevelRaised()) {
             return false;
@@ -208,7 +227,7 @@ final class ClusterRun extends Run implements Cluster.Host {
             if (status.leader().isEmpty()
                     || status.lastIndex() != last
                     || status.appliedIndex() != last
-                    || !load.isAt(machine, last)) {
+                    || (!machine.isWitness() && !load.isAt(machine, last))) {
                 return false;
             }
         }
@@ -253,6 +272,9 @@ final class ClusterRun extends Run implements Cluster.Host {
         int tasks = 0;
         while (world.time().nextNanos() <= end) {
             world.time().runNext();
+            if (hasWitnesses()) {
+                witnesses.checkSnapshots();
+            }
             throwViolation();
             if (++tasks > MAX_TASKS_PER_SLICE) {
                 throw new Violation(
@@ -266,7 +288,7 @@ final class ClusterRun extends Run implements Cluster.Host {
         StringBuilder text = new StringBuilder();
         cluster.memberships().forEach((machine, membership) -> {
             LocalMember member = machine.member();
-            text.append(machine).append(' ').append(membership).append(' ');
+            text.append(machine).append(' ').append(membership).append(machine.isWitness() ? " witness " : " ");
             MemberHistory known = history.on(machine);
             text.append(member == null || known == null ? "down" : known);
             if (member != null && known != null && known.isUp()) {
@@ -293,7 +315,11 @@ final class ClusterRun extends Run implements Cluster.Host {
     public void started(SimulatedMachine machine, LocalMember member, Executor executor) {
         reporter.machine(machine);
         reporter.started(machine);
-        load.memberStarted(machine, member, executor);
+        if (machine.isWitness()) {
+            witnesses.callPeriodically(machine, member);
+        } else {
+            load.memberStarted(machine, member, executor);
+        }
     }
 
     @Override

@@ -45,7 +45,7 @@ final class FaultyAppsRun extends Run {
 
     @Override
     void start() {
-        site.grow(plan.members(), () -> pass(SLICE_NANOS));
+        site.grow(plan, () -> pass(SLICE_NANOS));
         operator.begin();
         pass(site.electionTimeoutNanos);
     }

@@ -30,6 +30,12 @@ public final class Simulation {
 
     /** Like {@link #situations(LogUse)}, for runs with these options, which may have groups. */
     public static List<String> situations(SimulationOptions options) {
+        if (options.witnesses() > 0) {
+            return Arrays.stream(Situation.values())
+                    .filter(situation -> situation.isGoalWithWitnesses(options.logUse(), options.operator()))
+                    .map(Situation::name)
+                    .toList();
+        }
         if (options.faultyApps()) {
             return Arrays.stream(Situation.values())
                     .filter(Situation::isGoalWithFaultyApps)

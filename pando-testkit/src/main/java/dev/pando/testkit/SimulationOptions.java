@@ -28,6 +28,8 @@ import java.util.Set;
  *     {@code AWayOut}
  * @param faultyApps whether the operator instead looks after applications with defects, in a single cluster; false by
  *     default. The run then checks that no acknowledged result is contradicted. Set {@code operator} first
+ * @param witnesses how many of the members are {@linkplain dev.pando.RaftOptions#witness witnesses}; 0 by default. They
+ *     must be a minority of {@code minMembers}, so set {@code members} first
  * @apiNote Application API.
  * @since 0.1
  */
@@ -43,7 +45,8 @@ public record SimulationOptions(
         int groups,
         boolean standalone,
         boolean operator,
-        boolean faultyApps) {
+        boolean faultyApps,
+        int witnesses) {
 
     private static final int MAX_GROUPS = 100;
 
@@ -76,11 +79,18 @@ public record SimulationOptions(
             throw new IllegalArgumentException(
                     "A simulation of faulty applications needs operator(true), and cannot have groups.");
         }
+        if (witnesses < 0 || witnesses > (minMembers - 1) / 2) {
+            throw new IllegalArgumentException("The witnesses must be a minority of the smallest cluster, but were "
+                    + witnesses + " of " + minMembers + ". Set members(min, max) first.");
+        }
+        if (witnesses > 0 && (groups > 0 || faultyApps)) {
+            throw new IllegalArgumentException("A simulation of groups or faulty applications cannot have witnesses.");
+        }
         faults = copyOf(faults);
         often = copyOf(often);
     }
 
-    /** Creates options without a simulated operator. */
+    /** Creates options without a simulated operator or witnesses. */
     public SimulationOptions(
             int minMembers,
             int maxMembers,
@@ -104,7 +114,8 @@ public record SimulationOptions(
                 groups,
                 standalone,
                 false,
-                false);
+                false,
+                0);
     }
 
     /** Creates options whose hosts, if there are groups, form a fleet. */
@@ -151,7 +162,8 @@ public record SimulationOptions(
                 groups,
                 standalone,
                 operator,
-                faultyApps);
+                faultyApps,
+                witnesses);
     }
 
     public SimulationOptions faultTime(Duration time) {
@@ -167,7 +179,8 @@ public record SimulationOptions(
                 groups,
                 standalone,
                 operator,
-                faultyApps);
+                faultyApps,
+                witnesses);
     }
 
     public SimulationOptions operationsPerSecond(int max) {
@@ -183,7 +196,8 @@ public record SimulationOptions(
                 groups,
                 standalone,
                 operator,
-                faultyApps);
+                faultyApps,
+                witnesses);
     }
 
     public SimulationOptions faults(Set<FaultKind> kinds) {
@@ -199,7 +213,8 @@ public record SimulationOptions(
                 groups,
                 standalone,
                 operator,
-                faultyApps);
+                faultyApps,
+                witnesses);
     }
 
     public SimulationOptions often(Set<FaultKind> kinds) {
@@ -215,7 +230,8 @@ public record SimulationOptions(
                 groups,
                 standalone,
                 operator,
-                faultyApps);
+                faultyApps,
+                witnesses);
     }
 
     public SimulationOptions logUse(LogUse use) {
@@ -231,7 +247,8 @@ public record SimulationOptions(
                 groups,
                 standalone,
                 operator,
-                faultyApps);
+                faultyApps,
+                witnesses);
     }
 
     public SimulationOptions plan(PlanLimits limits) {
@@ -247,7 +264,8 @@ public record SimulationOptions(
                 groups,
                 standalone,
                 operator,
-                faultyApps);
+                faultyApps,
+                witnesses);
     }
 
     public SimulationOptions groups(int count) {
@@ -263,7 +281,8 @@ public record SimulationOptions(
                 count,
                 standalone,
                 operator,
-                faultyApps);
+                faultyApps,
+                witnesses);
     }
 
     /** @since 0.3 */
@@ -280,7 +299,8 @@ public record SimulationOptions(
                 groups,
                 withoutFleet,
                 operator,
-                faultyApps);
+                faultyApps,
+                witnesses);
     }
 
     /** @since 0.4 */
@@ -297,7 +317,8 @@ public record SimulationOptions(
                 groups,
                 standalone,
                 withOperator,
-                faultyApps);
+                faultyApps,
+                witnesses);
     }
 
     /** @since 0.4 */
@@ -314,6 +335,25 @@ public record SimulationOptions(
                 groups,
                 standalone,
                 operator,
-                withDefects);
+                withDefects,
+                witnesses);
+    }
+
+    /** @since 0.4 */
+    public SimulationOptions witnesses(int count) {
+        return new SimulationOptions(
+                minMembers,
+                maxMembers,
+                faultTime,
+                maxOperationsPerSecond,
+                faults,
+                often,
+                logUse,
+                plan,
+                groups,
+                standalone,
+                operator,
+                faultyApps,
+                count);
     }
 }

@@ -44,8 +44,14 @@ final class RunOptions {
             paramLabel = "N|A-B",
             converter = MemberRange.Converter.class,
             description = "Cluster size before faults begin, 1 to 9. With a range, each seed picks a size. Default:"
-                    + " 1-5, or 3-5 with --groups.")
+                    + " 1-5, or 3-5 with --groups or --witnesses.")
     private @Nullable MemberRange members;
+
+    @Option(
+            names = "--witnesses",
+            paramLabel = "N",
+            description = "How many of the members are witnesses. They must be a minority of --members. Default: 0.")
+    private int witnesses;
 
     @Option(
             names = "--groups",
@@ -165,7 +171,8 @@ final class RunOptions {
                 "--log " + Replay.nameOf(logUse) + " cannot be combined with --operator");
         checkCanOccur("--faults", faults);
         checkCanOccur("--often", often);
-        MemberRange range = members != null ? members : new MemberRange(groups == null ? 1 : 3, 5);
+        MemberRange range = members != null ? members : new MemberRange(groups == null && witnesses == 0 ? 1 : 3, 5);
+        checkWitnesses(range);
         Set<FaultKind> kinds = kinds("--faults", faults);
         kinds.removeAll(kinds("--without", without));
         PlanLimits plan = new PlanLimits(
@@ -183,7 +190,16 @@ final class RunOptions {
                 .groups(groups == null ? 0 : groups)
                 .standalone(standalone)
                 .operator(operator)
-                .faultyApps(faultyApps);
+                .faultyApps(faultyApps)
+                .witnesses(witnesses);
+    }
+
+    private void checkWitnesses(MemberRange range) {
+        check(witnesses == 0 || groups == null, "--witnesses cannot be combined with --groups");
+        check(witnesses == 0 || !faultyApps, "--witnesses cannot be combined with --faulty-apps");
+        check(
+                witnesses >= 0 && witnesses <= (range.min() - 1) / 2,
+                "--witnesses must be a minority of --members, not " + witnesses + " of " + range.min());
     }
 
     /** Rejects a list of faults of which none can occur. A list may have others too, as {@code all} does. */

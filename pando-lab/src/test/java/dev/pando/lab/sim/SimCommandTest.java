@@ -294,6 +294,22 @@ final class SimCommandTest {
     }
 
     @Test
+    void replayKeepsTheWitnesses() {
+        simulator.failing = Set.of(6L);
+
+        assertThat(run("--seed 6 --witnesses 1")).isEqualTo(1);
+
+        assertThat(cli.out()).contains("./pando sim --seed 6 --members 3-5 --witnesses 1 ");
+    }
+
+    @Test
+    void witnessesMustBeAMinorityOfASingleCluster() {
+        assertRejected("--witnesses 1 --members 2-5", "--witnesses must be a minority of --members, not 1 of 2");
+        assertRejected("--witnesses 1 --groups 3", "--witnesses cannot be combined with --groups");
+        assertRejected("--witnesses 1 --operator --faulty-apps", "--witnesses cannot be combined with --faulty-apps");
+    }
+
+    @Test
     void optionsThatDoNotFitGroupsAreRejected() {
         assertRejected("--standalone", "--standalone needs --groups");
         assertRejected("--groups 0", "--groups must be 1 to 100, not 0");

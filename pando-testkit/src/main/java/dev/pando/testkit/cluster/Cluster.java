@@ -237,6 +237,16 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
         return machine;
     }
 
+    /** Adds a witness on a new machine. */
+    public SimulatedMachine joinAsWitness() {
+        SimulatedMachine machine = world.machine(this);
+        machine.setWitness(true);
+        memberships.put(machine, MembershipStatus.MEMBER);
+        admissions.put(machine, Admission.NONE);
+        start(machine);
+        return machine;
+    }
+
     private SimulatedMachine newMachine() {
         SimulatedMachine machine = world.machine(this);
         int priority = preferences.happens(preferredPerMille) ? preferences.nextInt(1, 3) : 0;
@@ -539,7 +549,7 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
     }
 
     private boolean isInPlace(SimulatedMachine machine, Configuration committed, Peer member) {
-        boolean isThere = committed.servers().contains(new Server(member.id(), machine.address()));
+        boolean isThere = committed.servers().contains(new Server(member.id(), machine.address(), machine.isWitness()));
         return isThere
                 && (committed.isVoter(member.id())
                         || (committed.isReplica(member.id()) && mayBeReplicas.contains(machine)));

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which further faults the cluster can survive. Every configuration that any member may act on must keep a
- * quorum of members that are running or can be restarted.
+ * quorum of members that are running or can be restarted, and a full member among them.
  */
 public final class QuorumGuard {
     private final Cluster cluster;
@@ -117,7 +117,8 @@ public final class QuorumGuard {
     }
 
     /**
-     * Returns whether the voters that can still come back form a quorum after this change.
+     * Returns whether the voters that can still come back form a quorum after this change. A change that leaves
+     * only witnesses may be requested too, because the leader must reject it.
      *
      * @param leaving the member that leaves, or null for none
      * @param demoted the voters that become read replicas
@@ -139,7 +140,8 @@ public final class QuorumGuard {
                 voters.add(voter);
             }
         }
-        return keepsMajority(voters, null);
+        boolean mustBeRejected = !voters.isEmpty() && voters.stream().allMatch(Server::isWitness);
+        return mustBeRejected || keepsMajority(voters, null);
     }
 
     /** Joint consensus needs a majority of both the old and the new voters (§4.3). */
@@ -150,11 +152,15 @@ public final class QuorumGuard {
 
     private boolean keepsMajority(List<Server> voters, @Nullable SimulatedMachine lost) {
         int alive = 0;
+        boolean hasFullVoter = false;
         for (Server server : voters) {
             MemberHistory member = history.member(server.id());
-            alive += member == null || member.machine() == lost || isLost(member) ? 0 : 1;
+            if (member != null && member.machine() != lost && !isLost(member)) {
+                alive++;
+                hasFullVoter |= !server.isWitness();
+            }
         }
-        return alive > voters.size() / 2;
+        return hasFullVoter && alive > voters.size() / 2;
     }
 
     /** Checks the member as well as its machine, which may have a new member by now. */

@@ -30,12 +30,12 @@ public final class ClusterFaults extends Faults {
             FaultListener listener,
             @Nullable MistakeFaults mistakes,
             IntConsumer largeWrites,
-            Plan.Workload workload) {
-        super(world, cluster, listener, largeWrites, workload);
+            Plan plan) {
+        super(world, cluster, listener, largeWrites, plan.workload());
         this.cluster = cluster;
         history.add(processes);
         corruption = new CorruptionFaults(cluster, history, processes, listener);
-        membership = new MembershipFaults(cluster, history, network, processes, listener);
+        membership = new MembershipFaults(cluster, history, network, processes, listener, plan.witnesses().size());
         this.mistakes = mistakes;
         if (mistakes != null) {
             history.add(mistakes);

@@ -49,18 +49,21 @@ final class MembershipFaults {
     private final NetworkFaults network;
     private final ProcessFaults processes;
     private final FaultListener listener;
+    private final int plannedWitnesses;
 
     MembershipFaults(
             Cluster cluster,
             ClusterHistory history,
             NetworkFaults network,
             ProcessFaults processes,
-            FaultListener listener) {
+            FaultListener listener,
+            int plannedWitnesses) {
         this.cluster = cluster;
         this.history = history;
         this.network = network;
         this.processes = processes;
         this.listener = listener;
+        this.plannedWitnesses = plannedWitnesses;
     }
 
     boolean inject(Injection injection) {
@@ -86,11 +89,24 @@ final class MembershipFaults {
         if (members >= MAX_MEMBERS) {
             return null;
         }
+        if (lacksWitness()) {
+            SimulatedMachine witness = cluster.joinAsWitness();
+            listener.happened(witness, "joins as a witness");
+            maybeCrashDuringChange(injection, witness);
+            return witness;
+        }
         boolean isReplica = injection.random().happens(REPLICA_PER_MILLE);
         SimulatedMachine machine = cluster.join(isReplica);
         listener.happened(machine, isReplica ? "joins as a replica" : "joins");
         maybeCrashDuringChange(injection, machine);
         return machine;
+    }
+
+    private boolean lacksWitness() {
+        long witnesses = cluster.with(MembershipStatus.MEMBER).stream()
+                .filter(SimulatedMachine::isWitness)
+                .count();
+        return witnesses < plannedWitnesses;
     }
 
     private boolean leave(Injection injection) {

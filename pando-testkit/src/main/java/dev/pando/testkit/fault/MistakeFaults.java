@@ -9,6 +9,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
+import dev.pando.testkit.cluster.FullMembers;
 import dev.pando.testkit.cluster.MembershipStatus;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
@@ -17,8 +18,8 @@ import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.workload.LocalDefects;
 import dev.pando.testkit.workload.Mistakes;
-import dev.pando.testkit.workload.Registrations;
 import dev.pando.testkit.workload.Registrations.Variant;
+import dev.pando.testkit.workload.Registrations;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.List;
@@ -109,6 +110,9 @@ public final class MistakeFaults implements Observer {
         if (victim == null) {
             return false;
         }
+        if (victim.isWitness()) {
+            return true; // it has joined, but runs no code that could have the defect
+        }
         defects.begin(injection.kind(), victim, added != null, injection.lastsNanos());
         listener.lasting(victim, "has the defect " + injection.kind(), injection.lastsNanos(), () -> {});
         if (choice == 2) {
@@ -123,11 +127,12 @@ public final class MistakeFaults implements Observer {
 
     /** A bug in a snapshot method usually affects all members, so half of these faults do. */
     private boolean throwInSnapshots(Injection injection) {
-        SimulatedMachine victim = injection.victim(cluster.running(), cluster.leader());
+        List<SimulatedMachine> running = FullMembers.among(cluster.running());
+        SimulatedMachine victim = injection.victim(running, cluster.leader());
         if (victim == null || mistakes.useHealthyMachine(injection.random()) == null) {
             return false;
         }
-        for (SimulatedMachine host : injection.random().nextBoolean() ? List.of(victim) : cluster.running()) {
+        for (SimulatedMachine host : injection.random().nextBoolean() ? List.of(victim) : running) {
             registrations.throwInSnapshots(host, injection.lastsNanos());
             listener.lasting(host, "snapshots throw", injection.lastsNanos(), () -> {});
         }
@@ -242,9 +247,9 @@ public final class MistakeFaults implements Observer {
         return true;
     }
 
-    /** Returns the running members that have finished joining and are not leaving. */
+    /** Returns the running full members that have finished joining and are not leaving. */
     private List<SimulatedMachine> established() {
-        return cluster.with(MembershipStatus.MEMBER).stream()
+        return FullMembers.among(cluster.with(MembershipStatus.MEMBER)).stream()
                 .filter(SimulatedMachine::isReady)
                 .toList();
     }

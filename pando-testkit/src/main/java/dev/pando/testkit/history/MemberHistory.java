@@ -8,6 +8,7 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.LogStore;
+import dev.pando.storage.SnapshotStore;
 import dev.pando.testkit.world.SimulatedMachine;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -129,6 +130,11 @@ public final class MemberHistory {
     /** Returns the index up to which the stored log is compacted. The member must be up. */
     public long baseIndex() {
         return Objects.requireNonNull(store, "The member is down.").baseIndex();
+    }
+
+    /** Returns the current snapshot; null if there is none, or the member is down. */
+    public SnapshotStore.@Nullable Snapshot snapshot() {
+        return store == null ? null : store.snapshots().current();
     }
 
     /** Returns an entry's term from the Raft core, or from the history if it was compacted. The member must be up. */

@@ -43,6 +43,11 @@ public final class Invariants {
                 new LogIsMirrored(history));
     }
 
+    /** Creates the further checkers for a run with witnesses. */
+    public static List<Observer> ofWitnesses() {
+        return List.of(new WitnessMarkIsFixed(), new FullVoterRemains(), new WitnessAppendsNoData());
+    }
+
     /** Like {@link #of}, for a group on hosts. A failed write there may be another group's, and then stops no one else. */
     public static List<Observer> onSharedDisk(ClusterHistory history, LongSupplier nowNanos) {
         return of(history, nowNanos).stream()

@@ -2,12 +2,14 @@ package dev.pando.testkit.plan;
 
 import dev.pando.core.CoreOptions;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Everything that a seed decides before a simulation run starts: the cluster, the workload and the faults. Omitting
  * part of the plan through {@link dev.pando.testkit.PlanLimits} does not change the rest.
  *
  * @param members the cluster size before faults begin
+ * @param witnesses the positions of the witnesses in the order of joining; never 0, which bootstraps the cluster
  * @param electionTimeoutMs the election timeout of every member
  * @param bounds the Raft core's limits; its timing settings are ignored
  * @param minDelayNanos the minimum packet latency
@@ -21,6 +23,7 @@ import java.util.List;
  */
 public record Plan(
         int members,
+        Set<Integer> witnesses,
         int electionTimeoutMs,
         CoreOptions bounds,
         long minDelayNanos,
@@ -32,6 +35,7 @@ public record Plan(
         int olderPerMille) {
 
     public Plan {
+        witnesses = Set.copyOf(witnesses);
         faults = List.copyOf(faults);
     }
 

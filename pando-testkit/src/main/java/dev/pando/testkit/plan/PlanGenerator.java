@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -71,6 +73,7 @@ public final class PlanGenerator {
                 : mistakes(options, workload, mistakeRandom, faultNanos);
         return new Plan(
                 members,
+                witnesses(options, members, SeededRandom.forPurpose(seed, "witnesses")),
                 electionTimeoutMs,
                 bounds(SeededRandom.forPurpose(seed, "bounds")),
                 minDelayNanos,
@@ -92,7 +95,19 @@ public final class PlanGenerator {
                         .collect(Collectors.toSet()));
     }
 
+    private static Set<Integer> witnesses(SimulationOptions options, int members, SeededRandom random) {
+        int count = Math.min(options.witnesses(), members - 1); // shrinking may have reduced the members
+        Set<Integer> positions = new HashSet<>();
+        while (positions.size() < count) {
+            positions.add(random.nextInt(1, members));
+        }
+        return positions;
+    }
+
     private static int olderPerMille(SimulationOptions options, SeededRandom random) {
+        if (options.witnesses() > 0) {
+            return 0; // no witness can join the older version
+        }
         boolean isUpgraded =
                 random.happens(TWO_VERSIONS_PER_MILLE) && !options.faults().isEmpty();
         return isUpgraded ? random.nextInt(100, 600) : 0;

@@ -80,7 +80,7 @@ public final class Callers {
     }
 
     private void callMember() {
-        List<Node> nodes = site.nodes(Node::canCommit);
+        List<Node> nodes = site.nodes(node -> node.canCommit() && !node.machine.isWitness());
         if (!nodes.isEmpty()) {
             CompletableFuture<?> unused =
                     call(new Local(Objects.requireNonNull(random.oneOf(nodes).serving())));

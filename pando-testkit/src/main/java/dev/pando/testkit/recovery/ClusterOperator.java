@@ -168,6 +168,9 @@ public final class ClusterOperator implements OperatorFaults.Operator {
             return false;
         }
         Node node = random.oneOf(serving);
+        if (node.machine.isWitness() && (action == Action.POISON || action == Action.COMPACT)) {
+            return false;
+        }
         Node any = random.oneOf(site.nodes(each -> true));
         LocalMember member = Objects.requireNonNull(node.serving());
         site.note(node, "is where the operator begins " + action);

@@ -88,6 +88,8 @@ public final class Commands {
             return false;
         }
         site.reached.reached(Situation.RECOVERY_RAN);
+        site.reached.reachedIf(node.machine.isWitness(), Situation.RECOVERED_FROM_WITNESS);
+        node.machine.setWitness(false);
         node.isCopy = false;
         node.start();
         return true;
@@ -133,6 +135,7 @@ public final class Commands {
     public void restore(Node node) {
         StoredBackup source = Objects.requireNonNull(backup);
         node.wipe();
+        node.machine.setWitness(false);
         node.isAway = false;
         ClusterId cluster = new ClusterId(site.ids.nextLong(), site.ids.nextLong());
         MemberId member = new MemberId(site.ids.nextLong(), site.ids.nextLong());

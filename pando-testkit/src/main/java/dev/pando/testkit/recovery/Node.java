@@ -1,5 +1,6 @@
 package dev.pando.testkit.recovery;
 
+import dev.pando.RaftOptions;
 import dev.pando.Readiness;
 import dev.pando.Recovery;
 import dev.pando.Status;
@@ -66,13 +67,16 @@ public final class Node implements SimulatedMachine.Owner {
     /** The committed entries that the latest process found on its disk. */
     long storedCommitIndex;
 
+    /** Whether a member that starts here with an empty directory is a witness. */
+    private boolean joinsAsWitness;
+
     private @Nullable LogStore store;
 
     /** The member that last started from this data, even if it has not finished joining. */
     private @Nullable MemberId startedAs;
 
     /** A copy of a data directory, with what is known about it. */
-    record Image(Map<Path, byte[]> files, Generation generation, Status status) {}
+    record Image(Map<Path, byte[]> files, Generation generation, Status status, boolean isWitness) {}
 
     Node(Site site) {
         this.site = site;
@@ -133,13 +137,22 @@ public final class Node implements SimulatedMachine.Owner {
         failed(machine.start(Intent.JOIN, new Admission(via, false, replaced)));
     }
 
+    void joinAsWitness() {
+        joinsAsWitness = true;
+        machine.setWitness(true);
+        join(null);
+    }
+
+    private RaftOptions withApplication(RaftOptions options) {
+        return machine.isWitness() ? options : site.application.register(this, options);
+    }
+
     private void prepare(List<String> peers) {
         failure = null;
         hasStartedEmpty = machine.disk().used() == 0;
         startedNanos = site.world.nowNanos();
         via = site.addresses().stream().filter(each -> !each.equals(address())).toList();
-        machine.tune(base -> site.application
-                .register(this, peers.isEmpty() ? base : base.peers(peers))
+        machine.tune(base -> withApplication(peers.isEmpty() ? base : base.peers(peers))
                 .dataDir(DATA)
                 .segmentBytes(16 << 10)
                 .scrubBytesPerSecond(0));
@@ -154,6 +167,7 @@ public final class Node implements SimulatedMachine.Owner {
     public void wipe() {
         stop();
         machine.disk().wipe();
+        machine.setWitness(joinsAsWitness);
         generation = null;
         status = null;
         startedAs = null;
@@ -170,7 +184,7 @@ public final class Node implements SimulatedMachine.Owner {
         }
         Map<Path, byte[]> files = new TreeMap<>(machine.disk().files());
         files.keySet().removeIf(path -> !path.startsWith(DATA));
-        return new Image(files, generation, status);
+        return new Image(files, generation, status, machine.isWitness());
     }
 
     void load(Image image) {
@@ -178,6 +192,7 @@ public final class Node implements SimulatedMachine.Owner {
         image.files.forEach(this::write);
         generation = image.generation;
         status = image.status;
+        machine.setWitness(image.isWitness);
     }
 
     private void write(Path path, byte[] bytes) {

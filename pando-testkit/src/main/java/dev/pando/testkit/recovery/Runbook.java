@@ -79,7 +79,8 @@ public final class Runbook {
             site.nodes(node -> node.generation != null && node.generation != kept)
                     .forEach(commands::rejoin);
         }
-        Node best = Collections.max(working, Comparator.comparing(Node::canCommit));
+        Node best = Collections.max(
+                working, Comparator.comparing(Node::canCommit).thenComparing(node -> !node.machine.isWitness()));
         commands.endHalts(Objects.requireNonNull(best.serving()));
         commands.removeAbsent(best);
         site.nodes(node -> node.serving() == null).forEach(this::remedy);

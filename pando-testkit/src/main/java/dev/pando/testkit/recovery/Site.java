@@ -8,6 +8,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.FaultTargets;
 import dev.pando.testkit.fault.FaultListener;
+import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
@@ -100,10 +101,12 @@ public final class Site implements FaultTargets, FaultListener {
     }
 
     /** Bootstraps a cluster and joins members one by one. {@code passTime} advances virtual time a little. */
-    public void grow(int members, Runnable passTime) {
-        for (int i = 0; i < members; i++) {
+    public void grow(Plan plan, Runnable passTime) {
+        for (int i = 0; i < plan.members(); i++) {
             if (i == 0) {
                 add().bootstrap();
+            } else if (plan.witnesses().contains(i)) {
+                add().joinAsWitness();
             } else {
                 add().join(null);
             }

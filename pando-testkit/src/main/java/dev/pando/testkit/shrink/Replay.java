@@ -45,6 +45,9 @@ public final class Replay {
         } else if (options.minMembers() != usual.minMembers() || options.maxMembers() != usual.maxMembers()) {
             arguments.addAll(List.of("--members", members(options)));
         }
+        if (options.witnesses() > 0) {
+            arguments.addAll(List.of("--witnesses", String.valueOf(options.witnesses())));
+        }
         if (!options.faultTime().equals(usual.faultTime())) {
             arguments.addAll(List.of("--seconds", seconds(options.faultTime())));
         }

@@ -152,6 +152,17 @@ public enum Situation {
     /** A follower suspected that its leader was down, because it could not connect, while that leader was running. */
     LEADER_FALSELY_SUSPECTED,
 
+    // These need witnesses.
+
+    /** A witness became the leader. */
+    WITNESS_ELECTED,
+    /** A witness became the leader while no running full member had the last committed application entry. */
+    ONLY_WITNESS_HAD_NEWEST_ENTRIES,
+    /** A full member fetched a snapshot from a witness that was the leader. */
+    SNAPSHOT_FROM_LEADING_WITNESS,
+    /** The operator recovered a cluster from a witness's data. */
+    RECOVERED_FROM_WITNESS,
+
     // These need state machines in files.
 
     /** A state machine was opened on the files of a checkpoint. */
@@ -326,6 +337,7 @@ public enum Situation {
 
     private static final Set<Situation> OF_FLEET_OPERATORS = EnumSet.range(FLEET_REBUILT, FLEET_REMEDY_APPLIED);
 
+    private static final Set<Situation> OF_WITNESSES = EnumSet.range(WITNESS_ELECTED, RECOVERED_FROM_WITNESS);
     private static final Set<Situation> OF_FILES = EnumSet.range(OPENED_FROM_CHECKPOINT, STREAM_IMPORTED);
     private static final Set<Situation> OF_FLEETS = EnumSet.range(OPERATION_INHERITED, HOST_REPLACED);
     private static final Set<Situation> OF_STANDALONE_HOSTS = EnumSet.of(REPLICA_DISCARDED);
@@ -389,10 +401,24 @@ public enum Situation {
         return compareTo(INSTANCE_REUSED) >= 0 || ALSO_OF_FAULTY_APPS.contains(this);
     }
 
-    /** Returns whether this situation can occur in a single cluster with the given use of the log. */
+    /** Returns whether a long series of runs with witnesses must reach this situation. */
+    public boolean isGoalWithWitnesses(LogUse use, boolean withOperator) {
+        if (this == RECOVERED_FROM_WITNESS) {
+            return withOperator;
+        }
+        if (withOperator) {
+            return isGoalWithOperator(false);
+        }
+        return OF_WITNESSES.contains(this) || (canOccurWith(use) && this != OLDER_VERSION_REFUSED);
+    }
+
+    /** Returns whether this situation can occur in a single cluster of full members with the given use of the log. */
     public boolean canOccurWith(LogUse use) {
         boolean needsOperator = compareTo(RECOVERY_RAN) >= 0;
-        if (needsOperator || OF_HOSTS.contains(this) || (OF_FILES.contains(this) && use != LogUse.FILES)) {
+        if (needsOperator
+                || OF_HOSTS.contains(this)
+                || OF_WITNESSES.contains(this)
+                || (OF_FILES.contains(this) && use != LogUse.FILES)) {
             return false;
         }
         return switch (use) {

@@ -21,4 +21,9 @@ public final class Situations {
                 new LogSituations(reached),
                 new MembershipSituations(history, reached));
     }
+
+    /** Creates the further detector for a run with witnesses. */
+    public static Observer ofWitnesses(ClusterHistory history, SituationCounter reached) {
+        return new WitnessSituations(history, reached);
+    }
 }

@@ -8,6 +8,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
+import dev.pando.testkit.cluster.FullMembers;
 import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.oracle.History;
 import dev.pando.testkit.oracle.Linearizability;
@@ -285,7 +286,7 @@ public final class Clients implements Load {
 
         @Override
         CompletableFuture<?> operation() {
-            List<SimulatedMachine> usable = cluster.staying();
+            List<SimulatedMachine> usable = FullMembers.among(cluster.staying());
             if (usable.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }

@@ -111,9 +111,12 @@ final class HealthRules implements Observer {
         SimulatedMachine leader = cluster.leader();
         long others = history.members().stream()
                 .filter(member -> member.isUp() && member.machine() != leader && committed.isVoter(member.id()))
+                .filter(member -> !committed.isWitness(member.id()))
                 .count();
+        long fullVoters =
+                committed.voters().stream().filter(voter -> !voter.isWitness()).count();
         boolean isDetectable = kind != FaultKind.DIVERGENCE
-                || (2 * others > committed.voters().size() && committed.level() >= FeatureLevel.DIVERGENCE_CHECKS);
+                || (2 * others > fullVoters && committed.level() >= FeatureLevel.DIVERGENCE_CHECKS);
         if (leader == null || others == 0 || !isDetectable) {
             return;
         }

@@ -93,11 +93,15 @@ public final class LocalDefects {
 
     /** Submits a command through the leader, if there is one. The final comparison of states checks its effect. */
     public void submit() {
-        SimulatedMachine leader = cluster.leader();
-        LocalMember member = leader == null ? null : leader.member();
+        LocalMember member = servingLeader();
         if (member != null) {
             member.machine(TallyMachine.LOCAL).submitAsync(new Command(Action.COUNT, --lastId, 0));
         }
+    }
+
+    private @Nullable LocalMember servingLeader() {
+        SimulatedMachine leader = cluster.leader();
+        return leader == null || leader.isWitness() ? null : leader.member();
     }
 
     /** Fixes the defect, if there is one, and restarts its member. */
@@ -129,8 +133,7 @@ public final class LocalDefects {
             reached.reachedIf(host.hasFailedToJoin(), Situation.UNHEALTHY_JOIN_FAILED);
         } else if (hasDiverged && hasWrongSnapshot(halted)) {
             submit();
-            SimulatedMachine leader = cluster.leader();
-            LocalMember member = leader == null ? null : leader.member();
+            LocalMember member = servingLeader();
             if (member != null) {
                 member.compactAsync();
             }

@@ -2,6 +2,7 @@ package dev.pando.testkit.workload;
 
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.cluster.Cluster;
+import dev.pando.testkit.cluster.FullMembers;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
@@ -42,7 +43,7 @@ public final class MemberCalls {
     public void begin() {
         int clients = plan.memberClients() + plan.remoteClients();
         world.time().schedule(random.nextLong(2 * plan.thinkNanos() / clients) + 1, () -> {
-            List<SimulatedMachine> running = cluster.running();
+            List<SimulatedMachine> running = FullMembers.among(cluster.running());
             if (!isStopped) {
                 if (!running.isEmpty() && callsLeft > 0) {
                     callsLeft--;

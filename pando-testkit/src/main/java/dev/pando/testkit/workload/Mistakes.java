@@ -10,6 +10,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
+import dev.pando.testkit.cluster.FullMembers;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.situation.Situation;
@@ -171,7 +172,7 @@ public final class Mistakes {
     }
 
     private List<Caller> members() {
-        return cluster.staying().stream()
+        return FullMembers.among(cluster.staying()).stream()
                 .map(host -> new Caller(host, host.member(), null))
                 .toList();
     }

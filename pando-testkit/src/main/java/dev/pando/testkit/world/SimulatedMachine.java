@@ -54,6 +54,7 @@ public final class SimulatedMachine {
     private long heapBytes = 1 << 30;
     private int highestLevel = ProtocolLevel.HIGHEST;
     private UnaryOperator<RaftOptions> tuning = UnaryOperator.identity();
+    private boolean isWitness;
     private int processes;
     private @Nullable SimulatedProcess process;
     private @Nullable LocalMember member;
@@ -121,6 +122,15 @@ public final class SimulatedMachine {
     /** Customizes the member's options, from its next start. */
     public void tune(UnaryOperator<RaftOptions> change) {
         tuning = change;
+    }
+
+    /** Sets whether the member starts as a witness. */
+    public void setWitness(boolean witness) {
+        isWitness = witness;
+    }
+
+    public boolean isWitness() {
+        return isWitness;
     }
 
     /** Sets the process's heap size, from its next start. */
@@ -266,6 +276,7 @@ public final class SimulatedMachine {
         RaftOptions options = world.memberOptions().dataDir(Path.of("/" + name));
         MemberId replaced = admission.replaced();
         options = replaced == null ? options : options.replaces(replaced);
+        options = isWitness ? options.witness() : options;
         return tuning.apply(admission.isReplica() ? options.readReplica() : options);
     }
 

@@ -1,0 +1,14 @@
+package dev.pando.testkit.cluster;
+
+import dev.pando.testkit.world.SimulatedMachine;
+import java.util.List;
+
+/** Selects the machines that run the application. */
+public final class FullMembers {
+    private FullMembers() {}
+
+    /** Returns the machines that are not witnesses, in the same order. */
+    public static List<SimulatedMachine> among(List<SimulatedMachine> machines) {
+        return machines.stream().filter(machine -> !machine.isWitness()).toList();
+    }
+}

@@ -1,0 +1,22 @@
+package dev.pando.testkit.invariant;
+
+import dev.pando.core.Ready;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.testkit.history.MemberHistory;
+
+/** Checks that a witness creates no application entry while it leads. */
+final class WitnessAppendsNoData extends Invariant {
+    @Override
+    public void onReady(MemberHistory member, Ready ready) {
+        Ready.Persist persist = ready.persist();
+        if (persist == null || !member.machine().isWitness()) {
+            return;
+        }
+        for (LogEntry entry : persist.entries()) {
+            long ledTerm = member.leads() ? member.core().term() : member.ledAtLastReady();
+            boolean isOwnData = entry.kind() == EntryKind.DATA && entry.term() == ledTerm;
+            check(!isOwnData, "the witness %s appends %s", member, entry);
+        }
+    }
+}

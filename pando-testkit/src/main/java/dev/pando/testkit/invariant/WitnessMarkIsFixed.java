@@ -1,0 +1,49 @@
+package dev.pando.testkit.invariant;
+
+import dev.pando.core.HardState;
+import dev.pando.core.Ready;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
+import dev.pando.testkit.history.MemberHistory;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Checks that every configuration marks exactly those members as witnesses that first started as witnesses. */
+final class WitnessMarkIsFixed extends Invariant {
+    private final Map<MemberId, Boolean> marks = new HashMap<>();
+
+    @Override
+    public void onStart(MemberHistory member, HardState foundHardState, List<LogEntry> found) {
+        marks.putIfAbsent(member.id(), member.machine().isWitness());
+    }
+
+    @Override
+    public void onReady(MemberHistory member, Ready ready) {
+        Ready.Persist persist = ready.persist();
+        if (persist == null) {
+            return;
+        }
+        for (LogEntry entry : persist.entries()) {
+            if (entry.kind() == EntryKind.CONFIG) {
+                checkMarks(member, entry);
+            }
+        }
+    }
+
+    private void checkMarks(MemberHistory member, LogEntry entry) {
+        for (Server server : Configuration.decode(entry.payload()).servers()) {
+            boolean isWitness = marks.getOrDefault(server.id(), false);
+            check(
+                    server.isWitness() == isWitness,
+                    "%s started as a %s, but entry %s on %s has the opposite mark",
+                    server,
+                    isWitness ? "witness" : "full member",
+                    entry.index(),
+                    member);
+        }
+    }
+}
