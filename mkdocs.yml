@@ -23,6 +23,7 @@ nav:
       - guide/recipes.md
       - guide/coming-from.md
       - guide/cluster.md
+      - guide/witness.md
       - guide/groups.md
       - guide/errors.md
       - guide/testing.md

@@ -453,6 +453,7 @@
         <module>examples/leader-scheduler</module>
         <module>examples/spring-service</module>
         <module>examples/sqlite-log-store</module>
+        <module>examples/two-servers</module>
         <module>examples/work-queue</module>
         <module>dev/compatibility</module>
         <module>dev/spring-boot-3</module>

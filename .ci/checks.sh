@@ -4,7 +4,7 @@
 
 # The modules that only the profile "full" builds. None of their tests is tagged slow, and `mvn verify` runs none.
 example_projects=(examples/embedded-map examples/leader-scheduler examples/spring-service examples/sqlite-log-store
-  examples/work-queue)
+  examples/two-servers examples/work-queue)
 spring_boot_projects=(dev/spring-boot-3 dev/spring-boot-4)
 
 # join_by SEPARATOR WORD...

@@ -3,6 +3,28 @@ rule_files: [alerts.yaml]
 evaluation_interval: 1m
 
 tests:
+  - name: only a witness that stays the leader is reported
+    interval: 1m
+    input_series:
+      - series: 'pando_witness{cluster="a", group="0", member="a1"}'
+        values: 0x10
+      - series: 'pando_leading{cluster="a", group="0", member="a1"}'
+        values: 1x4 0x5
+      - series: 'pando_witness{cluster="a", group="0", member="a2"}'
+        values: 1x10
+      - series: 'pando_leading{cluster="a", group="0", member="a2"}'
+        values: 0x4 1x5
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: WitnessLeads
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: WitnessLeads
+        exp_alerts:
+          - exp_labels: {cluster: a, group: "0", severity: critical}
+            exp_annotations:
+              summary: A witness leads cluster a, because no full member is healthy and caught up.
+
   - name: a healthy cluster does not hide another that cannot commit
     interval: 1m
     input_series:

@@ -19,6 +19,14 @@ groups:
         annotations:
           summary: "No member of cluster {{ $labels.cluster }} can be scraped."
 
+      # A witness can keep a quorum while no member serves, so CannotCommit may not fire.
+      - alert: WitnessLeads
+        expr: max by (cluster, group) (pando_leading * pando_witness) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A witness leads cluster {{ $labels.cluster }}, because no full member is healthy and caught up."
+
       # One or two voters never have a spare.
       - alert: NoSpareVoter
         expr: >-

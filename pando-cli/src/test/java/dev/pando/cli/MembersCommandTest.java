@@ -17,9 +17,9 @@ final class MembersCommandTest {
                 .isEqualTo("{\"clusterId\":\"00000000000000c100000000000000c2\",\"term\":1,"
                         + "\"leader\":\"1a2b3c4d000000000000000000000001\",\"rosterIndex\":1,\"members\":["
                         + "{\"id\":\"1a2b3c4d000000000000000000000001\",\"address\":\"127.0.0.1:10240\","
-                        + "\"role\":\"leader\",\"state\":\"ok\",\"lag\":0},"
+                        + "\"role\":\"leader\",\"witness\":false,\"state\":\"ok\",\"lag\":0},"
                         + "{\"id\":\"5e6f7a8b000000000000000000000002\",\"address\":\"127.0.0.1:10241\","
-                        + "\"role\":\"voter\",\"state\":\"unreachable\",\"lag\":null}]}\n");
+                        + "\"role\":\"voter\",\"witness\":false,\"state\":\"unreachable\",\"lag\":null}]}\n");
     }
 
     @Test

@@ -20,10 +20,10 @@ final class StatusCommandTest {
                         "term":1,"leader":"1a2b3c4d000000000000000000000001","commitIndex":2,"appliedIndex":2,
                         "lastIndex":2,"canCommit":true,"obstacle":"","spareVoters":0,"protocolLevel":1,
                         "access":{"mode":"off","hash":"","problem":"","denials":0},"members":[
-                        {"id":"1a2b3c4d000000000000000000000001","address":"127.0.0.1:10240","role":"leader",
+                        {"id":"1a2b3c4d000000000000000000000001","address":"127.0.0.1:10240","role":"leader","witness":false,
                         "state":"ok","matchIndex":2,"lag":0,"percent":100,"lastContactMs":0,"roundTripMicros":0,
                         "protocolLevel":1,"access":{"mode":"off","hash":"","problem":"","denials":0}},
-                        {"id":"5e6f7a8b000000000000000000000002","address":"127.0.0.1:10241","role":"voter",
+                        {"id":"5e6f7a8b000000000000000000000002","address":"127.0.0.1:10241","role":"voter","witness":false,
                         "state":"unreachable","matchIndex":null,"lag":null,"percent":null,"lastContactMs":null,
                         "roundTripMicros":null,"protocolLevel":null,"access":null}],
                         "vitals":{"uptimeMs":65000,

@@ -31,9 +31,12 @@ final class MemberApi implements Api {
         all.addAll(new LogEndpoints(service, ids).routes());
         all.addAll(new SessionEndpoints(service).routes());
         all.addAll(new MapEndpoints(service, mapChanges, ids).routes());
-        all.addAll(new MemberEndpoints(service, new StatusCache(service), timeline).routes());
         all.addAll(new MachineEndpoints(service).routes());
         all.addAll(new CompactionEndpoint(service).routes());
+        if (member.self().isWitness()) { // the routes so far need a full member
+            all.replaceAll(route -> route.handledBy(new WitnessEndpoint(member)));
+        }
+        all.addAll(new MemberEndpoints(service, new StatusCache(service), timeline).routes());
         all.addAll(new HealthEndpoints(member).routes());
         all.addAll(others);
         this.routes = List.copyOf(all);

@@ -59,6 +59,7 @@ enum Problem {
             "See `machines` in /status?local=true, or try another member. A write takes effect when the state machine"
                     + " resumes, so retry it only with the same Idempotency-Key."),
     NOT_READY(503, "The member is not ready", "Try another member; `detail` says what this one is waiting for."),
+    WITNESS(503, "The member is a witness", "Send the request to one of the full members that `detail` names."),
     CLOSED(503, "The member has stopped", "Try another member."),
     REPLICA_NOT_RUNNING(
             503,

@@ -58,6 +58,11 @@ record Route(
         return new Route(method, path, rule, query, endpoint, true, prefix, suffix);
     }
 
+    /** Returns this route with another endpoint. */
+    Route handledBy(Endpoint other) {
+        return new Route(method, path, rule, query, other, isNumbered, prefix, suffix);
+    }
+
     /** Returns this route below a path that has no parameter. */
     Route under(String parent) {
         return new Route(method, parent + path, rule, query, endpoint, isNumbered, parent + prefix, suffix);

@@ -35,6 +35,7 @@ record ServerResources(
 
     /** @param group empty unless the member is a host's replica */
     ServerContext contextOf(Member member, Optional<String> group, List<ServedMap> maps, ServedRecipes recipes) {
+        boolean isWitness = member.self().isWitness();
         return new ServerContext(
                 member,
                 group,
@@ -43,8 +44,8 @@ record ServerResources(
                 new MemberStreams(followers),
                 bodies,
                 reading,
-                maps,
-                recipes,
+                isWitness ? List.of() : maps,
+                isWitness ? ServedRecipes.NONE : recipes,
                 nanoTime,
                 limits);
     }

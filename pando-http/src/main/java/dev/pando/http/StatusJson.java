@@ -166,6 +166,7 @@ final class StatusJson {
         node.put("id", member.id().toString());
         node.put("address", member.address());
         node.put("role", member.role());
+        node.put("witness", member.isWitness());
         node.put("state", member.state());
         Json.putKnown(node, "matchIndex", member.matchIndex());
         Json.putKnown(node, "lag", member.lag());

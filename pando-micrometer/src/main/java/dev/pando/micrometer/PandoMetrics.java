@@ -98,6 +98,11 @@ public final class PandoMetrics implements MeterBinder {
                     null,
                     "1 if the member can serve commands and reads, otherwise 0.",
                     m -> m.readiness().isReady() ? 1 : 0);
+            meters.gauge(
+                    "pando.witness",
+                    null,
+                    "1 if the member is a witness, otherwise 0.",
+                    m -> m.self().isWitness() ? 1 : 0);
             meters.gauge("pando.voters", null, "Number of voters in the cluster.", m -> m.roster()
                     .voters()
                     .size());

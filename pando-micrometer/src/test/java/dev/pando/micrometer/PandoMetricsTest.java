@@ -168,6 +168,7 @@ final class PandoMetricsTest {
                             "pando_appends_total" + tags + " 3.0",
                             "pando_leading" + tags + " 1.0",
                             "pando_ready" + tags + " 1.0",
+                            "pando_witness" + tags + " 0.0",
                             "pando_voters" + tags + " 1.0")
                     .anyMatch(line -> line.startsWith("pando_commit_seconds_sum" + tags))
                     .anyMatch(line -> line.startsWith("pando_log_size_bytes" + tags));

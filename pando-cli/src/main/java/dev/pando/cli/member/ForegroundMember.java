@@ -69,7 +69,8 @@ final class ForegroundMember {
     }
 
     private String text(String event) {
-        String name = "member " + member.self().id().brief();
+        String name = (member.self().isWitness() ? "witness " : "member ")
+                + member.self().id().brief();
         return switch (event) {
             case "up" ->
                 "%s listens on %s, cluster %s, data in %s"
@@ -85,6 +86,9 @@ final class ForegroundMember {
         line.put("event", event);
         line.put("member", member.self().id().toString());
         line.put("address", member.self().address());
+        if (member.self().isWitness()) {
+            line.put("witness", true);
+        }
         line.put("cluster", cluster());
         line.put("data", data());
         http.ifPresent(server -> line.put("http", server.uri().toString()));

@@ -5,6 +5,7 @@ import dev.pando.Host;
 import dev.pando.cli.options.HostProcessOptions;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Failures;
@@ -43,6 +44,10 @@ public final class HostCommand implements Callable<Integer> {
             description = "Shut down when standard input closes, so that the host exits with its parent.")
     private boolean exitWithStdin;
 
+    /** Declared so that the setting is rejected: a command ignores the settings for which it has no option. */
+    @Option(names = "--witness", hidden = true, description = "Not supported by hosts.")
+    private boolean isWitness;
+
     /** Null while the host starts. Its data is safe if the process ends at any point. */
     private volatile @Nullable Host running;
 
@@ -58,6 +63,12 @@ public final class HostCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (isWitness) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "a host cannot be a witness; remove --witness, PANDO_WITNESS or the configuration key, or use"
+                            + " `pando run --witness` for a single cluster");
+        }
         ShutdownHook hook = ShutdownHook.add("pando-close", this::closeAndHalt);
         try (HostProcessOptions.Started started = options.open()) {
             Host host = started.host();

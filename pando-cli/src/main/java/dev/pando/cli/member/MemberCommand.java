@@ -115,6 +115,7 @@ public abstract class MemberCommand implements Callable<Integer> {
 
         @Override
         Member open(PandoFacade library, RaftOptions raftOptions, String listen) {
+            options().rejectOnWitness(true, "`pando start`", "cannot bootstrap a cluster; use `pando join`");
             Path file = restore.backup();
             long advanceBy = restore.advanceIndexBy();
             if (file == null) {
@@ -157,7 +158,9 @@ public abstract class MemberCommand implements Callable<Integer> {
                 description = "Join as a read replica, which receives the log and serves reads but does not vote.")
         private boolean isReplica;
 
-        private Member join(CliContext environment, RaftOptions raftOptions, String listen) {
+        private Member join(MemberCommand command, RaftOptions raftOptions, String listen) {
+            command.options().rejectOnWitness(isReplica, "--replica", "votes");
+            CliContext environment = command.environment();
             RaftOptions joining = isReplica ? raftOptions.readReplica() : raftOptions;
             return JoinProgress.during(environment, via, joining, listen, () -> environment
                     .library()
@@ -180,7 +183,7 @@ public abstract class MemberCommand implements Callable<Integer> {
 
         @Override
         Member open(PandoFacade library, RaftOptions raftOptions, String listen) {
-            return join.join(environment(), raftOptions, listen);
+            return join.join(this, raftOptions, listen);
         }
     }
 
@@ -209,7 +212,7 @@ public abstract class MemberCommand implements Callable<Integer> {
         @Override
         Member open(PandoFacade library, RaftOptions raftOptions, String listen) {
             MemberId lost = lost(library);
-            return join.join(environment(), lost == null ? raftOptions : raftOptions.replaces(lost), listen);
+            return join.join(this, lost == null ? raftOptions : raftOptions.replaces(lost), listen);
         }
 
         /**

@@ -43,6 +43,7 @@ public final class RunCommand extends MemberCommand {
 
     @Override
     Member open(PandoFacade library, RaftOptions raftOptions) {
+        options().rejectOnWitness(isReplica, "--replica", "votes");
         RaftOptions withRole = isReplica ? raftOptions.readReplica() : raftOptions;
         // Stopping a member that still waits for its peers is no failure. Its data is safe at any point.
         ShutdownHook hook =

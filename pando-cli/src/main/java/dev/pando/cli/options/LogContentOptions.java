@@ -114,6 +114,13 @@ final class LogContentOptions {
         }
     }
 
+    /** Returns the given flags that register a state machine or limit its memory. */
+    List<String> machineFlags() {
+        Stream<String> registering = recipes().values().stream().map(recipe -> recipe.flag);
+        Stream<String> limiting = mapMemory == null ? Stream.empty() : Stream.of("--map-memory");
+        return Stream.concat(registering, limiting).toList();
+    }
+
     private boolean hasQuotas() {
         return !maps().isEmpty() || !lockTables().isEmpty() || !queues.isEmpty();
     }
@@ -134,7 +141,7 @@ final class LogContentOptions {
      * @throws IllegalArgumentException if a value is out of range, or the options contradict each other
      */
     RaftOptions applyTo(RaftOptions given, BiFunction<RaftOptions, String, RaftOptions> registerMap) {
-        if (compactAfter != null && recipes().isEmpty()) {
+        if (compactAfter != null && recipes().isEmpty() && !given.isWitness()) {
             throw new IllegalArgumentException(
                     "--compact-after requires --map, --locks, --queue or --counter; for a raw log,"
                             + " use --retain-size or --retain-age");

@@ -31,6 +31,13 @@ public final class MemberOptions {
     private NetworkOptions network = new NetworkOptions();
 
     @Option(
+            names = "--witness",
+            description = "Run a witness: a voter that stores the log and snapshots of any application, but runs no"
+                    + " state machines and serves no data. Fixed when the member joins, and needed at every start."
+                    + " A cluster's first member cannot be one.")
+    private boolean isWitness;
+
+    @Option(
             names = "--priority",
             paramLabel = "N",
             defaultValue = "0",
@@ -118,11 +125,32 @@ public final class MemberOptions {
             options = options.removeSilentAfter(removeSilentAfter);
         }
         try {
-            options = placement.applyTo(options);
+            options = placement.applyTo(isWitness ? asWitness(options) : options);
             return withStore(network.withAccess(options, placement).priority(priority));
         } catch (IllegalArgumentException e) {
             throw new CommandLine.ParameterException(command.commandLine(), Failures.messageOf(e), e);
         }
+    }
+
+    /**
+     * Rejects a flag that contradicts {@code --witness}, if both are given.
+     *
+     * @param reason completes "a witness ..."
+     */
+    public void rejectOnWitness(boolean isGiven, String flag, String reason) {
+        if (isWitness && isGiven) {
+            throw new CommandLine.ParameterException(
+                    command.commandLine(),
+                    "--witness cannot be combined with " + flag + ", because a witness " + reason);
+        }
+    }
+
+    private RaftOptions asWitness(RaftOptions options) {
+        rejectOnWitness(priority != 0, "--priority", "leads only until a full member can");
+        for (String flag : content.machineFlags()) {
+            rejectOnWitness(true, flag, "runs no state machines; give " + flag + " only to the full members");
+        }
+        return options.witness();
     }
 
     private RaftOptions serveMap(RaftOptions options, String name) {

@@ -3,6 +3,7 @@ package dev.pando.cli.options;
 import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.PandoClient;
+import dev.pando.Status;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Recipe;
@@ -19,18 +20,21 @@ public final class RecipeCatalog {
     private final List<MachineStatus> machines;
     private final List<MachineStatus> candidates;
 
-    /** Whether the member has state machines but does not name them, as an older version does. */
+    /** Whether the member does not name the cluster's state machines: it is a witness, or an older version. */
     private final boolean isUnknown;
 
     public RecipeCatalog(Recipe recipe, PandoClient client) {
         this.recipe = recipe;
-        Optional<MachinesStatus> status = client.status().machines();
+        Status reported = client.status();
+        boolean isFromWitness = reported.members().stream()
+                .anyMatch(member -> member.isWitness() && member.id().equals(reported.self()));
+        Optional<MachinesStatus> status = reported.machines();
         machines = status.map(MachinesStatus::details).orElse(List.of());
         candidates = machines.stream()
                 .filter(machine ->
                         machine.kind().equals(recipe.kind) && !machine.state().equals(RETIRED))
                 .toList();
-        isUnknown = status.isPresent() && machines.isEmpty();
+        isUnknown = (isFromWitness || status.isPresent()) && machines.isEmpty();
     }
 
     public boolean mayHave(String name) {

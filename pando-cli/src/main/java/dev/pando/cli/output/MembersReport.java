@@ -31,6 +31,7 @@ public final class MembersReport {
             each.put("id", member.id().toString());
             each.put("address", member.address());
             each.put("role", member.role());
+            each.put("witness", member.isWitness());
             each.put("state", member.state());
             StatusReport.putKnown(each, "lag", member.lag());
         }
@@ -44,7 +45,7 @@ public final class MembersReport {
             table.row(List.of(
                     member.id().brief(),
                     member.address(),
-                    colours.role(member.role()),
+                    StatusReport.role(member, colours),
                     colours.state(member.state()),
                     StatusReport.known(member.lag(), "")));
         }

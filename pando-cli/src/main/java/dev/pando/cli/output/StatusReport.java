@@ -37,6 +37,7 @@ public final class StatusReport {
             each.put("id", member.id().toString());
             each.put("address", member.address());
             each.put("role", member.role());
+            each.put("witness", member.isWitness());
             each.put("state", member.state());
             putKnown(each, "matchIndex", member.matchIndex());
             putKnown(each, "lag", member.lag());
@@ -79,7 +80,7 @@ public final class StatusReport {
             table.row(List.of(
                     member.id().brief(),
                     member.address(),
-                    colours.role(member.role()),
+                    role(member, colours),
                     colours.state(state(member)),
                     known(member.matchIndex(), ""),
                     known(member.lag(), ""),
@@ -106,6 +107,10 @@ public final class StatusReport {
 
     private static Optional<MachinesReport> machines(Status status, @Nullable String group) {
         return status.machines().map(machines -> new MachinesReport(status, machines, group));
+    }
+
+    static String role(MemberStatus member, Colours colours) {
+        return colours.role(member.role()) + (member.isWitness() ? " (witness)" : "");
     }
 
     /** Returns the member's state, with a percentage if it is a learner or is catching up. */

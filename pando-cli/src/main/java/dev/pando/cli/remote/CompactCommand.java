@@ -76,6 +76,10 @@ public final class CompactCommand extends RemoteCommand {
     }
 
     private void checkIndex(Members members) {
+        if (members.roster().witnesses().stream()
+                .anyMatch(witness -> witness.id().equals(members.status().self()))) {
+            return; // a witness's status does not show whether the log is raw; each member checks the request
+        }
         boolean isRaw = members.status().machines().isEmpty();
         if (isRaw && upTo == null) {
             throw new CommandException(

@@ -43,12 +43,11 @@ final class SafeStop {
             if (isLeadersView(status)) {
                 couldCommitNanos = System.nanoTime();
                 List<MemberStatus> missing = missingVoters(status, member, earlierCommitIndex);
-                if (missing.isEmpty() || !countsForQuorum(status, member)) {
+                boolean isSafe = missing.isEmpty() && !leavesOnlyWitnesses(status, member);
+                if (isSafe || !countsForQuorum(status, member)) {
                     return status;
                 }
-                reason = missing.stream()
-                        .map(each -> each.address() + " (" + each.role() + ", " + each.state() + ")")
-                        .collect(Collectors.joining(", "));
+                reason = missing.isEmpty() ? "another full voter: only witnesses would remain" : describe(missing);
                 fullDisk.check(missing.stream().anyMatch(each -> each.state().equals("disk-full")), reason);
             } else if (Duration.ofNanos(System.nanoTime() - couldCommitNanos).compareTo(timeout) >= 0) {
                 throw new CommandException(
@@ -68,6 +67,28 @@ final class SafeStop {
         }
     }
 
+    private static String describe(List<MemberStatus> members) {
+        return members.stream()
+                .map(each -> "%s (%s, %s)"
+                        .formatted(each.address(), each.isWitness() ? "witness" : each.role(), each.state()))
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Witnesses may keep the quorum, but cannot serve. An unhealthy member may still stop, to receive its fix. */
+    private static boolean leavesOnlyWitnesses(Status status, MemberId stopping) {
+        List<MemberStatus> remaining = status.members().stream()
+                .filter(member -> isVoter(member) && !member.id().equals(stopping))
+                .toList();
+        return isHealthy(status, stopping)
+                && !remaining.isEmpty()
+                && remaining.stream().allMatch(MemberStatus::isWitness);
+    }
+
+    private static boolean isHealthy(Status status, MemberId id) {
+        return status.members().stream()
+                .noneMatch(member -> member.id().equals(id) && UNHEALTHY.contains(member.state()));
+    }
+
     /** Only the leader knows the state of every member. */
     private static boolean isLeadersView(Status status) {
         return status.canCommit()
@@ -83,8 +104,7 @@ final class SafeStop {
 
     /** A learner counts as missing, because it may be replacing a voter that is already removed. */
     private static List<MemberStatus> missingVoters(Status status, MemberId except, long earlierCommitIndex) {
-        boolean isHealthy = status.members().stream()
-                .noneMatch(member -> member.id().equals(except) && UNHEALTHY.contains(member.state()));
+        boolean isHealthy = isHealthy(status, except);
         return status.members().stream()
                 .filter(member ->
                         !member.role().equals("replica") && !member.id().equals(except))

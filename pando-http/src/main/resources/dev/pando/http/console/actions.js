@@ -21,6 +21,9 @@ export function whyNoTransfer(member) {
   if (member.role === "leader") {
     return "This member is already the leader.";
   }
+  if (member.witness) {
+    return "A witness leads only when no full member can.";
+  }
   if (!votes(member)) {
     return "Only a voter can become the leader.";
   }
@@ -30,7 +33,7 @@ export function whyNoTransfer(member) {
 /** Returns why a voter cannot be demoted, or another member promoted. */
 export function whyNoVoteChange(member, members) {
   if (votes(member)) {
-    return whyNoRemoval(member, members);
+    return member.witness ? "A witness cannot become a read replica." : whyNoRemoval(member, members);
   }
   if (member.role === "learner") {
     return "A learner becomes a voter by itself once it has caught up.";
@@ -45,6 +48,9 @@ export function whyNoRemoval(member, members) {
   const remaining = votersAfter(members, { lost: member.id });
   if (remaining.length === 0) {
     return "This member is the only voter.";
+  }
+  if (remaining.every((voter) => voter.witness)) {
+    return "This member is the last full voter.";
   }
   return remaining.filter(answers).length < majority(remaining.length) ? "Too few of the other voters respond to form a quorum without this one." : null;
 }

@@ -1,7 +1,7 @@
 // The "Add a member" dialog, which builds the `pando run` or `pando join` command for this cluster.
 
 import { showCommand } from "./dialogs.js";
-import { answers, inOrder } from "./member.js";
+import { answers, inOrder, isFromWitness } from "./member.js";
 import { printable } from "./payload.js";
 
 const RECIPE_FLAGS = new Map([["pando/map", "--map"], ["pando/lock", "--locks"], ["pando/queue", "--queue"], ["pando/counter", "--counter"]]);
@@ -36,6 +36,9 @@ export function showJoin(members, own) {
 
 /** Returns why the CLI cannot join this cluster, or an empty string. */
 function obstacle(own, others) {
+  if (isFromWitness(own)) {
+    return "A witness does not know which state machines a new member needs. Take this command from a full member's console.";
+  }
   if (others.length > 0) {
     return `The cluster will reject this command, because the CLI cannot run these state machines: ${others.join(", ")}. Join with your application instead.`;
   }

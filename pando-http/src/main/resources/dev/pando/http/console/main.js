@@ -13,7 +13,7 @@ import { KeyBrowser } from "./keys.js";
 import { LogView } from "./log.js";
 import { showMachines } from "./machines.js";
 import { Members } from "./members.js";
-import { withoutLostLeader } from "./member.js";
+import { isFromWitness, withoutLostLeader } from "./member.js";
 import { names } from "./names.js";
 import { every } from "./pulse.js";
 import { servesRecipes, showRecipes } from "./recipes.js";
@@ -70,7 +70,7 @@ const askLeader = every(PERIOD_MS, async () => {
 });
 
 every(PERIOD_MS, async () => {
-  if (watch.own !== null && watch.problem === null && hasRole(watch.own, "read")) {
+  if (watch.own !== null && watch.problem === null && showsLog(watch.own)) {
     await log.advance(watch.own.vitals?.storage.firstIndex ?? 1, watch.own.commitIndex);
   }
 });
@@ -80,6 +80,10 @@ const askKeys = every(PERIOD_MS, async () => {
     await keys.advance(watch.own);
   }
 });
+
+function showsLog(own) {
+  return hasRole(own, "read") && !isFromWitness(own);
+}
 
 function show() {
   const status = withoutLostLeader(watch.status());
@@ -102,7 +106,7 @@ function showCluster(status, called) {
   grove.show(status, called, figures.perSecond > 0);
   const lacksAdmin = hasPolicy(status) && !hasRole(watch.own ?? status, "admin");
   showCaller(watch.own ?? status);
-  set($("log"), "hidden", !hasRole(watch.own ?? status, "read"));
+  set($("log"), "hidden", !showsLog(watch.own ?? status));
   set($("add-member"), "hidden", lacksAdmin || group !== null); // `pando groups` places a group's replicas
   set($("members"), "data-no-actions", lacksAdmin);
   members.show(status, called, watch.own ?? status, { lacksAdmin, readOnly: access.readOnly, responding: watch.problem === null });
@@ -111,7 +115,7 @@ function showCluster(status, called) {
   showMachines($("machines"), (watch.own ?? status).machines);
   timeline.show(watch.events);
   tellFacts(status);
-  say($("seen-by"), own ? `as seen by ${own.address}` : "");
+  say($("seen-by"), own ? `as seen by ${own.address}${own.witness ? ", a witness, which serves no data" : ""}` : "");
 }
 
 function showFigures(status) {

@@ -57,6 +57,9 @@ export function condition(member, { leader }) {
   if (member.lag > IN_STEP) {
     return `${brief(member.lag)} behind`;
   }
+  if (member.witness) {
+    return "witnessing";
+  }
   return votes(member) ? "following" : "read-only";
 }
 
@@ -71,4 +74,9 @@ export function withoutLostLeader(status) {
 /** Sorts members by address, so that their order does not change with the leader. */
 export function inOrder(members) {
   return [...members].sort((a, b) => a.address.localeCompare(b.address, "en", { numeric: true }));
+}
+
+/** Returns whether the member that served this status is a witness. */
+export function isFromWitness(status) {
+  return status.members.some((member) => member.id === status.self && member.witness);
 }

@@ -110,6 +110,13 @@ public final class ChaosCommand implements Callable<Integer> {
     private int members;
 
     @Option(
+            names = "--witnesses",
+            paramLabel = "N",
+            defaultValue = "0",
+            description = "How many of the members are witnesses; fewer than half. Default: 0.")
+    private int witnesses;
+
+    @Option(
             names = "--shards",
             paramLabel = "N",
             description = "Run hosts with a sharded map of N groups, up to 256, instead of a single group.")
@@ -264,6 +271,11 @@ public final class ChaosCommand implements Callable<Integer> {
                 minutes.compareTo(MIN_MINUTES) >= 0 && minutes.compareTo(MAX_MINUTES) <= 0,
                 "--minutes must be " + MIN_MINUTES + " to " + MAX_MINUTES + ", not " + minutes);
         check(members >= MIN_MEMBERS && members <= MAX_MEMBERS, "--members must be 3 to 5, not " + members);
+        int maxWitnesses = (members - 1) / 2;
+        check(
+                witnesses >= 0 && witnesses <= maxWitnesses,
+                "--witnesses must be 0 to " + maxWitnesses + " with " + members + " members, not " + witnesses);
+        check(witnesses == 0 || shards == null, "hosts cannot be witnesses; remove --witnesses or --shards");
         check(clients >= 1 && clients <= MAX_CLIENTS, "--clients must be 1 to " + MAX_CLIENTS + ", not " + clients);
         int groups = shards == null ? 0 : shards;
         check(
@@ -397,10 +409,13 @@ public final class ChaosCommand implements Callable<Integer> {
             arguments.addAll(ShardedWorkload.HOST_ARGUMENTS);
             return new HostCluster(folder, placements, arguments, environment.library(), ofClients, shards);
         }
-        if (workload() == Workload.Kind.MAP) {
-            arguments.addAll(MapWorkload.MEMBER_ARGUMENTS);
+        boolean hasMap = workload() == Workload.Kind.MAP;
+        if (hasMap) {
+            arguments.addAll(MapWorkload.COMPACTION_ARGUMENTS);
         }
-        return new Cluster(folder, placements, arguments, environment.library(), ofClients);
+        Cluster cluster = new Cluster(folder, placements, arguments, environment.library(), ofClients);
+        cluster.useWitnesses(witnesses, hasMap ? MapWorkload.MAP_ARGUMENTS : List.of());
+        return cluster;
     }
 
     private void check(boolean holds, String otherwise) {

@@ -9,6 +9,7 @@ import dev.pando.cli.output.Progress;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
+import dev.pando.lab.process.Cluster;
 import dev.pando.lab.process.HostCluster;
 import dev.pando.lab.process.MemberProcess;
 import dev.pando.lab.process.Processes;
@@ -115,6 +116,11 @@ final class ChaosRun {
                 settings.shards() > 0 ? "hosts" : "members",
                 faultEnvironment.label());
         cluster.grow(settings.members());
+        if (cluster instanceof Cluster group) {
+            group.members().stream()
+                    .filter(group::isWitness)
+                    .forEach(witness -> progressLog.print("member %s is a witness", Names.of(witness)));
+        }
         try (Member replica = replica()) {
             List<String> violations = new ArrayList<>();
             long endNs = runClientsAndFaults(clients(replica), nemesis, violations);

@@ -24,10 +24,14 @@ record MembershipChurn(
         return kind == FaultKind.REPLACE ? replaceMember(members) : joinAndLeave(members);
     }
 
-    /** A member joins, then a random member leaves, possibly the leader. */
+    /** A full member or a witness joins, then a random member of that kind leaves, possibly the leader. */
     private Injection joinAndLeave(Cluster cluster) throws IOException, InterruptedException {
-        MemberProcess joined = cluster.join();
-        MemberProcess leaving = victims.one();
+        boolean isWitness = cluster.isWitness(victims.one());
+        MemberProcess joined = isWitness ? cluster.joinWitness() : cluster.join();
+        MemberProcess leaving = victims.all().stream()
+                .filter(member -> cluster.isWitness(member) == isWitness)
+                .findFirst()
+                .orElseThrow();
         cluster.leave(leaving);
         faultEnvironment.forget(leaving);
         return Injection.completed(

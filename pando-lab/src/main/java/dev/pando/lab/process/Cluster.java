@@ -10,14 +10,20 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A single Raft group whose members are child processes. See {@link Processes} for the threads that may call it. */
 public final class Cluster extends Processes {
+    private final Set<MemberProcess> witnesses = new HashSet<>();
+    private int initialWitnesses;
+    private List<String> fullMemberOptions = List.of();
+
     /**
      * @param folder the parent of the members' directories
      * @param placements decides where each member runs
@@ -37,6 +43,20 @@ public final class Cluster extends Processes {
         super(ProcessKind.MEMBER, folder, placements, tuning, library, tls);
     }
 
+    /**
+     * Makes {@link #grow} start this many of its members as witnesses.
+     *
+     * @param fullMemberOptions command-line options that witnesses do not get
+     */
+    public void useWitnesses(int count, List<String> fullMemberOptions) {
+        this.initialWitnesses = count;
+        this.fullMemberOptions = List.copyOf(fullMemberOptions);
+    }
+
+    public boolean isWitness(MemberProcess member) {
+        return witnesses.contains(member);
+    }
+
     /** Returns the oldest member other than the given one. */
     public MemberProcess otherThan(MemberProcess member) {
         return members().get(members().get(0) == member ? 1 : 0);
@@ -46,7 +66,19 @@ public final class Cluster extends Processes {
     @Override
     public void grow(int count) throws IOException, InterruptedException {
         launch("start", List.of()).awaitUp(TIMEOUT);
-        join(count - 1);
+        join(count - 1 - initialWitnesses);
+        for (int i = 0; i < initialWitnesses; i++) {
+            joinWitness();
+        }
+    }
+
+    /** Adds a witness and waits until it is a voter. */
+    public MemberProcess joinWitness() throws IOException, InterruptedException {
+        MemberProcess witness = newMember();
+        witnesses.add(witness);
+        launch(witness, "join", via(witness));
+        witness.awaitUp(TIMEOUT);
+        return witness;
     }
 
     /** Adds one member and waits until it is a voter. */
@@ -95,6 +127,9 @@ public final class Cluster extends Processes {
     }
 
     private MemberProcess replace(MemberProcess lost, MemberProcess member) throws IOException, InterruptedException {
+        if (isWitness(lost)) {
+            witnesses.add(member);
+        }
         forget(lost);
         List<String> options = new ArrayList<>(via(member));
         options.add(lost.id());
@@ -169,6 +204,13 @@ public final class Cluster extends Processes {
         } catch (NoLeaderException e) {
             return Optional.empty();
         }
+    }
+
+    @Override
+    void launch(MemberProcess member, String command, List<String> options) throws IOException, InterruptedException {
+        List<String> all = new ArrayList<>(options);
+        all.addAll(isWitness(member) ? List.of("--witness") : fullMemberOptions);
+        super.launch(member, command, all);
     }
 
     private MemberProcess launch(String command, List<String> options) throws IOException, InterruptedException {

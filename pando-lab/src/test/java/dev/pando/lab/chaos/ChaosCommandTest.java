@@ -172,6 +172,8 @@ final class ChaosCommandTest {
                 "--minutes x         | 'x' is not a number such as 30 or 2.5",
                 "--members 2         | --members must be 3 to 5, not 2",
                 "--members 6         | --members must be 3 to 5, not 6",
+                "--witnesses 2       | --witnesses must be 0 to 1 with 3 members, not 2",
+                "--witnesses 1 --shards 2 | hosts cannot be witnesses; remove --witnesses or --shards",
                 "--clients 0         | --clients must be 1 to 100, not 0",
                 "--workload queue    | --workload must be map or log, not 'queue'",
                 "--workload log --minutes 60 | --workload log supports at most 1000000 appends, not 1080000",

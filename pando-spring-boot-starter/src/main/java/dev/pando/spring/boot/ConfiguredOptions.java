@@ -47,7 +47,24 @@ final class ConfiguredOptions {
         if (properties.acceptMixedLog()) {
             options = options.acceptMixedLog();
         }
-        return options;
+        return withWitness(options, properties);
+    }
+
+    /** Applies {@code pando.witness}, and rejects the properties that contradict it. */
+    static RaftOptions withWitness(RaftOptions given, PandoProperties properties) {
+        if (!properties.witness()) {
+            return given;
+        }
+        rejectOnWitness(properties.found(), "A witness cannot bootstrap a cluster. Remove pando.found.");
+        rejectOnWitness(properties.readReplica(), "A witness votes. Remove pando.read-replica.");
+        rejectOnWitness(properties.priority() != 0, "A witness does not stay the leader. Remove pando.priority.");
+        return given.witness();
+    }
+
+    private static void rejectOnWitness(boolean isContradicted, String reason) {
+        if (isContradicted) {
+            throw new InvalidConfigurationPropertyValueException("pando.witness", true, reason);
+        }
     }
 
     /** Adds the access file and the authorizer to options that lack them. */

@@ -20,6 +20,9 @@ record MemberHealth(String status, Map<String, Object> details) {
         Status status = member.status();
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("member", member.self().toString());
+        if (member.self().isWitness()) {
+            details.put("witness", true);
+        }
         details.put("cluster", status.cluster().toString());
         details.put("term", status.term());
         details.put("leader", status.leader().map(Object::toString).orElse("none"));

@@ -50,6 +50,8 @@ import org.springframework.util.unit.DataSize;
  *     joins, replaces its lost predecessor or, if no peer has data, bootstraps. Use it instead of join and found.
  * @param accessFile File that grants roles to remote clients, reloaded when it changes. Without it or an Authorizer
  *     bean, every client has all rights.
+ * @param witness Whether to join as a witness, which votes and stores the log but runs no state machines. Recipe beans
+ *     still exist, but their calls fail.
  * @apiNote Application API.
  * @since 0.1
  */
@@ -80,13 +82,14 @@ public record PandoProperties(
         @Nullable DataSize retainSize,
         @Nullable Duration retainAge,
         @DefaultValue List<String> peers,
-        @Nullable Path accessFile) {
+        @Nullable Path accessFile,
+        @DefaultValue("false") boolean witness) {
 
     /** The constructor that Spring binds the properties with. */
     @ConstructorBinding
     public PandoProperties {}
 
-    /** Creates properties without an access file. */
+    /** Creates properties of a full member without an access file. */
     public PandoProperties(
             boolean enabled,
             String listen,
@@ -139,7 +142,8 @@ public record PandoProperties(
                 retainSize,
                 retainAge,
                 peers,
-                null);
+                null,
+                false);
     }
 
     /** Creates properties with the defaults for all later components. */

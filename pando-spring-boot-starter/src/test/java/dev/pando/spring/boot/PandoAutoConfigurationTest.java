@@ -2,6 +2,7 @@ package dev.pando.spring.boot;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.AccessStatus;
 import dev.pando.Authorizer;
@@ -61,6 +62,32 @@ final class PandoAutoConfigurationTest {
                     .bytes();
             assertThat(colour).asString(UTF_8).isEqualTo("green");
         });
+    }
+
+    @Test
+    @Tag("slow")
+    void theSameApplicationStartsAsAWitnessWhoseRecipeCallsFail(@TempDir Path witnessDir) {
+        ApplicationContextRunner same = application()
+                .withPropertyValues(
+                        "pando.maps=m", "pando.locks=l", "pando.queues=q", "pando.counters=c", "pando.elections=e")
+                .withConfiguration(AutoConfigurations.of(PandoLockAutoConfiguration.class));
+        same.withPropertyValues("pando.found=true").run(full -> {
+            String via = full.getBean(Member.class).self().address();
+            same.withPropertyValues("pando.witness=true", "pando.join=" + via, "pando.data-dir=" + witnessDir)
+                    .run(witness -> {
+                        MemberHealth health = MemberHealth.of(witness.getBean(Member.class));
+                        assertThat(health.details()).containsEntry("witness", true);
+                        ReplicatedMap map = witness.getBean(ReplicatedMap.class);
+                        assertThatThrownBy(() -> map.get("key")).hasMessageContaining("witness");
+                    });
+        });
+    }
+
+    @Test
+    void aWitnessCannotBootstrap() {
+        application()
+                .withPropertyValues("pando.witness=true", "pando.found=true")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("Remove pando.found"));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.pando.bench.timing;
 
-import dev.pando.Appended;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +94,6 @@ final class SteadyLoad {
 
     /** Appends through a member or a client. */
     interface Appender {
-        CompletableFuture<Appended> append(byte[] payload);
+        CompletableFuture<?> append(byte[] payload);
     }
 }

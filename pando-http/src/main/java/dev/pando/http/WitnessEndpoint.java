@@ -1,0 +1,21 @@
+package dev.pando.http;
+
+import dev.pando.Member;
+import dev.pando.Peer;
+import java.util.stream.Collectors;
+
+/** Rejects a request that needs a full member, and names those members. Thread-safe. */
+record WitnessEndpoint(Member witness) implements Route.Endpoint {
+    @Override
+    public void handle(Exchange exchange) {
+        String fullMembers = witness.roster().voters().stream()
+                .filter(voter -> !voter.isWitness())
+                .map(Peer::address)
+                .sorted()
+                .collect(Collectors.joining(", "));
+        throw new ProblemException(
+                Problem.WITNESS,
+                "This member is a witness, which serves no data. Use the HTTP server of a full member. Their Raft"
+                        + " addresses are: " + fullMembers + ".");
+    }
+}
