@@ -774,6 +774,15 @@ public final class RaftOptions {
         return current.removeSilentAfter;
     }
 
+    /**
+     * Removes the registered state machines, so that an application's other options can start its {@link #witness}.
+     *
+     * @since 0.4
+     */
+    public RaftOptions withoutMachines() {
+        return with(b -> b.machines = List.of());
+    }
+
     /** Returns the state machines in registration order. */
     public List<RegisteredMachine<?, ?>> machines() {
         return current.machines;

@@ -47,10 +47,10 @@ final class ConfiguredOptions {
         if (properties.acceptMixedLog()) {
             options = options.acceptMixedLog();
         }
-        return withWitness(options, properties);
+        return options;
     }
 
-    /** Applies {@code pando.witness}, and rejects the properties that contradict it. */
+    /** Applies {@code pando.witness} to the finished options, and rejects the properties that contradict it. */
     static RaftOptions withWitness(RaftOptions given, PandoProperties properties) {
         if (!properties.witness()) {
             return given;
@@ -58,7 +58,7 @@ final class ConfiguredOptions {
         rejectOnWitness(properties.found(), "A witness cannot bootstrap a cluster. Remove pando.found.");
         rejectOnWitness(properties.readReplica(), "A witness votes. Remove pando.read-replica.");
         rejectOnWitness(properties.priority() != 0, "A witness does not stay the leader. Remove pando.priority.");
-        return given.witness();
+        return given.withoutMachines().witness();
     }
 
     private static void rejectOnWitness(boolean isContradicted, String reason) {

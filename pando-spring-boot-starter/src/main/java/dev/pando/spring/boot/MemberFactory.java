@@ -44,7 +44,7 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
     @Override
     public void afterPropertiesSet() {
         Member started = isTrainingRun() ? startStandIn() : ShutdownInterrupt.during(this::start);
-        member = started;
+        member = started.self().isWitness() ? WitnessBean.of(started) : started;
         started.closed().whenComplete((done, failure) -> {
             if (failure != null) {
                 broken(started, failure);
@@ -84,15 +84,16 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
      * data, so an unmounted disk cannot create a new cluster.
      */
     private Member start() {
-        if (!options.peers().isEmpty()) {
-            return isListenSet ? options.run(properties.listen()) : options.run();
+        RaftOptions own = ConfiguredOptions.withWitness(options, properties);
+        if (!own.peers().isEmpty()) {
+            return isListenSet ? own.run(properties.listen()) : own.run();
         }
         if (properties.found()) {
-            return options.start(properties.listen());
+            return own.start(properties.listen());
         }
         return properties.join().isEmpty()
-                ? options.resume(properties.listen())
-                : options.join(properties.listen(), properties.join());
+                ? own.resume(properties.listen())
+                : own.join(properties.listen(), properties.join());
     }
 
     @Override

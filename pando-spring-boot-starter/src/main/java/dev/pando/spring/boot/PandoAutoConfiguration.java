@@ -55,6 +55,6 @@ public class PandoAutoConfiguration {
                 ConfiguredOptions.withAccess(options, properties.accessFile(), authorizer.getIfAvailable());
         boolean isListenSet =
                 Binder.get(environment).bind("pando.listen", String.class).isBound();
-        return new MemberFactory(properties, ConfiguredOptions.withWitness(guarded, properties), events, isListenSet);
+        return new MemberFactory(properties, guarded, events, isListenSet);
     }
 }

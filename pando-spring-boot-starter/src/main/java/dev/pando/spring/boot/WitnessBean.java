@@ -1,0 +1,32 @@
+package dev.pando.spring.boot;
+
+import dev.pando.MachineType;
+import dev.pando.Member;
+import java.util.Objects;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
+
+/**
+ * Lets an unchanged application start as a witness. Beans look up their state machines while they are created, which a
+ * witness rejects. The member bean therefore returns handles that fail only when they are used.
+ */
+final class WitnessBean implements MethodInterceptor {
+    private WitnessBean() {}
+
+    static Member of(Member witness) {
+        ProxyFactory factory = new ProxyFactory(witness);
+        factory.addAdvice(new WitnessBean());
+        return (Member) factory.getProxy();
+    }
+
+    @Override
+    public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+        if (call.getMethod().getName().equals("machine")) {
+            MachineType<?, ?> type = (MachineType<?, ?>) Objects.requireNonNull(call.getArguments()[0], "type");
+            return new UnservedMachine<>(type);
+        }
+        return call.proceed();
+    }
+}
