@@ -35,6 +35,17 @@ public interface Recovery extends AutoCloseable {
     long commitIndex();
 
     /**
+     * Returns whether the data belongs to a {@linkplain RaftOptions#witness witness}. {@link #run} needs no state
+     * machines, and turns the directory into that of a full member: resume it with the application's options. Writes
+     * that only the full members had stored are lost, even if they were acknowledged.
+     *
+     * @since 0.4
+     */
+    default boolean isWitness() {
+        return false;
+    }
+
+    /**
      * Returns the members that the recovery gives up: all others in this member's latest configuration.
      *
      * @since 0.4

@@ -38,17 +38,18 @@ import picocli.CommandLine.Option;
                     + " Without --yes, only reports what the data holds and what may be lost.",
             "The old data is kept next to the directory, or inside it if it is a mount point or its parent"
                     + " is not writable. Other surviving members cannot reuse their"
-                    + " data: they must join as new members with empty directories.",
+                    + " data: they must join as new members with empty directories. A witness's directory"
+                    + " becomes that of a full member, on which you then start the application.",
             "With --json: one object with member, cluster, lastIndex, lastTerm, commitIndex, givenUp (each with id"
                     + " and address), displacedBy (a cluster to which this member gave way, or null), diverged"
-                    + " (names of state machines), recovered"
+                    + " (names of state machines), witness (whether the data is a witness's), recovered"
                     + " (true or false), newCluster and aside (the old data's path). The last two are null"
                     + " without --yes.",
             "Given a stopped host's directory and --lost, recovers every group that has no majority without those"
                     + " hosts, and prints the commands that follow. Running it again is harmless. With --json: one"
                     + " object with lost, next (the commands), failed (each with group and problem) and groups, each with"
                     + " group, action (keep, recover, done, shared, elsewhere, excepted or fenced), survivors, and the fields above"
-                    + " except member, givenUp, displacedBy and diverged."
+                    + " except member, givenUp, displacedBy, diverged and witness."
         })
 public final class RecoverCommand implements Callable<Integer> {
     private final CliContext environment;
@@ -206,7 +207,7 @@ public final class RecoverCommand implements Callable<Integer> {
             if (json) {
                 environment.println(Json.line(json(recovery, done)));
             } else {
-                printResult(done);
+                printResult(done, recovery.isWitness());
             }
         }
     }
@@ -224,6 +225,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         node.put("displacedBy", recovery.displacedBy().map(ClusterId::toString).orElse(null));
         recovery.divergedMachines().forEach(node.putArray("diverged")::add);
+        node.put("witness", recovery.isWitness());
         node.put("recovered", done != null);
         node.put("newCluster", done == null ? null : done.cluster().toString());
         node.put("aside", done == null ? null : done.aside().toString());
@@ -251,6 +253,11 @@ public final class RecoverCommand implements Callable<Integer> {
         environment.println("any entries that the lost members committed after " + last
                 + " are lost: recover from the member with the highest last term, then the"
                 + " highest last index");
+        if (recovery.isWitness()) {
+            environment.println("this member is a witness: writes that the full members acknowledged without it may be"
+                    + " missing");
+            environment.println("the recovery turns this directory into that of a full member");
+        }
         for (Peer peer : recovery.givenUp()) {
             environment.println("gives up member " + peer + ", which can return only as a new member");
         }
@@ -260,17 +267,21 @@ public final class RecoverCommand implements Callable<Integer> {
         environment.out().flush();
     }
 
-    private void printResult(@Nullable Recovered done) {
+    private void printResult(@Nullable Recovered done, boolean wasWitness) {
         if (done == null) {
             environment.println("nothing was changed; add --yes to create a new cluster from this data");
         } else {
             environment.println("the old data was saved in " + done.aside());
             environment.println(
-                    "this is now the only member of the new cluster " + done.cluster() + ": " + nextSteps());
+                    "this is now the only member of the new cluster " + done.cluster() + ": " + nextSteps(wasWitness));
         }
     }
 
-    private String nextSteps() {
+    private String nextSteps(boolean wasWitness) {
+        if (wasWitness) {
+            return "move " + data + " to a host of the application and start the application on it, without --witness;"
+                    + " then join the other full members and a witness with empty data directories";
+        }
         String group = replica.group();
         return group == null
                 ? "run `pando resume --data " + data + " --listen [HOST]:PORT` or its usual `pando run` to start it,"

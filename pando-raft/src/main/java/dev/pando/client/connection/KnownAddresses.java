@@ -8,6 +8,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.internal.FailureCause;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.status.WitnessMarks;
 import dev.pando.transport.Address;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
@@ -47,6 +48,9 @@ public final class KnownAddresses {
 
     /** The member that was last found or listed at each address. A member may have several addresses. */
     private final Map<String, MemberId> owners = new HashMap<>();
+
+    /** The witnesses in the latest roster. */
+    private Set<MemberId> witnesses = Set.of();
 
     private ClusterId cluster = ClusterId.UNKNOWN;
 
@@ -249,8 +253,8 @@ public final class KnownAddresses {
     }
 
     /**
-     * Returns the address to try after a failure. It passes over removed members and the other addresses of the member
-     * that the client has just left, until all remaining addresses have failed.
+     * Returns the address to try after a failure. It passes over removed members, witnesses and the other addresses of
+     * the member that the client has just left, until all remaining addresses have failed.
      *
      * @param left the member that was connected last, or null
      * @param failures the number of consecutive failures, including the loss of that member
@@ -260,6 +264,7 @@ public final class KnownAddresses {
         Collections.rotate(all, -(all.indexOf(lastTried) + 1));
         List<String> promising = all.stream()
                 .filter(address -> !isRemoved(address) && (left == null || !belongsTo(address, left)))
+                .filter(address -> !isWitness(address))
                 .toList();
         return (promising.isEmpty() || failures > promising.size() ? all : promising).get(0);
     }
@@ -267,6 +272,11 @@ public final class KnownAddresses {
     boolean isRemoved(String address) {
         MemberId owner = owners.get(address);
         return owner != null && lastSeen.getOrDefault(owner, 0L) < rosterIndex;
+    }
+
+    private boolean isWitness(String address) {
+        MemberId owner = owners.get(address);
+        return owner != null && witnesses.contains(owner);
     }
 
     boolean belongsTo(String address, MemberId member) {
@@ -278,9 +288,9 @@ public final class KnownAddresses {
         owners.put(address, member);
     }
 
-    /** Returns the number of members in the latest known roster, or 0 if none is known. */
+    /** Returns the number of full members in the latest known roster, or 0 if none is known. */
     public int memberCount() {
-        return rosterIndex == 0 ? 0 : learned.size();
+        return rosterIndex == 0 ? 0 : learned.size() - witnesses.size();
     }
 
     /** Returns the cluster id, which is unknown until the first handshake and never changes afterwards. */
@@ -315,6 +325,7 @@ public final class KnownAddresses {
                         .toList());
             }
             rosterIndex = status.configurationIndex();
+            witnesses = Set.copyOf(WitnessMarks.of(status));
             learned.clear();
             for (Packet.MemberStatus member : status.members()) {
                 learned.add(member.address());

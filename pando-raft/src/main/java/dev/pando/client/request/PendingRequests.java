@@ -10,6 +10,7 @@ import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.internal.command.QueryOutcome;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.status.WitnessMarks;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.util.LinkedHashMap;
@@ -66,7 +67,9 @@ public final class PendingRequests {
         status(
                 Long.MAX_VALUE,
                 status -> {
-                    if (status.configurationIndex() > 0 && status.configurationIndex() <= status.commitIndex()) {
+                    if (WitnessMarks.of(status).contains(status.self())) { // a witness reports no versions
+                        committedStatusAfterQuorum(onStatus, onError);
+                    } else if (status.configurationIndex() > 0 && status.configurationIndex() <= status.commitIndex()) {
                         onStatus.accept(status);
                     } else {
                         committedStatusAfterQuorum(onStatus, onError);

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A leader accepts appends only after it has applied an entry of its own term. From then on, {@link #latestSessions}
  * is the exact session table at the end of its log (see {@link SessionTable}). Appends that arrive earlier, or during a
  * leadership transfer (§3.10), wait here. They are proposed if this member stays leader; otherwise their senders retry
- * with the next leader.
+ * with the next leader. A witness cannot validate commands, so it never becomes ready.
  *
  * <p>Before each lookup, the table is expired with the time of the leader's last entry, which is equivalent to expiring
  * it with every entry. That also covers entries that the Raft core appends by itself, including those not yet applied
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AppendAdmission {
     private static final long MAX_WAITING_BYTES = 16 << 20;
-    private static final Refusal NOT_READY = busy("The leader is changing or has just changed; retry.");
+    static final Refusal NOT_READY = busy("The leader is changing or has just changed; retry.");
     private static final Refusal RAISING = busy("The leader is raising the protocol level; retry.");
     static final Refusal OVERLOADED = busy("The leader has too many entries in flight; retry.");
 
@@ -328,6 +328,9 @@ final class AppendAdmission {
     }
 
     private boolean waitUntilReady(long bytes, Runnable request) {
+        if (node.config().isWitness()) {
+            return true; // the sender keeps the request, and a rejection would make it back off
+        }
         if (waitingBytes + bytes > node.budgets().backlog().limit(MAX_WAITING_BYTES)) {
             return false;
         }
@@ -363,6 +366,9 @@ final class AppendAdmission {
      * applied, and only configurations can have been appended since.
      */
     void becomeReady() {
+        if (node.config().isWitness()) {
+            return;
+        }
         if (latestSessions != null || !node.isLeader() || !node.hasAppliedOwnTerm()) {
             return;
         }

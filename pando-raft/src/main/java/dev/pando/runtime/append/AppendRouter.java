@@ -7,6 +7,7 @@ import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.context.SeedWriteGate;
+import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
@@ -34,6 +35,7 @@ public final class AppendRouter {
     private final SessionOpener opener;
     private final ClientAcknowledger clients;
     private final ForwardedAppends inTransit;
+    private final HeldRequests held;
 
     /** On the leader: for each other member, where the log ended after that member's latest append. */
     private final Map<MemberId, Long> awaitedIndexes = new HashMap<>();
@@ -53,6 +55,7 @@ public final class AppendRouter {
         this.admission = new AppendAdmission(node, sessions, validator, seedGate);
         this.validator = validator;
         this.peers = peers;
+        this.held = new HeldRequests(node);
         this.opener = new SessionOpener(node, sessions, memberSession, admission);
         this.clients = new ClientAcknowledger(node, opener, results);
         this.inTransit = new ForwardedAppends(node.config().core().transitTicks());
@@ -115,6 +118,13 @@ public final class AppendRouter {
     }
 
     private void routeForClient(Packet.Append append, Connection client) {
+        if (held.isHolding()) {
+            boolean isHeld = held.add(client, LoopHandlers.weight(append), () -> routeForClient(append, client));
+            if (!isHeld) {
+                node.respond(client, AppendAdmission.rejection(append, AppendAdmission.NOT_READY, 0));
+            }
+            return;
+        }
         MemberId leader = node.core().leader();
         Packet.MachineRef target = append.target();
         if (leader == null || node.isLeader() || peers.level(leader) >= FeatureLevel.MACHINE_TARGETS) {
@@ -188,7 +198,14 @@ public final class AppendRouter {
     }
 
     public void openForClient(Connection client, Packet.OpenSession open) {
-        opener.fromClient(client, open);
+        if (!held.isHolding()) {
+            opener.fromClient(client, open);
+            return;
+        }
+        boolean isHeld = held.add(client, LoopHandlers.weight(open), () -> opener.fromClient(client, open));
+        if (!isHeld) {
+            node.respond(client, new Packet.Refused(open.requestId(), AppendAdmission.NOT_READY));
+        }
     }
 
     public void openForLocal(long session) {
@@ -218,12 +235,16 @@ public final class AppendRouter {
         awaitedIndexes.clear();
         inTransit.clear();
         Packet.Refusal reason = Rejections.busy("The leader has changed; retry all unacknowledged appends.");
-        clients.rejectAll(reason);
-        opener.rejectAll(reason);
+        if (!held.isHolding()) { // otherwise nothing was forwarded since the previous change
+            clients.rejectAll(reason);
+            opener.rejectAll(reason);
+        }
+        held.leaderChanged();
     }
 
     public void tick() {
         admission.tick();
+        held.tick();
         inTransit.tick(isLinkToLeaderBusy());
     }
 
@@ -236,5 +257,6 @@ public final class AppendRouter {
     public void connectionClosed(Connection connection) {
         clients.connectionClosed(connection);
         opener.connectionClosed(connection);
+        held.connectionClosed(connection);
     }
 }

@@ -273,10 +273,17 @@ public final class LocalRecovery implements Recovery {
     }
 
     @Override
+    public boolean isWitness() {
+        // An interrupted recovery has changed the identity, but not yet the configuration.
+        return identity.admission().isWitness()
+                || servers().stream().anyMatch(server -> server.isWitness() && server.id().equals(member()));
+    }
+
+    @Override
     public List<Peer> givenUp() {
         return servers().stream()
                 .filter(server -> !server.id().equals(member()))
-                .map(server -> new Peer(server.id(), server.address()))
+                .map(server -> new Peer(server.id(), server.address(), server.isWitness()))
                 .toList();
     }
 

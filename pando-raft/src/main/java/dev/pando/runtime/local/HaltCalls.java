@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 /** The application's requests to skip an entry or postpone a deadline. Called by any thread. */
 record HaltCalls(NodeContext node, SkipHandler skips, MemberLoops loops, MemberCloser closer) {
     CompletableFuture<Void> skip(long index, boolean isForced) {
+        WitnessCalls.requireFullMember(node, "skip an entry");
         String obstacle = skips.obstacle(Remedy.SKIP, index, isForced);
         if (obstacle != null) {
             throw new IllegalArgumentException("Cannot skip entry " + index + ": " + obstacle);
@@ -24,6 +25,7 @@ record HaltCalls(NodeContext node, SkipHandler skips, MemberLoops loops, MemberC
 
     CompletableFuture<Void> postpone(long index, Duration delay) {
         long delayMs = Postponement.toDelayMs(delay);
+        WitnessCalls.requireFullMember(node, "postpone a deadline");
         String obstacle = skips.obstacle(Remedy.POSTPONE_DEADLINE, index, false);
         if (obstacle != null) {
             throw new IllegalArgumentException("Cannot postpone a deadline at entry " + index + ": " + obstacle);

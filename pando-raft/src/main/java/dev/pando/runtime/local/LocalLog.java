@@ -198,6 +198,7 @@ public final class LocalLog implements Log {
     }
 
     private void checkNoStateMachines() {
+        WitnessCalls.requireFullMember(node, "append entries or write a snapshot");
         if (components.machines != null) {
             throw new IllegalStateException(
                     "The log can't be appended to or compacted directly, because state machines are"
@@ -340,6 +341,7 @@ public final class LocalLog implements Log {
 
     @Override
     public Optional<Snapshot> snapshot() {
+        WitnessCalls.requireFullMember(node, "serve its snapshot");
         return LocalSnapshot.open(
                 store,
                 corruption -> components.repairCoordinator.found(corruption, CorruptionListener.APPLICATION_RETRIES));
@@ -359,6 +361,7 @@ public final class LocalLog implements Log {
 
     @Override
     public Listener listen(long fromIndex, int bufferBytes) {
+        WitnessCalls.requireFullMember(node, "serve its log");
         long first = StartIndex.of(fromIndex);
         if (bufferBytes < 1) {
             throw new IllegalArgumentException(
@@ -384,6 +387,7 @@ public final class LocalLog implements Log {
     @Override
     public Flow.Publisher<Entry> publisher(long fromIndex, Executor executor) {
         Objects.requireNonNull(executor, "executor");
+        WitnessCalls.requireFullMember(node, "serve its log");
         return new EntryPublisher(dispatcher, StartIndex.of(fromIndex), executor);
     }
 

@@ -161,6 +161,7 @@ public final class LocalMember implements Member, AccessControlled {
     @Override
     public <C, R> Machine<C, R> machine(MachineType<C, R> type) {
         Objects.requireNonNull(type, "type");
+        WitnessCalls.requireFullMember(node, "run state machines");
         StateMachineRunner runner = components.machines;
         String problem = components.registry.whyUnusable(type);
         if (runner == null || problem != null) {
@@ -279,12 +280,15 @@ public final class LocalMember implements Member, AccessControlled {
     @Override
     public CompletableFuture<ClientSession> openClientSession(Duration timeToLive) {
         long ttlMs = Timeouts.toMillis(Objects.requireNonNull(timeToLive, "timeToLive"));
+        WitnessCalls.requireFullMember(node, "serve client sessions");
         return sessions.open(this, ttlMs);
     }
 
     @Override
     public ClientSession clientSession(String id) {
-        return LocalClientSession.parse(this, sessions, Objects.requireNonNull(id, "id"));
+        Objects.requireNonNull(id, "id");
+        WitnessCalls.requireFullMember(node, "serve client sessions");
+        return LocalClientSession.parse(this, sessions, id);
     }
 
     @Override

@@ -113,6 +113,7 @@ public final class LocalSync implements Sync {
 
     /** @param leaseSuffices whether the leader may respond from its lease */
     CompletableFuture<Long> barrierAsync(boolean leaseSuffices) {
+        WitnessCalls.requireFullMember(node, "serve reads");
         CompletableFuture<Long> barrier = guard.newFuture();
         boolean isFirst;
         synchronized (lock) {

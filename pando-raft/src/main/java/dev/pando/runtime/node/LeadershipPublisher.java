@@ -43,7 +43,7 @@ final class LeadershipPublisher {
 
     /** Called on each tick, after progress or a change of leader, and when the node stops. */
     void update() {
-        boolean leads = !node.isStopped() && node.isLeader();
+        boolean leads = !node.isStopped() && node.isLeader() && !node.config().isWitness();
         if (committed != null && (!leads || committed.term() != node.term())) {
             committed = null;
             publish(null);

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes each received packet to the component that handles it, provided that {@link RemotePrincipal} authorizes the
@@ -37,6 +38,10 @@ final class PacketRouter {
 
     private final RequestGate gate;
     private final OpenClientRequests openRequests;
+
+    /** Null unless this member is a witness. */
+    private final @Nullable WitnessGate witness;
+
     private final Map<Connection, Client> clients = new LinkedHashMap<>();
 
     private record Client(ClientCaller caller, ClientShare share) {}
@@ -53,6 +58,7 @@ final class PacketRouter {
         RequestRoles roles = new RequestRoles(components.registry, components.validator, calls, node.log());
         String group = Objects.requireNonNullElse(resources.environment().groupName(), Permission.NO_GROUP);
         this.gate = new RequestGate(node, access, group, roles);
+        this.witness = node.config().isWitness() ? new WitnessGate(node) : null;
         this.openRequests = new OpenClientRequests(node, access, gate, queries, tails, components.exports);
     }
 
@@ -104,6 +110,10 @@ final class PacketRouter {
         }
         if (!RemotePrincipal.CLIENT.maySend(packet)) {
             disconnect(client.connection(), packet);
+            return;
+        }
+        if (witness != null && !WitnessGate.serves(packet)) {
+            witness.redirect(client.connection(), packet);
             return;
         }
         openRequests.track(client, packet);
@@ -315,8 +325,20 @@ final class PacketRouter {
         Client client = clients.get(connection);
         components.requests.handle(
                 packet,
-                response ->
-                        node.respond(connection, client == null ? response : gate.redact(client.caller(), response)));
+                response -> node.respond(connection, client == null ? response : forClient(client.caller(), response)));
+    }
+
+    private Packet forClient(ClientCaller client, Packet response) {
+        if (witness != null) {
+            return gate.redact(client, WitnessGate.adapt(client, response));
+        }
+        if (client.level() < FeatureLevel.WITNESSES
+                && response instanceof Packet.StatusReply status
+                && node.configuration().isWitness(status.self())) {
+            // A leading witness reports no state machine versions, so an older client would reject its own commands.
+            return gate.redact(client, components.statusPublisher.statusReply(status.requestId()));
+        }
+        return gate.redact(client, response);
     }
 
     private void leave(Connection connection, Packet.Leave request) {

@@ -142,6 +142,10 @@ public final class SkipHandler {
                 done.completeExceptionally(new NotDoneException(
                         rejected + "no leader could be reached. Try again.",
                         new NoLeaderException("The leader did not report its status.")));
+            } else if (node.configuration().isWitness(status.self())) {
+                done.completeExceptionally(new NotDoneException(
+                        rejected + "the leader is a witness, which is about to transfer leadership. Try again.",
+                        new NoLeaderException("No full member leads.")));
             } else if (!isHaltedAt(status, index)) {
                 done.completeExceptionally(new NotDoneException(rejected + "the leader's state machines are not"
                         + " halted at " + index + ". The failure may be local to this member. Fix the cause and resume"

@@ -1,0 +1,106 @@
+package dev.pando.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.InvalidDataException;
+import dev.pando.JoinException;
+import dev.pando.Machine;
+import dev.pando.MachineType;
+import dev.pando.Member;
+import dev.pando.RaftOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests joins, crashes and upgrades in a {@link TestCluster}. */
+@Tag("slow")
+final class TestClusterLifeTest {
+    @ParameterizedTest
+    @EnumSource
+    void anAddedMemberReceivesTheStateAlsoAfterAFailedJoin(Sums sums) {
+        try (TestCluster cluster = TestCluster.start(1, sums.options())) {
+            cluster.member(0).machine(Sums.TYPE).submit(3L);
+            cluster.member(0).compactAsync().join();
+            assertThatThrownBy(() -> cluster.addMember(Sums.BASE)).isInstanceOf(JoinException.class);
+
+            Member added = cluster.addMember();
+
+            assertThat(cluster.members()).containsExactly(cluster.member(0), added);
+            assertThat(added.machine(Sums.TYPE).read(0L)).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void aCrashWritesNothingToTheLogButAStopDoes() throws IOException {
+        try (TestCluster cluster = TestCluster.start(1, Sums.IN_MEMORY.options())) {
+            Member member = cluster.member(0);
+            member.machine(Sums.TYPE).submit(3L);
+            Map<Path, Integer> running = hashes(cluster.directory());
+
+            cluster.crash(member);
+
+            assertThat(hashes(cluster.directory())).containsAllEntriesOf(running);
+            assertThat(member.closed()).isCompletedExceptionally();
+            assertThat(cluster.restart(member).machine(Sums.TYPE).submit(1L)).isEqualTo(4);
+            Map<Path, Integer> restarted = hashes(cluster.directory());
+            cluster.stop(member);
+            assertThat(hashes(cluster.directory())).isNotEqualTo(restarted);
+        }
+    }
+
+    /** Covers only the log's segments, because the member may be creating other files in the background. */
+    private static Map<Path, Integer> hashes(Path directory) throws IOException {
+        Map<Path, Integer> hashes = new TreeMap<>();
+        try (Stream<Path> paths = Files.walk(directory)) {
+            for (Path file : paths.filter(path -> path.toString().endsWith(".log")).toList()) {
+                hashes.put(file, Arrays.hashCode(Files.readAllBytes(file)));
+            }
+        }
+        return hashes;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void twoMembersAndAWitnessSurviveACrashOfEach(Sums sums) {
+        try (TestCluster cluster = TestCluster.start(2, sums.options())) {
+            cluster.addWitness();
+            Machine<Long, Long> sum = cluster.newClient().machine(Sums.TYPE);
+            for (int i = 0; i < 3; i++) {
+                cluster.crash(cluster.member(i));
+                assertThat(sum.submit(1L)).isEqualTo(i + 1);
+                assertThat(cluster.awaitLeader().self().isWitness()).isFalse();
+                cluster.restart(cluster.member(i));
+            }
+        }
+    }
+
+    @Test
+    void aRollingUpgradeKeepsTheStateAndLaterRestartsKeepTheNewCode() {
+        MachineType<Long, Long> next = Sums.TYPE.withVersion(1);
+        RaftOptions upgraded = Sums.WITH_CHECKPOINTS.options(next);
+        try (TestCluster cluster = TestCluster.start(2, Sums.IN_MEMORY.options())) {
+            cluster.addWitness();
+            Machine<Long, Long> sum = cluster.newClient().machine(Sums.TYPE);
+            for (int i = 0; i < 2; i++) {
+                sum.submit(1L);
+                cluster.restart(cluster.member(i), upgraded);
+            }
+            assertThatThrownBy(() -> cluster.restart(cluster.member(0), Sums.BASE))
+                    .isInstanceOf(InvalidDataException.class);
+
+            Member restarted = cluster.restart(cluster.member(0));
+
+            assertThat(restarted.options().orElseThrow().machines()).isEqualTo(upgraded.machines());
+            assertThat(restarted.machine(next).submit(1L)).isEqualTo(3);
+        }
+    }
+}

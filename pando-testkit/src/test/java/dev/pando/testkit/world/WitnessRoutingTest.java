@@ -1,0 +1,144 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.pando.Codec;
+import dev.pando.Consistency;
+import dev.pando.Leadership;
+import dev.pando.MachineType;
+import dev.pando.Member;
+import dev.pando.Peer;
+import dev.pando.RaftOptions;
+import dev.pando.client.ThreadlessClient;
+import dev.pando.core.membership.Change;
+import dev.pando.core.membership.Reconfiguration;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.transport.Packet;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a witness serves no application, and that clients and members route around it. */
+final class WitnessRoutingTest {
+    private static final MachineType<Long, Long> TYPE =
+            new MachineType<>("sum", Codec.longs().withRequiredVersion(amount -> amount < 100 ? 0 : 1), Codec.longs())
+                    .withVersion(1);
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final List<SimulatedMachine> full = cluster.grow(2, 4, options -> options.machine(TYPE, SumMachine::new));
+    private final SimulatedMachine witness = cluster.machine();
+
+    WitnessRoutingTest() {
+        witness.tune(RaftOptions::witness);
+        cluster.up(witness, MemberBootstrap.Intent.JOIN, full.get(0));
+        cluster.runFor(5_000);
+    }
+
+    private ThreadlessClient clientOf(SimulatedMachine via) {
+        List<ThreadlessClient> clients = new ArrayList<>();
+        SeededRandom random = new SeededRandom(cluster.machines().size());
+        cluster.machine()
+                .startClient((loop, transport) ->
+                        clients.add(new ThreadlessClient(loop, transport, random, List.of(via.address()))));
+        return clients.get(0);
+    }
+
+    @Test
+    void theApplicationsCallsFailOnAWitness() {
+        Member member = member(witness);
+        List<Runnable> calls = List.of(
+                () -> member.machine(TYPE),
+                () -> member.log().appendAsync(new byte[1]),
+                () -> member.log().compactAsync(1, List.of()),
+                () -> member.log().listen(1),
+                () -> member.log().listenFromSnapshot(),
+                () -> member.log().publisher(1, Runnable::run),
+                () -> member.sync().barrierAsync(),
+                () -> member.openClientSession(Duration.ofMinutes(1)),
+                () -> member.clientSession("1"),
+                () -> member.skipAsync(1),
+                () -> member.postponeDeadlineAsync(1, Duration.ofMinutes(1)));
+
+        for (Runnable call : calls) {
+            assertThatIllegalStateException().isThrownBy(call::run).withMessageContaining("is a witness, so it cannot");
+        }
+    }
+
+    @Test
+    void aClientThatKnowsOnlyTheWitnessWritesAndReads() {
+        assertThat(cluster.millisUntil(clientOf(witness).submit(TYPE, 100L))).isLessThan(100);
+        for (Consistency consistency : Consistency.values()) {
+            assertThat(cluster.await(clientOf(witness).read(TYPE, 0L, consistency))).isEqualTo(100);
+        }
+    }
+
+    @Test
+    void aWitnessNeitherServesDataNorForwardsAdminOperations() {
+        Change removal = new Change.Remove(member(full.get(1)).self().id());
+        Requester client = Requester.sendFrom(
+                cluster.machine(),
+                witness,
+                new Packet.Tail(1, 1, false, 1 << 20),
+                new Packet.Retire(2, "sum", false),
+                new Packet.Skip(3, 1),
+                new Packet.Reconfigure(4, Reconfiguration.of(removal), false));
+        cluster.runFor(1_000);
+
+        assertThat(client.responses()).hasSize(4).allSatisfy(response -> {
+            Packet.Refusal reason = ((Packet.Refused) response).refusal();
+            assertThat(reason.code()).isEqualTo(Packet.Refusal.Code.CLOSED);
+            assertThat(reason.leader()).isEqualTo(cluster.leader().address());
+        });
+    }
+
+    /** Makes the witness lead, and returns the full member that needs about a second to catch up with it. */
+    private SimulatedMachine electWitness() {
+        SimulatedMachine behind = full.get(1);
+        behind.kill();
+        for (int i = 0; i < 400; i++) {
+            cluster.await(member(full.get(0)).machine(TYPE).submitAsync(0L));
+        }
+        full.get(0).kill();
+        cluster.network().bandwidth(witness.host(), behind.host(), 20_000);
+        cluster.up(behind, MemberBootstrap.Intent.RESUME);
+        Optional<Peer> leader = Optional.of(member(witness).self());
+        cluster.runUntil(() -> member(behind).term().leader().equals(leader), 30_000, "the witness leads");
+        return behind;
+    }
+
+    @Test
+    void commandsSentWhileTheWitnessLeadsAreAppliedOnceInTheNextTerm() {
+        ThreadlessClient withSession = clientOf(full.get(1));
+        cluster.await(withSession.submit(TYPE, 0L));
+        List<Leadership> announced = new ArrayList<>();
+        member(witness).onLeadership(leadership -> leadership.ifPresent(announced::add));
+        SimulatedMachine behind = electWitness();
+        long witnessTerm = member(witness).term().number();
+
+        cluster.await(CompletableFuture.allOf(
+                member(behind).machine(TYPE).submitAsync(1L),
+                clientOf(witness).submit(TYPE, 10L),
+                withSession.submit(TYPE, 100L)));
+
+        assertThat(cluster.await(withSession.read(TYPE, 0L, Consistency.LINEARIZABLE))).isEqualTo(111);
+        assertThat(cluster.readAll(behind)).filteredOn(entry -> entry.term() == witnessTerm).hasSize(1);
+        assertThat(announced).isEmpty();
+    }
+
+    @Test
+    void aClientsRequestOutlastsTheWitnessesTermWithoutARejection() {
+        SimulatedMachine behind = electWitness();
+
+        Requester client =
+                Requester.sendFrom(cluster.machine(), behind, new Packet.OpenSession(1, 77, null, 60_000, false));
+        cluster.runUntil(() -> !client.responses().isEmpty(), 30_000, "a response");
+
+        assertThat(client.responses()).singleElement().isInstanceOf(Packet.SessionOpened.class);
+        assertThat(cluster.leader()).isSameAs(behind);
+    }
+}
