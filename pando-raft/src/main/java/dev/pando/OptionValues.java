@@ -1,5 +1,6 @@
 package dev.pando;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.CatalogLimits;
 import dev.pando.core.membership.MemberId;
@@ -122,6 +123,9 @@ final class OptionValues implements Cloneable {
         require(
                 !insecure || (accessFile == null && authorizer == null),
                 "With insecure() (--insecure), any caller can claim to be a member, so an access policy would protect nothing. Use TLS instead.");
+        if (witness) {
+            checkWitness();
+        }
         if (transport != null) {
             require(tls == null, onlyForTcp("tls"));
             require(!insecure, onlyForTcp("insecure"));
@@ -131,6 +135,18 @@ final class OptionValues implements Cloneable {
                 machines.isEmpty() || (retainBytes == 0 && retainAge == null),
                 "Retention by size or age applies only to a raw log, but state machines are registered. Their log is"
                         + " compacted automatically; see compaction().");
+    }
+
+    private void checkWitness() {
+        require(
+                machines.isEmpty(),
+                "A witness() (--witness) runs no state machines. Register them on the full members only.");
+        require(!readReplica, "A witness() (--witness) votes, and a readReplica() (--replica) does not. Use only one of them.");
+        require(priority == 0, "A witness() (--witness) never stays the leader. Remove priority() (--priority).");
+        require(
+                maxProtocolLevel == 0 || maxProtocolLevel >= FeatureLevel.WITNESSES,
+                "A witness() (--witness) needs protocol level " + FeatureLevel.WITNESSES
+                        + ". Raise or unset maxProtocolLevel (--max-protocol-level).");
     }
 
     private static String onlyForTcp(String option) {

@@ -264,6 +264,9 @@ public final class RaftOptions {
     /**
      * Makes the member join as a witness: a voter that stores the log and the other members' snapshots, but runs no
      * state machines and serves no application. Two full members and a witness tolerate the loss of any one of them.
+     * Set it at every start, with the cluster's {@link #electionTimeout} and {@link #maxEntryBytes(int)}. The join raises
+     * the cluster to protocol level 4. A witness cannot bootstrap a cluster, run on a host, be a read replica or have a
+     * priority.
      *
      * @since 0.4
      */

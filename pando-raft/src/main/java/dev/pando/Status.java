@@ -32,7 +32,8 @@ import java.util.Optional;
  * @param spareVoters how many more voters can fail while the cluster can still commit: 0 of one or two voters, 1 of
  *     three or four, and so on. A voter does not count if it is unresponsive, fetching a snapshot or under repair, or if
  *     its disk is full or stalled, or a state machine is halted. It is 0 without a quorum. A follower reports the
- *     number that it last received from the leader, normally within the last election timeout, and 0 until then
+ *     number that it last received from the leader, normally within the last election timeout, and 0 until then. The
+ *     last voter that is no witness is never spare
  * @param access the reporting member's access policy; since 0.4
  * @param peerAccess the policies that other members have recently reported: a leader knows its followers', and a
  *     follower its leader's. Empty if none of these members has a policy, and for a group on hosts, where

@@ -1,5 +1,6 @@
 package dev.pando.core;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
@@ -65,6 +66,10 @@ record Target(Configuration configuration, @Nullable String error) {
 
     /** Returns an error if the id or address is in use. Adding a member again at the same address is a no-op. */
     private static @Nullable String validateAddition(Configuration current, Server server) {
+        if (current.contains(server.id()) && current.isWitness(server.id()) != server.isWitness()) {
+            return "Member " + server.id().brief() + " is already in the cluster, as a "
+                    + (server.isWitness() ? "full member" : "witness") + ". That role cannot change.";
+        }
         if (current.servers().contains(server)) {
             return null;
         }
@@ -119,6 +124,14 @@ record Target(Configuration configuration, @Nullable String error) {
     private static @Nullable String validateTarget(Configuration current, Configuration target) {
         if (target.voters().isEmpty()) {
             return "The last voter can't be removed or demoted to a replica.";
+        }
+        if (!target.hasFullVoter()) {
+            return "The last full voter can't be removed, replaced or demoted, because witnesses cannot serve the"
+                    + " application. First have another full member join, without replacing this one.";
+        }
+        if (target.level() < FeatureLevel.WITNESSES && target.servers().stream().anyMatch(Server::isWitness)) {
+            return "A witness needs protocol level " + FeatureLevel.WITNESSES + ", but the cluster is at level "
+                    + target.level() + ". Have the witness join, which raises the level.";
         }
         Set<String> addresses = new TreeSet<>();
         for (Server server : current.stepTo(target).servers()) {

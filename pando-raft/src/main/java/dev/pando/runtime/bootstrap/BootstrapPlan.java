@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster that a member without data intends to form: its peers, and the options on which they must agree. Peers
@@ -18,18 +19,32 @@ import java.util.UUID;
 record BootstrapPlan(List<String> settings) {
     private static final String SEPARATOR = "; ";
     private static final String ADDRESS = "the address ";
+    private static final String WITNESS = "the role of a witness";
+
+    // The positions of the settings that a witness does not have.
+    private static final int MACHINES = 1;
+    private static final int BACKUP = 4;
 
     static BootstrapPlan of(NodeConfig config, boolean restores) {
         List<String> machines = config.options().machines().stream()
                 .map(machine -> machine.type().name())
                 .sorted()
                 .toList();
-        return new BootstrapPlan(List.of(
+        BootstrapPlan plan = new BootstrapPlan(List.of(
                 "the peers " + String.join(",", config.options().peers()),
                 machines.isEmpty() ? "no state machine or map" : "the state machines " + machines,
                 "an election timeout of " + config.electionTimeoutMs() + " ms",
                 "a maximum entry size of " + config.maxEntryBytes() + " bytes",
                 restores ? "a backup to restore" : "no backup to restore"));
+        return config.isWitness() ? plan.ofWitness() : plan;
+    }
+
+    /** Returns the plan of a witness in the same cluster. */
+    BootstrapPlan ofWitness() {
+        List<String> shared = new ArrayList<>(settings);
+        shared.set(MACHINES, WITNESS);
+        shared.set(BACKUP, WITNESS);
+        return new BootstrapPlan(List.copyOf(shared));
     }
 
     /** Describes the peer at this address that has this plan. */
@@ -46,15 +61,28 @@ record BootstrapPlan(List<String> settings) {
         return new MemberId(digest.getMostSignificantBits(), digest.getLeastSignificantBits());
     }
 
-    /** Names the settings in which a peer's response differs from this plan. Any other response is returned as it is. */
-    String explainDifference(String peer, String response) {
+    /**
+     * Names the settings in which a peer's response differs from this plan. Any other response is returned as it is.
+     *
+     * @return null if this is a witness's plan, and the peer is a full member that agrees with it
+     */
+    @Nullable String explainDifference(String peer, String response) {
         if (!response.startsWith(ADDRESS)) {
             return response;
         }
         List<String> ours = List.of(describe(peer).split(SEPARATOR, -1));
-        List<String> theirs = List.of(response.split(SEPARATOR, -1));
+        List<String> theirs = new ArrayList<>(List.of(response.split(SEPARATOR, -1)));
+        for (int i = 0; i < Math.min(ours.size(), theirs.size()); i++) {
+            if (ours.get(i).equals(WITNESS) || theirs.get(i).equals(WITNESS)) {
+                theirs.set(i, ours.get(i));
+            }
+        }
+        if (ours.equals(theirs)) {
+            return null;
+        }
         return "It has " + onlyIn(theirs, ours) + ", where this member expects " + onlyIn(ours, theirs)
-                + ". Give all peers the same settings.";
+                + ". Give all peers the same settings. A witness (--witness) needs only the same --peers,"
+                + " --election-timeout and --max-entry.";
     }
 
     private static String onlyIn(List<String> these, List<String> others) {

@@ -45,6 +45,7 @@ final class IdentityResolver {
             return created;
         }
         if (found.mayRejoin() && options.leavesOnClose()) {
+            WitnessChecks.checkStoredRole(options, found, directory.path());
             return rejoin(directory, found, intent, advertised, via);
         }
         if (found.isDisplaced()) {
@@ -54,6 +55,7 @@ final class IdentityResolver {
         if (refusal != null) {
             throw found.state() == Identity.State.REMOVED ? removed(refusal) : FailureCause.unusableData(refusal);
         }
+        WitnessChecks.checkStoredRole(options, found, directory.path());
         boolean isRejoining = found.state() == Identity.State.JOINING && intent == Intent.JOIN;
         boolean lacksCluster = found.cluster().equals(ClusterId.UNKNOWN);
         return found.withAdvertised(advertised)

@@ -206,6 +206,9 @@ public final class MemberBootstrap {
     private Started start(
             Intent intent, String listen, List<String> via, BackupReader.@Nullable Source backup, long advanceBy)
             throws IOException {
+        if (intent == Intent.START || backup != null) {
+            WitnessChecks.checkBootstrap(options);
+        }
         AccessControl access = environment.access(options);
         long incarnation = environment.random();
         ConnectionAcceptor acceptor = new ConnectionAcceptor(incarnation, config.highestLevel());

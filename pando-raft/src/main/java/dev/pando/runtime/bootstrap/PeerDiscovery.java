@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +39,8 @@ import org.slf4j.event.Level;
  * Polls the peers of a member that has no data, until it knows whether to join or to bootstrap. Runs on its own event
  * loop, and writes nothing.
  *
- * <p>The member joins once a peer reports a leader. Only the peer whose address sorts first may bootstrap, and only if
- * all others were {@linkplain EmptyPeers empty at once}. No listed peer had data at that moment, and none can get any
+ * <p>The member joins once a peer reports a leader. Only the full member whose address sorts first may bootstrap, and
+ * only if all others were {@linkplain EmptyPeers empty at once}. No listed peer had data at that moment, and none can get any
  * except from this cluster.
  *
  * <p>A cluster may also live on in unlisted members. They are polled too, once they dial this member or appear in a
@@ -82,6 +83,9 @@ public final class PeerDiscovery {
 
     /** When each empty peer will have listened for {@link #redialNanos}. Removed once a later request confirms it. */
     private final Map<String, Long> listeningUntilNanos = new HashMap<>();
+
+    /** The peers whose latest response was that of an empty witness. */
+    private final Set<String> witnesses = new HashSet<>();
 
     /** The cluster that each listed peer last reported. */
     private final Map<String, ClusterId> listedClusters = new HashMap<>();
@@ -253,7 +257,13 @@ public final class PeerDiscovery {
     private void listedResponded(String peer, long requestedAt, boolean hasPeerListened, StatusProbe.Result result) {
         Verdict.Welcome welcome = result.welcome();
         listedClusters.put(peer, welcome == null ? ClusterId.UNKNOWN : welcome.cluster());
-        if (welcome != null && welcome.member().equals(plan.emptyId(peer))) {
+        boolean isWitness = welcome != null && welcome.member().equals(plan.ofWitness().emptyId(peer));
+        if (isWitness) {
+            witnesses.add(peer);
+        } else {
+            witnesses.remove(peer);
+        }
+        if (welcome != null && (isWitness || welcome.member().equals(plan.emptyId(peer)))) {
             if (emptyPeers.respondedEmpty(peer, welcome.incarnation(), requestedAt)) {
                 listeningUntilNanos.put(peer, loop.nanoTime() + redialNanos());
             } else if (hasPeerListened) {
@@ -263,7 +273,7 @@ public final class PeerDiscovery {
         } else {
             emptyPeers.forget(peer);
             listeningUntilNanos.remove(peer);
-            obstacles.put(peer, whyNotEmpty(peer, result));
+            obstacles.compute(peer, (same, before) -> whyNotEmpty(peer, result));
         }
     }
 
@@ -298,7 +308,8 @@ public final class PeerDiscovery {
                         .allMatch(listed -> cluster.equals(listed) || ClusterId.UNKNOWN.equals(listed));
     }
 
-    private String whyNotEmpty(String peer, StatusProbe.Result result) {
+    /** Returns null on a witness for an empty full member, whose id the witness cannot compute. */
+    private @Nullable String whyNotEmpty(String peer, StatusProbe.Result result) {
         Packet.StatusReply status = result.status();
         if (status != null) {
             return status.configurationIndex() == 0
@@ -314,13 +325,24 @@ public final class PeerDiscovery {
             return;
         }
         boolean haveAllListened = hasListened && listeningUntilNanos.isEmpty();
-        boolean isFirst = config.options().peers().get(0).equalsIgnoreCase(address);
+        boolean isFirst = address.equalsIgnoreCase(firstFullPeer());
         if (isFirst && haveAllListened && emptyPeers.wereAllEmptyAtOnce() && acceptor.describeClaim() == null) {
             log.info("No peer has data. This member bootstraps the cluster.");
             decide(Intent.START, others);
         } else {
             acceptor.setWaitingFor(explanation());
         }
+    }
+
+    /** Returns the peer that may bootstrap, or null if all are witnesses. */
+    private @Nullable String firstFullPeer() {
+        for (String peer : config.options().peers()) {
+            boolean isWitness = peer.equalsIgnoreCase(address) ? config.isWitness() : witnesses.contains(peer);
+            if (!isWitness) {
+                return peer;
+            }
+        }
+        return null;
     }
 
     private void decide(Intent intent, List<String> via) {
@@ -331,11 +353,14 @@ public final class PeerDiscovery {
 
     private String explanation() {
         String claimed = acceptor.describeClaim();
+        if (claimed == null && firstFullPeer() == null) {
+            return "All peers are witnesses, which cannot bootstrap a cluster. List the full members too.";
+        }
         if (obstacles.isEmpty()) {
             return claimed != null
                     ? claimed
                     : "All peers have responded as empty, and "
-                            + config.options().peers().get(0)
+                            + firstFullPeer()
                             + " is to bootstrap unless a running cluster dials one of them.";
         }
         return (claimed == null ? "" : claimed + " ")

@@ -38,6 +38,9 @@ public final class PeerLauncher {
     }
 
     public static Member run(RaftOptions options, @Nullable String listen, @Nullable Restore restore) {
+        if (restore != null) {
+            WitnessChecks.checkBootstrap(options);
+        }
         if (options.peers().isEmpty()) {
             throw new IllegalStateException("To run a member, list the cluster's members with peers().");
         }

@@ -23,6 +23,7 @@ import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.bootstrap.FailoverRehearsal;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.bootstrap.PeerLauncher;
+import dev.pando.runtime.bootstrap.WitnessChecks;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.local.LocalMember;
@@ -69,6 +70,7 @@ public final class LocalHost implements Host, AccessControlled {
         Objects.requireNonNull(listen, "listen");
         Objects.requireNonNull(groups, "groups");
         Objects.requireNonNull(hostOptions, "hostOptions");
+        WitnessChecks.checkHost(options);
         Interrupts.check("the host was started");
         RaftOptions placed = PeerLauncher.placeHost(options, listen);
         Environment environment = MemberLauncher.pooledEnvironment(placed, hostOptions, listen);

@@ -8,6 +8,7 @@ import dev.pando.UnknownGroupException;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.call.CallTracker;
+import dev.pando.runtime.bootstrap.WitnessChecks;
 import dev.pando.runtime.env.AccessLifecycle;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.ReplicaRecord;
@@ -190,6 +191,7 @@ final class ReplicaTable {
             throw new UnknownGroupException("The host at " + host.address + " has no options for group '" + group
                     + "': the function that was passed to host() returned null.");
         }
+        WitnessChecks.checkHost(options);
         AccessLifecycle.checkGroup(group, options, host.options);
         return options;
     }

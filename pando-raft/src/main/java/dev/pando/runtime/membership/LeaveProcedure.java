@@ -86,6 +86,11 @@ final class LeaveProcedure {
                     "The last voter cannot leave its cluster, because the log would be lost. Stop it instead."));
             return;
         }
+        if (isLastFullVoter()) {
+            fail(new NotDoneException("The last full voter cannot leave its cluster, because witnesses cannot serve"
+                    + " the application. Stop it instead, or first have another full member join."));
+            return;
+        }
         if (node.isLeader() && transferTicksLeft > 0) {
             if (transferTicksLeft-- % node.config().electionTicks() == 0) {
                 node.request(id -> new Event.Transfer(id, null), outcome -> {});
@@ -96,6 +101,11 @@ final class LeaveProcedure {
         lifecycle.removalRequested();
         Reconfiguration removal = Reconfiguration.of(new Change.Remove(node.self()));
         leaderRequests.handle(new Packet.Reconfigure(node.nextRequestId(), removal, false), this::onResponse);
+    }
+
+    private boolean isLastFullVoter() {
+        return node.configuration().isLastingVoter(node.self())
+                && !node.configuration().without(node.self()).hasFullVoter();
     }
 
     private void onResponse(Packet response) {

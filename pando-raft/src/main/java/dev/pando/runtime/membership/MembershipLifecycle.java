@@ -196,6 +196,9 @@ public final class MembershipLifecycle {
         }
         if (configuration.contains(node.self())) {
             lastMemberIndex = index;
+            if (joining != null && configuration.isWitness(node.self()) != node.config().isWitness()) {
+                joinRejected("A reconfiguration has added this member in another role than witness() selects.");
+            }
             if (hasFinalRole(configuration)) {
                 if (hasCurrentAddress(configuration)) {
                     stopJoining();

@@ -114,6 +114,9 @@ public final class UnresponsiveMemberRemover {
             if (!node.configuration().contains(id)) {
                 continue;
             }
+            if (node.config().isWitness() && isFullVoter(id)) {
+                continue; // the cluster needs whichever full voter returns first
+            }
             if (timeoutTicks > 0 && follower.silentTicks() >= timeoutTicks) {
                 return new Removal(
                         id,
@@ -130,6 +133,10 @@ public final class UnresponsiveMemberRemover {
             }
         }
         return null;
+    }
+
+    private boolean isFullVoter(MemberId id) {
+        return node.configuration().isVoter(id) && !node.configuration().isWitness(id);
     }
 
     private void onResponse(Packet response) {

@@ -18,7 +18,7 @@ final class RosterDiff {
         List<String> changes = new ArrayList<>();
         for (Server server : now.servers()) {
             MemberId id = server.id();
-            String who = id.brief() + " at " + server.address();
+            String who = (server.isWitness() ? "Witness " : "") + id.brief() + " at " + server.address();
             if (!before.contains(id)) {
                 changes.add(who + " joins as a " + role(now, id));
             } else if (!role(before, id).equals(role(now, id))) {

@@ -182,7 +182,18 @@ final class ClusterSurvey {
         if (configuration.isJoint()) { // needs a majority of both sets (§4.3)
             spare = Math.min(spare, beyondMajority(configuration.outgoing(), reliable));
         }
-        return Math.max(0, spare);
+        return Math.max(0, Math.min(spare, fullVoters(configuration, reliable) - 1));
+    }
+
+    /** A quorum of witnesses commits no command, so one of these voters must remain. */
+    private static int fullVoters(Configuration configuration, Set<MemberId> reliable) {
+        int count = 0;
+        for (Server voter : configuration.voters()) {
+            if (!voter.isWitness() && reliable.contains(voter.id())) {
+                count++;
+            }
+        }
+        return count;
     }
 
     private static int beyondMajority(List<Server> voters, Set<MemberId> reliable) {

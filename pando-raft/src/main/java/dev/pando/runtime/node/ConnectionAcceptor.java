@@ -125,7 +125,8 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
                     Verdict.Code.OPTIONS,
                     ("All members must use the same options. The maximum entry size (maxEntryBytes) is %d"
                                     + " bytes on the accepting member and %d on the connecting member; the election"
-                                    + " timeout is %d ms and %d ms respectively.")
+                                    + " timeout is %d ms and %d ms respectively. In the CLI, set --max-entry and"
+                                    + " --election-timeout.")
                             .formatted(
                                     target.config().maxEntryBytes(),
                                     hello.maxEntryBytes(),

@@ -60,6 +60,9 @@ public final class DatabaseImport {
         this.options = options;
         int limit = options.maxProtocolLevel() == 0 ? ProtocolLevel.HIGHEST : options.maxProtocolLevel();
         this.level = Math.min(limit, FeatureLevel.MACHINE_VERSIONS);
+        if (options.isWitness()) {
+            throw new IllegalStateException("A witness() cannot import databases. Use the options of a full member.");
+        }
         if (databases.isEmpty()) {
             throw new IllegalArgumentException("Give at least one database to import.");
         }

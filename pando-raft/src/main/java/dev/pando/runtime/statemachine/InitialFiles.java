@@ -101,7 +101,7 @@ final class InitialFiles {
 
     static boolean needsAgreement(Configuration configuration, MemberId self) {
         return configuration.level() >= FeatureLevel.CHECKPOINTS
-                && configuration.servers().stream()
+                && configuration.fullMembers().stream()
                         .anyMatch(server -> !server.id().equals(self));
     }
 

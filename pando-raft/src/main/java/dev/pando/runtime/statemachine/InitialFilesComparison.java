@@ -119,7 +119,7 @@ public final class InitialFilesComparison {
             return false;
         }
         loop.execute(() -> machines.lifecycle().initialFiles().offer(machine, machines));
-        return node.configuration().servers().stream()
+        return node.configuration().fullMembers().stream()
                 .filter(server -> !server.id().equals(node.self()))
                 .allMatch(server -> hasSameOrigin(machine, statuses.apply(server.id())));
     }
@@ -147,6 +147,10 @@ public final class InitialFilesComparison {
 
     /** Called on the node's loop. */
     public void compareWith(Map<String, Long> leaderMetrics) {
+        MemberId leader = node.core().leader();
+        if (leader != null && node.configuration().isWitness(leader)) {
+            return; // a witness has no origins, which does not show that the files agree
+        }
         OriginReport report = OriginReport.from(leaderMetrics);
         leaderReport = report;
         if (neededIndex != 0 || machines.all().stream().anyMatch(report::conflictsWith)) {
@@ -237,14 +241,14 @@ public final class InitialFilesComparison {
         neededIndex = 0;
     }
 
-    /** Checks new files. No follower asks an only member for a checkpoint, so it takes one for backups and joiners. */
+    /** Checks new files. No follower asks an only full member for a checkpoint, so it takes one for backups and joiners. */
     void afterBatch(long index) {
         boolean hasNewFiles = machines.lifecycle().initialFiles().afterBatch(machines);
         if (hasNewFiles) {
             isCheckpointDue = true;
             runner.snapshots().resumeChecks(); // they copy a snapshot if the state machine has halted
         }
-        if (isCheckpointDue && machines.configuration().servers().size() == 1) {
+        if (isCheckpointDue && machines.configuration().fullMembers().size() == 1) {
             loop.execute(() -> requestCheckpoint(index));
         }
     }
@@ -252,7 +256,7 @@ public final class InitialFilesComparison {
     private void requestCheckpoint(long index) {
         if (isCheckpointDue
                 && runner.canSnapshot()
-                && machines.configuration().servers().size() == 1) {
+                && machines.configuration().fullMembers().size() == 1) {
             isCheckpointDue = false;
             runner.snapshots().request(index);
         }

@@ -74,6 +74,12 @@ public final class Samples {
         samples.put(
                 "Query-wait", new Packet.Query(21, 258, Packet.Query.Freshness.LEASE, utf8("key"), own, true, 1000));
         samples.put("Join-machines", new Packet.Join(21, joiner, false, null, 2, false, List.of(map, own)));
+        Server witness = new Server(A, "w:1", true);
+        samples.put("Join-witness", new Packet.Join(21, witness, false, null, 4, false, List.of()));
+        samples.put(
+                "Reconfigure-witness",
+                new Packet.Reconfigure(
+                        21, Reconfiguration.of(new Change.AddLearner(witness), new Change.AddReplica(witness)), false));
         samples.put("Join-raw", new Packet.Join(21, joiner, false, null, 2, false, List.of()));
         samples.put(
                 "StatusReply-machines",

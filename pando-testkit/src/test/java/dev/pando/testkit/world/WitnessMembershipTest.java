@@ -1,0 +1,222 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.B;
+import static dev.pando.testkit.world.JournalMachine.registering;
+import static dev.pando.testkit.world.JournalMachine.submit;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.pando.InvalidDataException;
+import dev.pando.Members;
+import dev.pando.Peer;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.core.membership.Change;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Reconfiguration;
+import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How a witness joins and keeps its role, and which membership changes its cluster rejects. */
+final class WitnessMembershipTest {
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final CompletableFuture<Throwable> joinFailure = new CompletableFuture<>();
+
+    private List<SimulatedMachine> fullMembers(int count) {
+        return cluster.grow(count, 4, registering(List.of(A)));
+    }
+
+    private SimulatedMachine startJoining(SimulatedMachine via, UnaryOperator<RaftOptions> options) {
+        SimulatedMachine joiner = cluster.machine(new SimulatedMachine.Owner() {
+            @Override
+            public void notReady(SimulatedMachine machine, Throwable cause) {
+                joinFailure.complete(cause);
+            }
+        });
+        joiner.setHighestLevel(4);
+        joiner.tune(options);
+        joiner.start(Intent.JOIN, List.of(via.address()));
+        return joiner;
+    }
+
+    private SimulatedMachine addWitness() {
+        SimulatedMachine witness = startJoining(cluster.leader(), RaftOptions::witness);
+        cluster.runUntil(witness::isReady, 20_000, "the witness's join");
+        cluster.runFor(2_000);
+        return witness;
+    }
+
+    private static MemberId id(SimulatedMachine machine) {
+        return member(machine).self().id();
+    }
+
+    private static CompletableFuture<Void> force(SimulatedMachine through, Change... changes) {
+        return member(through).reconfigureAsync(Reconfiguration.of(changes).forced());
+    }
+
+    @Test
+    void joinRaisesTheLevelAndMarksTheWitness() {
+        SimulatedMachine follower = cluster.grow(2, 4, options -> options).get(1);
+        assertThat(cluster.configuration(follower).level()).isEqualTo(2);
+
+        Peer witness = member(addWitness()).self();
+
+        assertThat(cluster.configuration(follower).level()).isEqualTo(4);
+        assertThat(member(follower).roster().witnesses()).containsExactly(witness);
+        Members reported = Members.of(cluster.await(member(follower).clusterStatus()));
+        assertThat(reported.roster()).isEqualTo(member(follower).roster());
+        assertThat(reported.status().spareVoters()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void joinFailsWhileTheLeaderOrAFollowerIsCapped(int variant) {
+        List<SimulatedMachine> full = cluster.grow(2, 4, options -> options);
+        cluster.restart(full.get(variant / 2), options -> options.maxProtocolLevel(3));
+        cluster.await(member(cluster.leader()).transferLeadershipAsync(id(full.get(0))));
+
+        startJoining(full.get(variant % 2), RaftOptions::witness);
+
+        assertThat(cluster.await(joinFailure)).hasMessageContainingAll("needs protocol level 4", "maxProtocolLevel");
+        assertThat(cluster.configuration(full.get(0)).level()).isEqualTo(2);
+    }
+
+    @Test
+    void joinWithOtherSettingsFailsNamingTheFlags() {
+        startJoining(fullMembers(1).get(0), options -> options.witness().maxEntryBytes(1_000));
+        assertThat(cluster.await(joinFailure)).hasMessageContainingAll("--max-entry", "--election-timeout");
+    }
+
+    @Test
+    void witnessRejectsStateMachines() {
+        assertThatIllegalArgumentException().isThrownBy(() -> registering(List.of(A)).apply(Raft.options().witness()));
+    }
+
+    @Test
+    void movedWitnessKeepsItsMark() {
+        SimulatedMachine leader = fullMembers(2).get(0);
+        SimulatedMachine witness = addWitness();
+        witness.kill();
+        witness.move();
+        cluster.up(witness, Intent.RESUME);
+        cluster.runFor(10_000);
+        assertThat(member(leader).roster().witnesses()).containsExactly(new Peer(id(witness), witness.address(), true));
+    }
+
+    @Test
+    void dataDirectoryRejectsTheOtherRole() {
+        SimulatedMachine full = fullMembers(2).get(1);
+        SimulatedMachine witness = addWitness();
+        full.kill();
+        witness.kill();
+        full.tune(RaftOptions::witness);
+        witness.tune(registering(List.of(A)));
+
+        assertThat(full.start(Intent.RESUME, List.of()))
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContaining("belongs to a full member");
+        assertThat(witness.start(Intent.RESUME, List.of()))
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContaining("belongs to a witness");
+    }
+
+    @Test
+    void lastFullVoterCannotBeRemovedOrDemotedAndCannotLeave() {
+        SimulatedMachine full = fullMembers(1).get(0);
+        addWitness();
+        assertThat(cluster.failureOf(force(full, new Change.Remove(id(full))))).hasMessageContaining("last full voter");
+        assertThat(cluster.failureOf(force(full, new Change.Demote(id(full))))).hasMessageContaining("last full voter");
+        assertThat(cluster.failureOf(member(full).leaveAsync())).hasMessageContaining("last full voter");
+    }
+
+    @Test
+    void jointAndConcurrentChangesKeepAFullVoter() {
+        List<SimulatedMachine> full = fullMembers(2);
+        addWitness();
+        SimulatedMachine leader = full.get(0);
+        Change demoteLeader = new Change.Demote(id(leader));
+        Change demoteFollower = new Change.Demote(id(full.get(1)));
+        assertThat(cluster.failureOf(force(leader, demoteLeader, demoteFollower))).hasMessageContaining("last full voter");
+
+        CompletableFuture<Void> first = force(leader, demoteFollower);
+        CompletableFuture<Void> second = force(leader, demoteLeader);
+
+        cluster.await(first);
+        assertThat(cluster.failureOf(second)).hasMessageContaining("last full voter");
+    }
+
+    @Test
+    void lastResponsiveFullVoterIsNeitherSpareNorRemovable() {
+        List<SimulatedMachine> full = fullMembers(2);
+        for (int i = 0; i < 3; i++) {
+            addWitness();
+        }
+        SimulatedMachine leader = full.get(0);
+        full.get(1).crash();
+        cluster.runFor(5_000);
+
+        assertThat(member(leader).status().spareVoters()).isZero();
+        assertThat(cluster.failureOf(member(leader).removeAsync(id(leader)))).hasMessageContaining("no responsive full voter");
+    }
+
+    @Test
+    void leadingWitnessKeepsTheCatalogAndTheFullVoters() {
+        List<SimulatedMachine> full = fullMembers(2);
+        for (int i = 0; i < 3; i++) {
+            cluster.restart(addWitness(), options -> options.witness().removeSilentAfter(Duration.ofSeconds(10)));
+        }
+        var before = cluster.configuration(full.get(0));
+
+        full.forEach(SimulatedMachine::crash);
+        cluster.runFor(60_000);
+
+        assertThat(cluster.configuration(cluster.leader())).isEqualTo(before);
+    }
+
+    @Test
+    void lostLastFullVoterIsRemovedOnlyAfterAnotherHasJoined() {
+        SimulatedMachine full = fullMembers(1).get(0);
+        SimulatedMachine witness = addWitness();
+        addWitness();
+        cluster.await(submit(full, A, "kept"));
+        MemberId lost = id(full);
+        full.crash();
+        cluster.runFor(20_000);
+
+        startJoining(witness, options -> registering(List.of(A)).apply(options).replaces(lost));
+        assertThat(cluster.await(joinFailure)).hasMessageContaining("last full voter");
+
+        SimulatedMachine added = startJoining(witness, registering(List.of(A)));
+        cluster.runUntil(added::isReady, 30_000, "the join");
+        cluster.await(member(added).removeAsync(lost));
+        assertThat(cluster.await(JournalMachine.read(added, A))).contains("kept");
+    }
+
+    @Test
+    void unresponsiveWitnessIsRemoved() {
+        cluster.grow(2, 4, options -> options.removeSilentAfter(Duration.ofSeconds(10)));
+        addWitness().crash();
+        cluster.runFor(20_000);
+        assertThat(member(cluster.leader()).roster().witnesses()).isEmpty();
+    }
+
+    @Test
+    void stateMachinesAreAddedAndRetiredWhileTheWitnessIsDown() {
+        List<SimulatedMachine> full = fullMembers(2);
+        addWitness().crash();
+        full.forEach(machine -> cluster.restart(machine, registering(List.of(A, B))));
+        cluster.runFor(10_000);
+
+        cluster.await(submit(full.get(0), B, "x"));
+        cluster.await(member(full.get(0)).retireAsync(A.name()));
+    }
+}

@@ -1,0 +1,88 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.registering;
+import static dev.pando.testkit.world.JournalMachine.submit;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.RaftOptions;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Two full members and a witness that are started with the same list of peers. */
+final class WitnessPeersTest {
+
+    private final SupervisedPeers peers = new SupervisedPeers(3, 1);
+    private final SimulatedCluster cluster = peers.cluster;
+
+    private SimulatedMachine makeWitness(int number) {
+        peers.machines.forEach(machine -> peers.configure(machine, registering(List.of(A))));
+        SimulatedMachine witness = peers.machines.get(number);
+        peers.configure(witness, RaftOptions::witness);
+        return witness;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8})
+    void clusterFormsWhereverTheWitnessSortsAndWhicheverPeerStartsLast(int variant) {
+        SimulatedMachine witness = makeWitness(variant / 3);
+        cluster.othersThan(peers.machines.get(variant % 3)).forEach(peers::run);
+        cluster.runFor(10_000);
+        assertThat(peers.machines).noneMatch(peers::hasData);
+
+        peers.runAllUntilFormed();
+
+        assertThat(peers.clusters).hasSize(1);
+        assertThat(member(cluster.leader()).roster().witnesses()).containsExactly(member(witness).self());
+        cluster.await(submit(cluster.leader(), A, "x"));
+    }
+
+    @Test
+    void seedAndWitnessAcceptWritesIfTheOtherPeerStopsBeforeItJoins() {
+        SimulatedMachine witness = makeWitness(0);
+        SimulatedMachine seed = peers.machines.get(1);
+        peers.machines.forEach(peers::run);
+        cluster.runUntil(() -> peers.hasData(seed), 20_000, "the bootstrap");
+        peers.machines.get(2).crash();
+
+        cluster.runUntil(witness::isReady, 20_000, "the witness's join");
+
+        cluster.await(submit(seed, A, "x"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void wipedPeerReplacesItsPredecessorInTheSameRole(int number) {
+        SimulatedMachine witness = makeWitness(0);
+        peers.runAllUntilFormed();
+        cluster.await(submit(cluster.leader(), A, "kept"));
+
+        peers.wipe(peers.machines.get(number));
+        peers.runAllUntilFormed();
+
+        assertThat(peers.clusters).hasSize(1);
+        for (SimulatedMachine full : cluster.othersThan(witness)) {
+            assertThat(member(full).roster().witnesses()).containsExactly(member(witness).self());
+            assertThat(cluster.await(JournalMachine.read(full, A))).contains("kept");
+        }
+    }
+
+    @Test
+    void witnessesAloneWriteNothing() {
+        peers.machines.forEach(machine -> peers.configure(machine, RaftOptions::witness));
+        peers.machines.forEach(peers::run);
+        cluster.runFor(30_000);
+        assertThat(peers.machines).noneMatch(peers::hasData);
+    }
+
+    @Test
+    void witnessWithAnotherEntryLimitPreventsTheBootstrap() {
+        peers.configure(makeWitness(0), options -> options.witness().maxEntryBytes(1_000));
+        peers.machines.forEach(peers::run);
+        cluster.runFor(30_000);
+        assertThat(peers.machines).noneMatch(peers::hasData);
+    }
+}
