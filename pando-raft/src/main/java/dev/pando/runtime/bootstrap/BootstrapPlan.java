@@ -20,6 +20,7 @@ record BootstrapPlan(List<String> settings) {
     private static final String SEPARATOR = "; ";
     private static final String ADDRESS = "the address ";
     private static final String WITNESS = "the role of a witness";
+    private static final String WITNESS_FLAGS = " A witness needs the same --peers, --election-timeout and --max-entry.";
 
     // The positions of the settings that a witness does not have.
     private static final int MACHINES = 1;
@@ -72,6 +73,7 @@ record BootstrapPlan(List<String> settings) {
         }
         List<String> ours = List.of(describe(peer).split(SEPARATOR, -1));
         List<String> theirs = new ArrayList<>(List.of(response.split(SEPARATOR, -1)));
+        boolean hasWitness = ours.contains(WITNESS) || theirs.contains(WITNESS);
         for (int i = 0; i < Math.min(ours.size(), theirs.size()); i++) {
             if (ours.get(i).equals(WITNESS) || theirs.get(i).equals(WITNESS)) {
                 theirs.set(i, ours.get(i));
@@ -81,8 +83,7 @@ record BootstrapPlan(List<String> settings) {
             return null;
         }
         return "It has " + onlyIn(theirs, ours) + ", where this member expects " + onlyIn(ours, theirs)
-                + ". Give all peers the same settings. A witness (--witness) needs only the same --peers,"
-                + " --election-timeout and --max-entry.";
+                + ". Give all peers the same settings." + (hasWitness ? WITNESS_FLAGS : "");
     }
 
     private static String onlyIn(List<String> these, List<String> others) {

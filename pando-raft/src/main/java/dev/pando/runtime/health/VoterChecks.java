@@ -108,9 +108,26 @@ public final class VoterChecks {
                 leaving.add(member);
             }
         }
+        if (!wanted.isForced() && leavesOnlyWitnessesResponsive(staying, leaving)) {
+            return rejection("The change would leave no responsive full voter, and witnesses cannot serve the"
+                    + " application. Start or replace the other full voters first.");
+        }
         return wanted.isForced() || leaving.isEmpty() || !health.hasMachines()
                 ? null
                 : checkOneStaysHealthy(staying, leaving, start);
+    }
+
+    /** Returns false if no full voter stays at all, which the Raft core rejects. */
+    private boolean leavesOnlyWitnessesResponsive(Set<MemberId> staying, Set<MemberId> leaving) {
+        Configuration current = node.configuration();
+        return staying.stream().anyMatch(current::isWitness)
+                && !staying.stream().allMatch(current::isWitness)
+                && staying.stream().noneMatch(this::isResponsiveFullMember)
+                && leaving.stream().anyMatch(this::isResponsiveFullMember);
+    }
+
+    private boolean isResponsiveFullMember(MemberId member) {
+        return node.isResponsive(member) && !node.configuration().isWitness(member);
     }
 
     /** The last healthy voter may have the only correct state. */

@@ -23,4 +23,15 @@ final class BootstrapPlanTest {
         assertThat(ours.explainDifference("b:1", ours.describe("a:1")))
                 .startsWith("It has the address a:1, where this member expects the address b:1.");
     }
+
+    @Test
+    void witnessDiffersFromAFullMemberOnlyInSharedSettings() {
+        BootstrapPlan full = new BootstrapPlan(List.of("peers", "a map", "1 s", "1 MiB", "a backup"));
+        BootstrapPlan slower = new BootstrapPlan(List.of("peers", "no map", "2 s", "1 MiB", "no backup"));
+
+        assertThat(full.ofWitness().explainDifference("a:1", full.describe("a:1"))).isNull();
+        assertThat(full.explainDifference("a:1", slower.ofWitness().describe("a:1")))
+                .startsWith("It has 2 s, where this member expects 1 s.")
+                .contains("--election-timeout");
+    }
 }

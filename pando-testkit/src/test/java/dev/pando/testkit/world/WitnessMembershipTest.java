@@ -13,6 +13,7 @@ import dev.pando.Members;
 import dev.pando.Peer;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.Roster;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
@@ -82,6 +83,7 @@ final class WitnessMembershipTest {
     void joinFailsWhileTheLeaderOrAFollowerIsCapped(int variant) {
         List<SimulatedMachine> full = cluster.grow(2, 4, options -> options);
         cluster.restart(full.get(variant / 2), options -> options.maxProtocolLevel(3));
+        cluster.runFor(5_000);
         cluster.await(member(cluster.leader()).transferLeadershipAsync(id(full.get(0))));
 
         startJoining(full.get(variant % 2), RaftOptions::witness);
@@ -165,7 +167,7 @@ final class WitnessMembershipTest {
         cluster.runFor(5_000);
 
         assertThat(member(leader).status().spareVoters()).isZero();
-        assertThat(cluster.failureOf(member(leader).removeAsync(id(leader)))).hasMessageContaining("no responsive full voter");
+        assertThat(cluster.failureOf(member(leader).leaveAsync())).hasMessageContaining("no responsive full voter");
     }
 
     @Test
@@ -174,12 +176,12 @@ final class WitnessMembershipTest {
         for (int i = 0; i < 3; i++) {
             cluster.restart(addWitness(), options -> options.witness().removeSilentAfter(Duration.ofSeconds(10)));
         }
-        var before = cluster.configuration(full.get(0));
+        Roster before = member(full.get(0)).roster(); // its index changes with the catalog too
 
         full.forEach(SimulatedMachine::crash);
         cluster.runFor(60_000);
 
-        assertThat(cluster.configuration(cluster.leader())).isEqualTo(before);
+        assertThat(member(cluster.leader()).roster()).isEqualTo(before);
     }
 
     @Test
