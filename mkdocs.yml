@@ -53,6 +53,7 @@ nav:
       - internals/membership.md
       - internals/snapshots.md
       - internals/repair.md
+      - internals/witnesses.md
       - internals/hosts.md
       - internals/channels.md
       - internals/journal.md

@@ -19,6 +19,8 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -149,6 +151,51 @@ final class RocksClusterTest {
 
             assertThat(count(second)).isEqualTo(10_001);
         }
+    }
+
+    @Test
+    void witnessCopiesOnlyNewTablesAndServesThemAfterARestart() throws Exception {
+        RaftOptions asWitness = Raft.options()
+                .dataDir(dir.resolve("witness"))
+                .segmentBytes(256 << 10)
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                .witness();
+        String witnessAddress;
+        String secondAddress;
+        try (Member first = startFromImport();
+                Member witness = asWitness.join(LISTEN, first.self().address())) {
+            witnessAddress = witness.self().address();
+            try (Member second = options("second").join(LISTEN, first.self().address())) {
+                secondAddress = second.self().address();
+            }
+            Map<Path, FileTime> imported = largeCheckpointFiles(dir.resolve("witness"));
+            first.machine(TYPE).submit(10_000L);
+            first.machine(TYPE).submit(10_001L);
+            witness.log().committed();
+            witness.compactAsync().join();
+
+            assertThat(imported).isNotEmpty();
+            assertThat(largeCheckpointFiles(dir.resolve("witness"))).containsAllEntriesOf(imported);
+        }
+
+        try (Member witness = asWitness.resume(witnessAddress);
+                Member second = options("second").resume(secondAddress)) {
+            assertThat(count(second)).isEqualTo(10_002);
+            assertThat(second.status().vitals().storage().snapshotsReceived()).isOne();
+            assertThat(witness.status().vitals().storage().snapshotsTaken()).isZero();
+        }
+    }
+
+    private static Map<Path, FileTime> largeCheckpointFiles(Path dataDirectory) throws IOException {
+        Map<Path, FileTime> modified = new HashMap<>();
+        try (Stream<Path> files = Files.walk(dataDirectory)) {
+            for (Path file : files.toList()) {
+                if (file.toString().contains("snapshots") && Files.size(file) > 32 << 10) {
+                    modified.put(file, Files.getLastModifiedTime(file));
+                }
+            }
+        }
+        return modified;
     }
 
     private static void flipBitInATable(Path dataDirectory) throws IOException {

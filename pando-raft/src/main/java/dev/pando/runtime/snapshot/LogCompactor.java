@@ -337,7 +337,7 @@ public final class LogCompactor {
     private void deleteSegments(Runnable then) {
         isPostponed = false;
         long wanted = Math.max(previousSnapshotIndex, Math.min(snapshotIndex, minFollowerMatchIndex()));
-        long upTo = backups.limit(Math.min(wanted, maxBaseIndex));
+        long upTo = Math.min(maxBaseIndex, backups.limit(wanted));
         boolean isOverLimit = retention.isOverLimit();
         resources.loops().writer.execute(() -> {
             try {

@@ -30,11 +30,14 @@ final class Child implements AutoCloseable {
 
     /** Starts a class with this JVM's flags. Its arguments are the directory and then the others. */
     Child(Class<?> main, Path directory, String... arguments) throws IOException {
+        this(directory, javaArguments(main, directory, arguments));
+    }
+
+    /** Starts a JVM with exactly these arguments. */
+    Child(Path directory, List<String> javaArguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName(), directory.toString()));
-        command.addAll(List.of(arguments));
+        command.addAll(javaArguments);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.appendTo(
                         Path.of(directory + ".log").toFile()));
@@ -45,6 +48,13 @@ final class Child implements AutoCloseable {
         process = builder.start();
         responses = process.inputReader(UTF_8);
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+    }
+
+    private static List<String> javaArguments(Class<?> main, Path directory, String... arguments) {
+        List<String> all = new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        all.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName(), directory.toString()));
+        all.addAll(List.of(arguments));
+        return all;
     }
 
     /** Runs in the child, until its input ends. */

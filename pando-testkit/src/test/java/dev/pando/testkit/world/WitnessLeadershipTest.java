@@ -1,0 +1,131 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.BuildsScenario.id;
+import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.read;
+import static dev.pando.testkit.world.JournalMachine.states;
+import static dev.pando.testkit.world.JournalMachine.submit;
+import static dev.pando.testkit.world.SimulatedCluster.leads;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.NotDoneException;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A witness leads only if it has entries that no full voter has, and only until one has them. */
+@Tag("slow")
+final class WitnessLeadershipTest {
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void fullMemberSucceedsAKilledLeaderInOneElection(long seed) {
+        WitnessedPair pair = new WitnessedPair(seed, Build.USUAL);
+        long term = member(pair.first).status().term();
+
+        pair.first.kill();
+        pair.cluster.runUntil(() -> leads(pair.second), 100, "the failover");
+
+        assertThat(member(pair.second).status().term()).isEqualTo(term + 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void fullMemberSucceedsAClosingLeaderInOneElection(long seed) {
+        WitnessedPair pair = new WitnessedPair(seed, Build.USUAL);
+        long term = member(pair.first).status().term();
+
+        member(pair.first).closeAsync(false);
+        pair.cluster.runUntil(() -> leads(pair.second), 100, "the transfer");
+
+        assertThat(member(pair.second).status().term()).isEqualTo(term + 1);
+    }
+
+    @Test
+    void transferNeverGoesToAWitness() {
+        WitnessedPair pair = new WitnessedPair(1, Build.USUAL);
+        assertThat(pair.cluster.failureOf(member(pair.second).transferLeadershipAsync(id(pair.witness))))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("is a witness");
+
+        pair.second.kill();
+        pair.cluster.runFor(2_000);
+        assertThat(pair.cluster.failureOf(member(pair.first).transferLeadershipAsync()))
+                .hasMessageContaining("No other full voter");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void witnessWithTheNewestEntriesAddsNoTickToAFailover(long seed) {
+        WitnessedPair pair = new WitnessedPair(seed, Build.USUAL);
+        SimulatedCluster cluster = pair.cluster;
+        cluster.cutOff(pair.first, List.of(pair.second));
+        cluster.await(submit(pair.first, A, "1"));
+        pair.first.kill();
+
+        cluster.runUntil(() -> leads(pair.witness), 2_000, "the witness's election");
+        cluster.runUntil(() -> leads(pair.second), 49, "the transfer");
+
+        assertThat(cluster.await(submit(pair.second, A, "1"))).isEqualTo("2");
+    }
+
+    @Test
+    void witnessBringsAFullMemberUpToDateFromItsSnapshotAndTheLostOneIsReplaced() {
+        WitnessedPair pair = aheadOfSecond(Build.USUAL);
+
+        assertThat(pair.cluster.await(read(pair.second, A))).isEqualTo("1");
+        assertThat(pair.cluster.sources(pair.second)).containsExactly(pair.witness);
+
+        SimulatedMachine added = pair.cluster.machine();
+        added.tune(Build.USUAL);
+        pair.cluster.up(added, MemberBootstrap.Intent.JOIN, pair.witness);
+        assertThat(pair.cluster.await(read(added, A))).isEqualTo("1");
+        assertThat(pair.cluster.sources(added)).containsExactly(pair.second);
+    }
+
+    @Test
+    void witnessTransfersToAHaltedMemberWhichKeepsTheLeadership() {
+        WitnessedPair pair = aheadOfSecond(Build.CANNOT_RESTORE);
+        long term = member(pair.second).status().term();
+
+        pair.cluster.runFor(20_000);
+
+        assertThat(states(pair.second)).contains("a halted");
+        assertThat(member(pair.second).status().term()).isEqualTo(term);
+    }
+
+    @Test
+    void leadingWitnessPromotesANewMemberAndTransfersToIt() {
+        WitnessedPair pair = new WitnessedPair(1, Build.USUAL);
+        SimulatedCluster cluster = pair.cluster;
+        pair.addWitness();
+        cluster.await(member(pair.first).removeAsync(id(pair.second)));
+        cluster.await(submit(pair.first, A, "1"));
+        pair.write();
+        pair.first.kill();
+        cluster.runFor(3_000);
+
+        SimulatedMachine added = cluster.machine();
+        added.tune(Build.USUAL);
+        cluster.up(added, MemberBootstrap.Intent.JOIN, pair.witness);
+        cluster.runUntil(() -> leads(added), 100, "the transfer");
+
+        assertThat(cluster.await(submit(added, A, "1"))).isEqualTo("2");
+    }
+
+    /** Lets the second member miss compacted entries, and return after the first is lost. */
+    private static WitnessedPair aheadOfSecond(Build build) {
+        WitnessedPair pair = new WitnessedPair(1, Build.USUAL);
+        pair.second.kill();
+        pair.cluster.await(submit(pair.first, A, "1"));
+        pair.write();
+        pair.first.kill();
+        pair.cluster.restart(pair.second, build);
+        pair.cluster.runUntil(() -> leads(pair.second), 5_000, "the transfer");
+        return pair;
+    }
+}

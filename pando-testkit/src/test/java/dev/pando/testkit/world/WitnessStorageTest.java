@@ -1,0 +1,169 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.BuildsScenario.id;
+import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.B;
+import static dev.pando.testkit.world.JournalMachine.states;
+import static dev.pando.testkit.world.JournalMachine.submit;
+import static dev.pando.testkit.world.SimulatedCluster.append;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import dev.pando.CompactionPolicy;
+import dev.pando.MachineHaltedException;
+import dev.pando.MemberEvent;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A witness compacts its log with the leader's snapshots, and has no say in the health of the state. */
+@Tag("slow")
+final class WitnessStorageTest {
+    private final WitnessedPair pair = new WitnessedPair(1, Build.USUAL);
+    private final SimulatedCluster cluster = pair.cluster;
+
+    @Test
+    void witnessCompactsWithTheLeadersSnapshotAndRestartsFromIt() {
+        pair.write();
+        pair.write();
+        cluster.restart(pair.witness, WitnessedPair.WITNESS);
+        cluster.runFor(2_000);
+
+        assertThat(WitnessedPair.snapshotIndex(pair.witness)).isEqualTo(WitnessedPair.snapshotIndex(pair.first));
+        assertThat(WitnessedPair.logBytes(pair.witness)).isLessThan(2L * Build.SNAPSHOT_AFTER_BYTES);
+        assertThat(member(pair.witness).readiness().isReady()).isTrue();
+        assertThat(member(pair.witness).status().events()).noneMatch(event -> event.kind() == MemberEvent.Kind.FAILURE);
+    }
+
+    @Test
+    void witnessThatWasDownInstallsASnapshot() {
+        pair.witness.kill();
+        pair.write();
+        pair.write();
+        cluster.restart(pair.witness, WitnessedPair.WITNESS);
+        pair.second.kill();
+
+        assertThat(cluster.await(submit(pair.first, A, "1"))).isEqualTo("1");
+        assertThat(cluster.sources(pair.witness)).containsExactly(pair.first);
+    }
+
+    @Test
+    void witnessScrubsItsSnapshotAndReplacesACorruptOne() {
+        pair.write();
+        cluster.restart(pair.witness, options -> WitnessedPair.WITNESS.apply(options).scrubBytesPerSecond(64 << 20));
+        cluster.runFor(1_000);
+
+        pair.witness.disk().files().forEach((file, bytes) -> {
+            if (file.toString().endsWith(".snapshot")) {
+                assertThatNoException().isThrownBy(() -> pair.witness.disk().flip(file, bytes.length - 33, 1));
+            }
+        });
+        cluster.runFor(10_000);
+
+        assertThat(member(pair.witness).status().events())
+                .extracting(MemberEvent::kind)
+                .containsSubsequence(MemberEvent.Kind.DAMAGED, MemberEvent.Kind.MENDED);
+    }
+
+    @Test
+    void witnessWithASmallDiskGetsSnapshotsBeforeTheLeadersPolicyIsDue() {
+        WitnessedPair rare = new WitnessedPair(
+                1, options -> Build.USUAL.apply(options).compaction(CompactionPolicy.bySize(1 << 30)));
+        rare.second.kill();
+        rare.witness.disk().setCapacity(6 << 20);
+
+        for (int i = 0; i < 160; i++) {
+            rare.cluster.await(submit(rare.first, B, WitnessedPair.LARGE));
+        }
+
+        assertThat(member(rare.witness).status().events())
+                .extracting(MemberEvent::kind)
+                .doesNotContain(MemberEvent.Kind.FULL_DISK);
+    }
+
+    @Test
+    void haltLimitDoesNotWaitForAWitnessToTakeOver() {
+        cluster.failureOf(submit(pair.first, A, "!"));
+        for (int i = 0; i < 64; i++) {
+            cluster.await(submit(pair.first, B, WitnessedPair.LARGE));
+        }
+        cluster.runFor(1_000);
+
+        assertThat(cluster.failureOf(submit(pair.first, B, "x"))).hasMessageContaining("skip the failing command");
+    }
+
+    @Test
+    void compactionOfAWitnessMakesTheLeaderTakeASnapshot() {
+        cluster.await(submit(pair.first, A, "1"));
+        cluster.runFor(500);
+
+        assertThat(cluster.await(member(pair.witness).compactAsync()).firstIndex())
+                .isEqualTo(member(pair.first).status().commitIndex() + 1);
+    }
+
+    @Test
+    void disputeHaltsNeitherFullMemberAndSuspendsCopiesUntilOneIsRemoved() {
+        cluster.restart(pair.second, Build.DIVERGES);
+        cluster.runFor(3_000);
+        cluster.await(submit(pair.first, A, "1"));
+        pair.write();
+
+        assertThat(WitnessedPair.snapshotIndex(pair.witness)).isZero();
+        assertThat(states(pair.first)).isEqualTo(states(pair.second)).containsExactly("a running", "b running");
+
+        cluster.await(member(pair.first).removeAsync(id(pair.second)));
+        cluster.runFor(10_000);
+        assertThat(WitnessedPair.snapshotIndex(pair.witness)).isPositive();
+    }
+
+    @Test
+    void twoOfThreeFullMembersOutvoteTheThirdBesideAWitness() {
+        SimulatedMachine third = cluster.machine();
+        third.tune(Build.DIVERGES);
+        cluster.up(third, MemberBootstrap.Intent.JOIN, pair.first);
+        cluster.await(submit(pair.first, A, "1"));
+
+        cluster.runUntil(() -> states(third).contains("a halted"), 10_000, "the halt");
+    }
+
+    @Test
+    void haltedLeaderKeepsItsTermAndAcceptsASkip() {
+        long term = member(pair.first).status().term();
+        long index = ((MachineHaltedException) cluster.failureOf(submit(pair.first, A, "!"))).index();
+        cluster.runFor(10_000);
+
+        cluster.await(member(pair.second).skipAsync(index));
+        cluster.runFor(8_000);
+
+        assertThat(member(pair.first).status().term()).isEqualTo(term);
+        assertThat(WitnessedPair.snapshotIndex(pair.witness)).isGreaterThan(index);
+    }
+
+    @Test
+    void witnessDoesNotCountAsTheLastHealthyVoter() {
+        cluster.restart(pair.second, Build.THROWS);
+        cluster.await(submit(pair.first, A, "1"));
+        cluster.runFor(2_000);
+
+        assertThat(cluster.failureOf(member(pair.second).removeAsync(id(pair.first))))
+                .hasMessageContaining("no healthy voter");
+    }
+
+    @Test
+    void witnessOfARawLogDeletesOnlyWhatItsLeaderHasDeleted() {
+        WitnessedPair raw = new WitnessedPair(1, WitnessedPair.RAW);
+        for (int i = 0; i < 8; i++) {
+            raw.cluster.await(append(raw.first, WitnessedPair.LARGE));
+        }
+        raw.cluster.runFor(1_000);
+        long last = member(raw.first).status().commitIndex();
+
+        assertThat(raw.cluster.await(member(raw.witness).compactAsync(last)).firstIndex()).isOne();
+
+        raw.cluster.await(member(raw.first).compactAsync(last));
+        raw.cluster.runFor(2_000);
+        assertThat(WitnessedPair.snapshotIndex(raw.witness)).isEqualTo(last);
+        assertThat(WitnessedPair.logBytes(raw.witness)).isLessThan(4L * WitnessedPair.LARGE.length());
+    }
+}
