@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * event loop, except for the methods of {@link PressureCompaction.Machines}.
  */
 public final class WitnessCompaction implements PressureCompaction.Machines {
-    /** The back-off starts at half an election timeout, and doubles this many times. Requests fail after that. */
-    private static final int MAX_DOUBLINGS = 6;
+    /** The back-off starts at one tick, and doubles this many times. Requests fail after that. */
+    private static final int MAX_DOUBLINGS = 10;
 
     private final NodeContext node;
     private final NodeResources resources;
@@ -82,6 +82,7 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
         completeRequests(offer);
         if (copy != null) {
             copy.approveUpTo(offer.comparedIndex());
+            poller.pollSoon(leader.self());
         } else if (node.loop().nanoTime() - retryAtNanos >= 0) {
             node.configuration().server(leader.self()).ifPresent(source -> copyIfDue(source, offer));
         }
@@ -125,7 +126,7 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
             compactor.copied(source.id());
             return;
         }
-        retryAtNanos = node.loop().nanoTime() + ((node.config().electionTimeoutNanos() / 2) << failures);
+        retryAtNanos = node.loop().nanoTime() + (node.config().tickNanos() << failures);
         if (failures < MAX_DOUBLINGS) {
             failures++;
         } else {

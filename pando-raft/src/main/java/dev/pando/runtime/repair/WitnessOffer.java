@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param snapshotIndex the index of the leader's snapshot; 0 if it has none
  * @param comparedIndex the index up to which a divergence from a responsive voter would have been detected by now
- * @param maxBaseIndex the index up to which a witness may delete entries; {@link #ANY_BASE} with state machines
+ * @param maxBaseIndex the index up to which a witness may delete entries; {@link #ANY_BASE} if the leader takes
+ *     snapshots on request
  */
 record WitnessOffer(long snapshotIndex, long comparedIndex, long maxBaseIndex) {
     static final long ANY_BASE = Long.MAX_VALUE;

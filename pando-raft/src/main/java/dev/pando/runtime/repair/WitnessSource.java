@@ -1,5 +1,6 @@
 package dev.pando.runtime.repair;
 
+import dev.pando.CompactionPolicy;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
@@ -60,7 +61,8 @@ public final class WitnessSource {
             term = 0;
         } else {
             advance(machines.progress().index());
-            long maxBaseIndex = machines.canSnapshot() ? WitnessOffer.ANY_BASE : baseIndex;
+            boolean keepsLog = node.config().options().compaction().equals(CompactionPolicy.never());
+            long maxBaseIndex = machines.canSnapshot() && !keepsLog ? WitnessOffer.ANY_BASE : baseIndex;
             new WitnessOffer(resources.snapshotIndex(), comparedIndex, maxBaseIndex).addTo(metrics);
         }
     }

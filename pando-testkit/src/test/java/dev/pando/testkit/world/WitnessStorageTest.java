@@ -71,6 +71,7 @@ final class WitnessStorageTest {
         WitnessedPair rare = new WitnessedPair(
                 1, options -> Build.USUAL.apply(options).compaction(CompactionPolicy.bySize(1 << 30)));
         rare.second.kill();
+        rare.write();
         rare.witness.disk().setCapacity(6 << 20);
 
         for (int i = 0; i < 160; i++) {
@@ -80,6 +81,17 @@ final class WitnessStorageTest {
         assertThat(member(rare.witness).status().events())
                 .extracting(MemberEvent::kind)
                 .doesNotContain(MemberEvent.Kind.FULL_DISK);
+    }
+
+    @Test
+    void witnessDoesNotMakeALeaderCompactWhosePolicyIsNever() {
+        WitnessedPair keeping =
+                new WitnessedPair(1, options -> Build.USUAL.apply(options).compaction(CompactionPolicy.never()));
+        keeping.write();
+
+        keeping.cluster.await(member(keeping.witness).compactAsync());
+
+        assertThat(WitnessedPair.snapshotIndex(keeping.first)).isZero();
     }
 
     @Test
