@@ -26,6 +26,7 @@ final class WitnessCommandsTest {
                 "start                     | cannot bootstrap a cluster",
                 "resume --map m            | --witness cannot be combined with --map",
                 "resume --priority 1       | --witness cannot be combined with --priority",
+                "resume --compact-after 1m | --witness cannot be combined with --compact-after",
                 "join --via h:1 --replica  | --witness cannot be combined with --replica",
                 "run --peers h:1 --replica | --witness cannot be combined with --replica",
                 "host                      | a host cannot be a witness"

@@ -121,6 +121,10 @@ final class LogContentOptions {
         return Stream.concat(registering, limiting).toList();
     }
 
+    boolean hasCompactAfter() {
+        return compactAfter != null;
+    }
+
     private boolean hasQuotas() {
         return !maps().isEmpty() || !lockTables().isEmpty() || !queues.isEmpty();
     }
@@ -141,7 +145,7 @@ final class LogContentOptions {
      * @throws IllegalArgumentException if a value is out of range, or the options contradict each other
      */
     RaftOptions applyTo(RaftOptions given, BiFunction<RaftOptions, String, RaftOptions> registerMap) {
-        if (compactAfter != null && recipes().isEmpty() && !given.isWitness()) {
+        if (compactAfter != null && recipes().isEmpty()) {
             throw new IllegalArgumentException(
                     "--compact-after requires --map, --locks, --queue or --counter; for a raw log,"
                             + " use --retain-size or --retain-age");

@@ -150,6 +150,7 @@ public final class MemberOptions {
         for (String flag : content.machineFlags()) {
             rejectOnWitness(true, flag, "runs no state machines; give " + flag + " only to the full members");
         }
+        rejectOnWitness(content.hasCompactAfter(), "--compact-after", "compacts its log when the leader does");
         return options.witness();
     }
 

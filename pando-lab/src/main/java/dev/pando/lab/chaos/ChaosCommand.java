@@ -409,12 +409,8 @@ public final class ChaosCommand implements Callable<Integer> {
             arguments.addAll(ShardedWorkload.HOST_ARGUMENTS);
             return new HostCluster(folder, placements, arguments, environment.library(), ofClients, shards);
         }
-        boolean hasMap = workload() == Workload.Kind.MAP;
-        if (hasMap) {
-            arguments.addAll(MapWorkload.COMPACTION_ARGUMENTS);
-        }
         Cluster cluster = new Cluster(folder, placements, arguments, environment.library(), ofClients);
-        cluster.useWitnesses(witnesses, hasMap ? MapWorkload.MAP_ARGUMENTS : List.of());
+        cluster.useWitnesses(witnesses, workload() == Workload.Kind.MAP ? MapWorkload.MEMBER_ARGUMENTS : List.of());
         return cluster;
     }
 

@@ -15,9 +15,7 @@ final class MapWorkload implements Workload.WithReplica {
     private static final String MAP = "chaos";
 
     /** Member options. The low threshold causes frequent compaction and snapshot transfers. */
-    static final List<String> COMPACTION_ARGUMENTS = List.of("--compact-after", "256KiB");
-
-    static final List<String> MAP_ARGUMENTS = List.of("--map", MAP);
+    static final List<String> MEMBER_ARGUMENTS = List.of("--map", MAP, "--compact-after", "256KiB");
 
     private final ChaosRun.Settings settings;
     private final Calls calls;

@@ -1,7 +1,7 @@
 package dev.pando.bench.timing;
 
-import dev.pando.MemberStatus;
 import dev.pando.PandoClient;
+import dev.pando.Status.MemberStatus;
 import dev.pando.recipes.ReplicatedMap;
 import java.io.IOException;
 import java.nio.file.Path;
