@@ -97,7 +97,7 @@ public final class CompactCommand extends RemoteCommand {
 
     private List<Peer> targets(Members members) {
         List<Peer> all = members.status().members().stream()
-                .map(member -> new Peer(member.id(), member.address()))
+                .map(member -> new Peer(member.id(), member.address(), member.isWitness()))
                 .toList();
         if (only == null) {
             return all;

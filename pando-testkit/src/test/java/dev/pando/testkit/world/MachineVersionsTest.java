@@ -319,4 +319,19 @@ final class MachineVersionsTest {
         assertThat(joiner.start(Intent.JOIN, List.of(all.get(1).address()))).isNull();
         assertThat(cluster.await(rejection)).isInstanceOf(JoinException.class).hasMessageContaining(OUTDATED);
     }
+
+    @Test
+    void versionActivatesWithoutTheWitness() {
+        grow(2, 4, OLD);
+        SimulatedMachine witness = cluster.machine();
+        witness.setHighestLevel(4);
+        witness.tune(RaftOptions::witness);
+        cluster.up(witness, Intent.JOIN, all.get(0));
+        cluster.await(submitAsync(all.get(0), OLD, "old"));
+        witness.crash();
+
+        all.forEach(this::upgrade);
+
+        assertThat(cluster.await(submitAsync(all.get(0), NEW, "new"))).startsWith("v2 ");
+    }
 }

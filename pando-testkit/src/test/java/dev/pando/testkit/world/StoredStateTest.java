@@ -338,4 +338,24 @@ final class StoredStateTest {
         cluster.runUntil(() -> status(third).haltedIndex() != 0, 30_000, "the halt");
         assertThat(status(first).trouble()).isEmpty();
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void fullMembersAgreeOnInitialFilesWithoutTheWitness(int fullCount) {
+        SimulatedMachine witness = cluster.machine();
+        witness.setHighestLevel(4);
+        witness.tune(RaftOptions::witness);
+        cluster.up(witness, MemberBootstrap.Intent.JOIN, first);
+        all.subList(fullCount, all.size()).forEach(each -> cluster.await(member(each).leaveAsync()));
+        all.subList(0, fullCount).forEach(this::restartWithImport);
+        long agreed = cluster.await(member(first).machine(LATER).submitAsync(1L));
+
+        SimulatedMachine joiner = cluster.machine();
+        joiner.tune(options -> build(false).apply(options).machineInDirectory(LATER, context -> importing(context, 7)));
+        cluster.up(joiner, MemberBootstrap.Intent.JOIN, first);
+        cluster.runFor(10_000);
+
+        assertThat(cluster.await(read(joiner, LATER))).isEqualTo(agreed);
+        assertThat(cluster.await(read(all.get(fullCount - 1), LATER))).isEqualTo(agreed);
+    }
 }

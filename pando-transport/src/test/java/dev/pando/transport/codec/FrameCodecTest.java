@@ -35,27 +35,18 @@ final class FrameCodecTest {
             Packet.ResultChunk.class);
 
     /** The samples that end in optional fields, and how far from the end each of these starts. */
-    private static final Map<String, List<Integer>> OPTIONAL_BYTES = Map.of(
-            "AppendRequest-lease-free",
-            List.of(1),
-            "Compacted-first",
-            List.of(8),
-            "Append-target",
-            List.of(18),
-            "Query-target",
-            List.of(11),
-            "Query-wait",
-            List.of(14, 3),
-            "Join-machines",
-            List.of(33),
-            "Registered-versions",
-            List.of(8),
-            "StatusReply-versions",
-            List.of(118, 40),
-            "Join-raw",
-            List.of(4),
-            "StatusReply-machines",
-            List.of(78));
+    private static final Map<String, List<Integer>> OPTIONAL_BYTES = Map.ofEntries(
+            Map.entry("AppendRequest-lease-free", List.of(1)),
+            Map.entry("Compacted-first", List.of(8)),
+            Map.entry("Append-target", List.of(18)),
+            Map.entry("Query-target", List.of(11)),
+            Map.entry("Query-wait", List.of(14, 3)),
+            Map.entry("Join-machines", List.of(33)),
+            Map.entry("Registered-versions", List.of(8)),
+            Map.entry("StatusReply-versions", List.of(118, 40)),
+            Map.entry("Join-witness", List.of(4)),
+            Map.entry("Join-raw", List.of(4)),
+            Map.entry("StatusReply-machines", List.of(78)));
 
     static List<String> names() {
         return List.copyOf(Samples.packets().keySet());
