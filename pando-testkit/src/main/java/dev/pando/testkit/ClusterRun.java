@@ -96,7 +96,8 @@ final class ClusterRun extends Run implements Cluster.Host {
                 world, cluster, history, reporter, mistakeFaults, load::enlargeNextWrite, plan);
         Invariants.of(history, world::nowWithJumpsNanos).forEach(history::add);
         Situations.detectors(history, reached, faults::isPartitioned).forEach(history::add);
-        witnesses = new WitnessChecks(world, cluster, history, this::violated);
+        long segmentBytes = memberOptions(plan, seed).segmentBytes();
+        witnesses = new WitnessChecks(world, cluster, history, segmentBytes, this::violated);
         if (hasWitnesses()) {
             Invariants.ofWitnesses().forEach(history::add);
             history.add(Situations.ofWitnesses(history, reached));

@@ -1,6 +1,7 @@
 package dev.pando.testkit;
 
 import dev.pando.Member;
+import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.SnapshotStore.Snapshot;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.history.ClusterHistory;
@@ -8,6 +9,7 @@ import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.HashSet;
+import java.util.LongSummaryStatistics;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -20,15 +22,18 @@ final class WitnessChecks {
     private final World world;
     private final Cluster cluster;
     private final ClusterHistory history;
+    private final long segmentBytes;
     private final Consumer<Violation> onViolation;
 
     /** The ids of all snapshots that a full member has had. A copy has the id of its original. */
     private final Set<Long> fullSnapshots = new HashSet<>();
 
-    WitnessChecks(World world, Cluster cluster, ClusterHistory history, Consumer<Violation> onViolation) {
+    WitnessChecks(
+            World world, Cluster cluster, ClusterHistory history, long segmentBytes, Consumer<Violation> onViolation) {
         this.world = world;
         this.cluster = cluster;
         this.history = history;
+        this.segmentBytes = segmentBytes;
         this.onViolation = onViolation;
     }
 
@@ -52,16 +57,27 @@ final class WitnessChecks {
         }
     }
 
-    /** Returns whether each running witness has a snapshot that is at least as new as the leader's. */
+    /** Returns whether each running witness has compacted its log about as far as the leader. */
     boolean areLogsBounded() {
-        long leaderIndex = history.members().stream()
-                .filter(MemberHistory::leads)
-                .mapToLong(WitnessChecks::snapshotIndex)
-                .max()
-                .orElse(0);
+        SimulatedMachine machine = cluster.leader();
+        MemberHistory leader = machine == null ? null : history.on(machine);
+        if (leader == null) {
+            return false;
+        }
         return history.members().stream()
                 .filter(member -> member.isUp() && member.machine().isWitness())
-                .allMatch(witness -> snapshotIndex(witness) >= leaderIndex);
+                .allMatch(witness -> hasCompactedLike(witness, leader));
+    }
+
+    /** A member deletes only whole segments, and a segment may exceed its size by one entry. */
+    private boolean hasCompactedLike(MemberHistory witness, MemberHistory leader) {
+        LongSummaryStatistics excessBytes = history.committed().stream()
+                .limit(leader.baseIndex())
+                .skip(witness.baseIndex())
+                .mapToLong(entry -> LogEntry.HEADER_BYTES + entry.payload().length)
+                .summaryStatistics();
+        long allowedBytes = segmentBytes + Math.max(0, excessBytes.getMax());
+        return snapshotIndex(witness) >= snapshotIndex(leader) && excessBytes.getSum() <= allowedBytes;
     }
 
     private static long snapshotIndex(MemberHistory member) {

@@ -15,6 +15,7 @@ public final class ClusterFaults extends Faults {
     private final Cluster cluster;
     private final CorruptionFaults corruption;
     private final MembershipFaults membership;
+    private final AlternatingCrashes alternating;
     private final @Nullable MistakeFaults mistakes;
 
     /**
@@ -36,6 +37,7 @@ public final class ClusterFaults extends Faults {
         history.add(processes);
         corruption = new CorruptionFaults(cluster, history, processes, listener);
         membership = new MembershipFaults(cluster, history, network, processes, listener, plan.witnesses().size());
+        alternating = new AlternatingCrashes(world, cluster, listener);
         this.mistakes = mistakes;
         if (mistakes != null) {
             history.add(mistakes);
@@ -51,6 +53,10 @@ public final class ClusterFaults extends Faults {
         if (FaultKind.MEMBERSHIP.contains(injection.kind())) {
             return membership.inject(injection);
         }
+        boolean alternates = alternating.suits(injection);
+        if (alternates) {
+            return alternating.inject(injection);
+        }
         return switch (injection.kind()) {
             case BIT_ROT, TRUNCATED_FILE, MISDIRECTED_WRITE -> corruption.inject(injection);
             default -> injectIntoMachines(injection);
@@ -62,6 +68,7 @@ public final class ClusterFaults extends Faults {
         if (mistakes != null) {
             mistakes.healAll();
         }
+        alternating.healAll();
         heal(cluster.memberships().keySet());
     }
 }
