@@ -50,6 +50,8 @@ public final class FakeCluster implements PandoFacade {
     /** If set, connecting and recovering throw this exception. */
     public @Nullable RuntimeException connectFailure;
 
+    public boolean recoversWitness;
+
     /** If set, a backup throws this exception after writing its bytes. */
     @Nullable IOException backupFailure;
 
@@ -240,6 +242,11 @@ public final class FakeCluster implements PandoFacade {
             throw connectFailure;
         }
         return new Recovery() {
+            @Override
+            public boolean isWitness() {
+                return recoversWitness;
+            }
+
             @Override
             public MemberId member() {
                 return MEMBER;

@@ -34,11 +34,22 @@ final class RecoverCommandTest {
     }
 
     @Test
+    void recoveryOfAWitnessWarnsOfMissingWritesAndSaysWhereToStartIt() {
+        cluster.recoversWitness = true;
+
+        assertThat(cli.run("recover", "--data", "/d", "--yes")).isZero();
+
+        assertThat(cli.out())
+                .contains("writes that the full members acknowledged without it may be missing")
+                .contains("move /d to a host of the application and start the application on it, without --witness");
+    }
+
+    @Test
     void jsonHasExactlyTheseKeys() {
         String known =
                 "{\"member\":\"1a2b3c4d000000000000000000000001\",\"cluster\":\"00000000000000c100000000000000c2\","
                         + "\"lastIndex\":12,\"lastTerm\":3,\"commitIndex\":10,\"givenUp\":[],\"displacedBy\":null,"
-                        + "\"diverged\":[],";
+                        + "\"diverged\":[],\"witness\":false,";
         assertThat(cli.run("recover", "--data", "/d", "--json")).isZero();
         assertThat(cli.out()).isEqualTo(known + "\"recovered\":false,\"newCluster\":null,\"aside\":null}\n");
 

@@ -12,10 +12,6 @@ import dev.pando.RaftOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,32 +36,22 @@ final class TestClusterLifeTest {
     }
 
     @Test
-    void aCrashWritesNothingToTheLogButAStopDoes() throws IOException {
+    void aCrashDoesNotRecordTheEndOfTheLogButAStopDoes() throws IOException {
         try (TestCluster cluster = TestCluster.start(1, Sums.IN_MEMORY.options())) {
+            Path voteFile = cluster.directory().resolve("member-0/groups/0000000000000000/vote");
             Member member = cluster.member(0);
             member.machine(Sums.TYPE).submit(3L);
-            Map<Path, Integer> running = hashes(cluster.directory());
+            byte[] beforeCrash = Files.readAllBytes(voteFile);
 
             cluster.crash(member);
 
-            assertThat(hashes(cluster.directory())).containsAllEntriesOf(running);
+            assertThat(Files.readAllBytes(voteFile)).isEqualTo(beforeCrash);
             assertThat(member.closed()).isCompletedExceptionally();
             assertThat(cluster.restart(member).machine(Sums.TYPE).submit(1L)).isEqualTo(4);
-            Map<Path, Integer> restarted = hashes(cluster.directory());
+            byte[] beforeStop = Files.readAllBytes(voteFile);
             cluster.stop(member);
-            assertThat(hashes(cluster.directory())).isNotEqualTo(restarted);
+            assertThat(Files.readAllBytes(voteFile)).isNotEqualTo(beforeStop);
         }
-    }
-
-    /** Covers only the log's segments, because the member may be creating other files in the background. */
-    private static Map<Path, Integer> hashes(Path directory) throws IOException {
-        Map<Path, Integer> hashes = new TreeMap<>();
-        try (Stream<Path> paths = Files.walk(directory)) {
-            for (Path file : paths.filter(path -> path.toString().endsWith(".log")).toList()) {
-                hashes.put(file, Arrays.hashCode(Files.readAllBytes(file)));
-            }
-        }
-        return hashes;
     }
 
     @ParameterizedTest
