@@ -177,7 +177,7 @@ public final class NodeComponents {
                 this::connect,
                 this::committedLevel,
                 event -> onConnectionEvent(node, event),
-                (from, packet) -> onResponse(node, from, packet),
+                this::onResponse,
                 this::onRejected,
                 member -> {
                     sendRegistrations(member);
@@ -331,7 +331,7 @@ public final class NodeComponents {
         return machines == null || machines.initialFiles().agreeOn(machine, poller::of);
     }
 
-    private void onResponse(NodeContext node, MemberId from, Packet packet) {
+    private void onResponse(MemberId from, Packet packet) {
         if (poller.received(from, packet)) {
             voterChecks.update();
             configChanges.retry();
@@ -339,7 +339,7 @@ public final class NodeComponents {
                 stateRepair.onStatusOf(from);
             }
             Packet.StatusReply ofLeader = poller.ofLeader();
-            if (machines != null && ofLeader != null && !node.configuration().isWitness(ofLeader.self())) {
+            if (machines != null && ofLeader != null) {
                 machines.initialFiles().compareWith(ofLeader.vitals().figures());
             }
         } else {
