@@ -329,16 +329,7 @@ final class PacketRouter {
     }
 
     private Packet forClient(ClientCaller client, Packet response) {
-        if (witness != null) {
-            return gate.redact(client, WitnessGate.adapt(client, response));
-        }
-        if (client.level() < FeatureLevel.WITNESSES
-                && response instanceof Packet.StatusReply status
-                && node.configuration().isWitness(status.self())) {
-            // A leading witness reports no state machine versions, so an older client would reject its own commands.
-            return gate.redact(client, components.statusPublisher.statusReply(status.requestId()));
-        }
-        return gate.redact(client, response);
+        return gate.redact(client, witness == null ? response : WitnessGate.adapt(client, response));
     }
 
     private void leave(Connection connection, Packet.Leave request) {

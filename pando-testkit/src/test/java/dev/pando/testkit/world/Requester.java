@@ -13,6 +13,7 @@ final class Requester implements ConnectionHandler {
     private final List<Packet> requests;
     private final List<Packet> responses = new ArrayList<>();
     private final List<Connection> connections = new ArrayList<>();
+    private final List<Packet.StatusReply> statuses = new ArrayList<>();
     private boolean closed;
 
     private Requester(List<Packet> requests) {
@@ -41,6 +42,10 @@ final class Requester implements ConnectionHandler {
         return responses;
     }
 
+    List<Packet.StatusReply> statuses() {
+        return statuses;
+    }
+
     /** Whether the connection has been closed. */
     boolean isClosed() {
         return closed;
@@ -54,7 +59,9 @@ final class Requester implements ConnectionHandler {
 
     @Override
     public void received(Connection connection, long group, Packet packet) {
-        if (!(packet instanceof Packet.StatusReply)) {
+        if (packet instanceof Packet.StatusReply status) {
+            statuses.add(status);
+        } else {
             responses.add(packet);
         }
     }

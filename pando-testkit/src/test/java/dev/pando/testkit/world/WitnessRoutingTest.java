@@ -15,6 +15,7 @@ import dev.pando.client.ThreadlessClient;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,6 +95,21 @@ final class WitnessRoutingTest {
             assertThat(reason.code()).isEqualTo(Packet.Refusal.Code.CLOSED);
             assertThat(reason.leader()).isEqualTo(cluster.leader().address());
         });
+    }
+
+    @Test
+    void anOlderClientSeesNoQuorumAtAWitness() {
+        Packet ping = new Packet.Status(0, true);
+
+        assertThat(statusAtLevel(3, witness, ping).canCommit()).isFalse();
+        assertThat(statusAtLevel(4, witness, ping).canCommit()).isTrue();
+    }
+
+    private Packet.StatusReply statusAtLevel(int level, SimulatedMachine via, Packet request) {
+        Hello hello = new Hello(1, level, member(via).cluster(), null, null, 0, 0, 0);
+        Requester client = Requester.sendFrom(cluster.machine(), hello, via, request);
+        cluster.runUntil(() -> !client.statuses().isEmpty(), 5_000, "a status");
+        return client.statuses().get(0);
     }
 
     /** Makes the witness lead, and returns the full member that needs about a second to catch up with it. */
