@@ -23,7 +23,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: a, group: "0", severity: critical}
             exp_annotations:
-              summary: A witness leads cluster a, because no full member is healthy and caught up.
+              summary: A witness leads cluster a, because no full member has caught up.
 
   - name: a healthy cluster does not hide another that cannot commit
     interval: 1m

@@ -25,7 +25,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "A witness leads cluster {{ $labels.cluster }}, because no full member is healthy and caught up."
+          summary: "A witness leads cluster {{ $labels.cluster }}, because no full member has caught up."
 
       # One or two voters never have a spare.
       - alert: NoSpareVoter

@@ -23,10 +23,12 @@ public final class RecipeCatalog {
     /** Whether the member does not name the cluster's state machines: it is a witness, or an older version. */
     private final boolean isUnknown;
 
+    private final boolean isFromWitness;
+
     public RecipeCatalog(Recipe recipe, PandoClient client) {
         this.recipe = recipe;
         Status reported = client.status();
-        boolean isFromWitness = reported.members().stream()
+        isFromWitness = reported.members().stream()
                 .anyMatch(member -> member.isWitness() && member.id().equals(reported.self()));
         Optional<MachinesStatus> status = reported.machines();
         machines = status.map(MachinesStatus::details).orElse(List.of());
@@ -56,6 +58,12 @@ public final class RecipeCatalog {
         }
         if (candidates.size() == 1) {
             return candidates.get(0).name();
+        }
+        if (isFromWitness) {
+            throw new CommandException(
+                    ExitCode.UNREACHABLE,
+                    "no full member leads, and a witness does not know the state machines; see `pando status`, or give "
+                            + recipe.flag + " NAME to wait for a leader");
         }
         if (isUnknown) {
             throw new CommandException(

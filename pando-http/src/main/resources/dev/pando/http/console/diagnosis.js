@@ -22,6 +22,7 @@ const FAR_BEHIND = 100_000;
 export function troubles(status, own, called, events) {
   return [
     ...noQuorum(status, called),
+    ...leadingWitness(status, called),
     ...halted(new Map([[status.leader ?? own.self, status.machines], [own.self, own.machines]]), called),
     ...haltedElsewhere(status, own, called),
     ...diverged(own, events),
@@ -37,6 +38,17 @@ export function summary(status, called) {
   const voters = status.members.filter(votes).length;
   const leader = status.leader === null ? "There is no leader" : `${called.get(status.leader) ?? "A member"} is the leader`;
   return `${leader} in term ${status.term}. ${bears(voters, status.spareVoters)}`;
+}
+
+function leadingWitness(status, called) {
+  return status.members
+    .filter((member) => member.witness && member.id === status.leader)
+    .map((member) => ({
+      level: "bad",
+      title: "A witness leads, so commands wait",
+      detail: `${called.get(member.id)} transfers leadership once a full member has caught up.`,
+      remedy: "If this persists, check that a full member is running and can reach the witness.",
+    }));
 }
 
 function bears(voters, spare) {

@@ -70,7 +70,7 @@ export class Members {
     const [address, , here] = head.children;
     say(address, member.address);
     set(here, "hidden", member.id !== this.#own.self);
-    say(role, `${ROLES[member.role] ?? member.role}${member.witness ? " (witness)" : ""}`);
+    say(role, member.witness ? "Witness" : (ROLES[member.role] ?? member.role));
     say(state, condition(member, this.#status));
     set(state, "class", acknowledges(member) && !["halted", "stuck"].includes(member.state) ? null : "trouble");
     say(match, count(member.matchIndex));
