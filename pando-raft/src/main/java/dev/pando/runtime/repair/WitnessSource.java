@@ -8,6 +8,7 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +19,17 @@ public final class WitnessSource {
     /** Allows for a round of the divergence check on each of two members, and for the packet between them. */
     private static final long COMPARISON_NANOS = 2_500_000_000L;
 
+    /** A voter counts as lagging once it is between one and two of these periods behind the leader. */
+    private static final long LAG_PERIOD_NANOS = 10_000_000_000L;
+
     private final NodeContext node;
     private final NodeResources resources;
     private final ClusterHealth health;
     private final @Nullable StateMachineRunner machines;
     private final @Nullable StateRepair repair;
+
+    /** The highest index that each voter has reported. Reports expire on a busy link, which alone shows no lag. */
+    private final Map<MemberId, Long> reportedIndexes = new TreeMap<>();
 
     /** The term to which the indexes below belong; 0 after a halt or dispute. */
     private long term;
@@ -33,6 +40,14 @@ public final class WitnessSource {
     private long sampledIndex;
 
     private long sampledNanos;
+
+    /** The leader's applied index at the start of the previous lag period. A voter below it is lagging. */
+    private long overdueIndex;
+
+    /** The leader's applied index at the start of the current lag period. */
+    private long periodStartIndex;
+
+    private long periodStartNanos;
 
     public WitnessSource(
             NodeContext node,
@@ -73,6 +88,14 @@ public final class WitnessSource {
             term = node.term();
             comparedIndex = 0;
             sampledIndex = 0;
+            overdueIndex = 0;
+            periodStartIndex = 0;
+            reportedIndexes.clear();
+        }
+        if (periodStartIndex == 0 || now - periodStartNanos >= LAG_PERIOD_NANOS) {
+            overdueIndex = periodStartIndex;
+            periodStartIndex = ownIndex;
+            periodStartNanos = now;
         }
         if (now - sampledNanos >= COMPARISON_NANOS) {
             comparedIndex = sampledIndex;
@@ -83,13 +106,18 @@ public final class WitnessSource {
         }
     }
 
-    /** Leaves out the voters that are down or unhealthy, because the witness's log would grow until they return. */
+    /** Leaves out the voters that are down, unhealthy or lagging, because the witness's log would grow meanwhile. */
     private long lowestFollowerIndex() {
+        reportedIndexes.keySet().removeIf(id -> !node.configuration().isVoter(id));
         long lowest = Long.MAX_VALUE;
         for (Server voter : node.configuration().voters()) {
             MemberId id = voter.id();
             if (!voter.isWitness() && !id.equals(node.self()) && node.isResponsive(id) && !health.isKnownUnhealthy(id)) {
-                lowest = Math.min(lowest, health.checkedIndexOf(id));
+                long checkedIndex = health.checkedIndexOf(id);
+                long reportedIndex = reportedIndexes.merge(id, checkedIndex, Math::max);
+                if (reportedIndex >= overdueIndex) {
+                    lowest = Math.min(lowest, checkedIndex);
+                }
             }
         }
         return lowest;

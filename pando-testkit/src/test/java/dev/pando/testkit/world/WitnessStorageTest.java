@@ -84,6 +84,34 @@ final class WitnessStorageTest {
     }
 
     @Test
+    void laggingFullMemberDoesNotStallWritesByFillingTheWitnessesDisk() {
+        pair.witness.disk().setCapacity(8 << 20);
+        cluster.limitBandwidth(pair.second, 40_000);
+
+        for (int i = 0; i < 200; i++) {
+            assertThat(cluster.millisUntil(submit(pair.first, B, WitnessedPair.LARGE))).isLessThan(1_000);
+            cluster.runFor(500);
+        }
+    }
+
+    @Test
+    void witnessWaitsForTheResultsOfAFullMemberThatLagsBriefly() {
+        cluster.restart(pair.second, Build.DIVERGES);
+        cluster.runFor(30_000);
+        cluster.limitBandwidth(pair.second, 80_000);
+        for (int i = 0; i < 6; i++) {
+            cluster.await(submit(pair.first, B, WitnessedPair.LARGE));
+        }
+        long agreedIndex = member(pair.first).status().commitIndex();
+        cluster.await(submit(pair.first, A, "1"));
+        cluster.await(member(pair.first).compactAsync());
+
+        cluster.runFor(30_000);
+
+        assertThat(WitnessedPair.snapshotIndex(pair.witness)).isLessThanOrEqualTo(agreedIndex);
+    }
+
+    @Test
     void witnessDoesNotMakeALeaderCompactWhosePolicyIsNever() {
         WitnessedPair keeping =
                 new WitnessedPair(1, options -> Build.USUAL.apply(options).compaction(CompactionPolicy.never()));
