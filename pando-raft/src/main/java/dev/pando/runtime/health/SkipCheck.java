@@ -2,6 +2,8 @@ package dev.pando.runtime.health;
 
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Quorum;
+import dev.pando.core.membership.Server;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.internal.format.Postponement;
 import dev.pando.internal.format.Remedy;
@@ -105,12 +107,28 @@ public final class SkipCheck {
         if (refusal != null || isForced || !targets.isApplicable(target)) {
             return refusal;
         }
+        if (remedy == Remedy.SKIP && dependsOnWitnesses()) {
+            return rejection(
+                    remedy,
+                    "no majority of the full voters is responsive. One that is down may have applied entry " + target
+                            + ", so a caller may have seen its effect. Start that member. To drop the command anyway,"
+                            + " use forceSkip() (pando skip --force).");
+        }
         MemberId doubted = health.runReports().inDoubt(machine, target);
         if (doubted == null) {
             return null;
         }
         targets.markInDoubt(target);
         return rejection(remedy, "member " + doubted.brief() + " " + describeDoubt(remedy, target));
+    }
+
+    /**
+     * Without witnesses, a skip commits only if a majority has failed on the entry. With them, the failure may be local
+     * to this leader, while the other full voter has served the application until it went down.
+     */
+    private boolean dependsOnWitnesses() {
+        return node.configuration().servers().stream().anyMatch(Server::isWitness)
+                && !Quorum.isQuorumOfFullVoters(node.configuration(), node::isResponsive);
     }
 
     private @Nullable Refusal checkFollowers(Remedy remedy, int machine, long target, boolean isForced) {
