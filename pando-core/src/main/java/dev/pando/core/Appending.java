@@ -96,8 +96,12 @@ final class Appending {
     /**
      * Returns the replicated time: the time of the last entry at the election plus the time elapsed since. It never
      * decreases along the log. Rounding down keeps many short leaderships from adding up to more than the elapsed time.
+     * The time stands still under a witness, because no client can renew a lease or session then.
      */
     long timeMs(LeaderState leader) {
+        if (leader.isWitness) {
+            return state.log.lastTimeMs();
+        }
         long passedMs = (state.clockNanos - leader.electedNanos) / 1_000_000;
         return Math.max(state.log.lastTimeMs(), leader.baseTimeMs + passedMs);
     }

@@ -20,6 +20,9 @@ final class LeaderState extends RoleState {
     /** The replicated time at the election. */
     final long baseTimeMs;
 
+    /** Whether this leader is a witness. The configuration no longer shows that once the leader removes itself. */
+    boolean isWitness;
+
     /** The value of {@link MemberState#clockNanos} at the election. */
     final long electedNanos;
 
@@ -85,6 +88,7 @@ final class LeaderState extends RoleState {
     @Override
     LeaderState copy() {
         LeaderState copy = new LeaderState(term, firstIndex, baseTimeMs, electedNanos);
+        copy.isWitness = isWitness;
         followers.forEach((id, progress) -> copy.followers.put(id, progress.copy()));
         copy.heartbeatElapsedTicks = heartbeatElapsedTicks;
         copy.round = round;
@@ -105,6 +109,7 @@ final class LeaderState extends RoleState {
             term,
             firstIndex,
             baseTimeMs,
+            isWitness,
             electedNanos,
             followers,
             heartbeatElapsedTicks,

@@ -112,6 +112,7 @@ final class Roles {
     LeaderState becomeLeader() {
         RaftLog log = state.log;
         LeaderState leader = new LeaderState(state.term(), log.lastIndex() + 1, log.lastTimeMs(), state.clockNanos);
+        leader.isWitness = state.configuration().isWitness(state.self);
         for (Server server : state.configuration().servers()) {
             addFollower(leader, server.id());
         }

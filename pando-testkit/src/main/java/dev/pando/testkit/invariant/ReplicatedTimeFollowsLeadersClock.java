@@ -11,7 +11,7 @@ import java.util.Map;
 /**
  * Checks that within a term, replicated time advances exactly as the leader's monotonic clock does, despite late ticks,
  * pauses and quiescence. Every entry is checked: a lease that is granted with an outdated time ends early once the time
- * catches up.
+ * catches up. Under a witness, the time stands still.
  */
 final class ReplicatedTimeFollowsLeadersClock extends Invariant {
     /** Entries carry whole milliseconds. */
@@ -45,6 +45,10 @@ final class ReplicatedTimeFollowsLeadersClock extends Invariant {
         TermStart start = termStarts.get(leader);
         if (start == null || start.term() != entry.term()) {
             termStarts.put(leader, new TermStart(entry.term(), entry.timeMs(), clockNanos));
+            return;
+        }
+        if (leader.machine().isWitness()) {
+            check(entry.timeMs() == start.timeMs(), "the witness %s advances the time with %s", leader, entry);
             return;
         }
         double aheadMs = entry.timeMs() - start.timeMs() - (clockNanos - start.clockNanos()) / 1e6;
