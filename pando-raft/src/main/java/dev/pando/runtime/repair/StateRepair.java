@@ -8,6 +8,8 @@ import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.transport.Packet;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ public final class StateRepair {
     private static final String WRONG_STATE = "health.wrongState";
     private static final String OUTVOTED = "health.outvoted";
     private static final String DISPUTED = "health.disputed";
+    private static final String SUSPECT_INDEX = "health.suspectIndex";
 
     /** Limits the attempts of a leader whose snapshots fail. */
     private static final long RETRY_NANOS = 5_000_000_000L;
@@ -30,6 +33,12 @@ public final class StateRepair {
     private final DivergenceDetector divergence;
 
     private long retryAtNanos;
+
+    /** The end of the log when this member last saw a wrong state. A witness's snapshot up to there may hold it. */
+    private long suspectIndex;
+
+    /** The followers whose last status reported a wrong state. */
+    private Set<MemberId> wrongFollowers = Set.of();
 
     public StateRepair(
             NodeContext node, StatusPoller poller, StateMachineRunner machines, DivergenceDetector divergence) {
@@ -55,10 +64,37 @@ public final class StateRepair {
         if (node.isLeader() && isDisputed()) {
             metrics.put(DISPUTED, 1L);
         }
+        if (isDisputed()) {
+            suspectIndex = node.core().lastIndex();
+        }
+        if (suspectIndex != 0) {
+            metrics.put(SUSPECT_INDEX, suspectIndex);
+        }
+    }
+
+    /** A follower serves no snapshot once it knows that its state is wrong, so only its first report counts. */
+    private void trackWrongState(MemberId follower) {
+        boolean isWrong = metric(poller.of(follower), WRONG_STATE) != 0;
+        if (isWrong == wrongFollowers.contains(follower)) {
+            return;
+        }
+        Set<MemberId> updated = new TreeSet<>(wrongFollowers);
+        updated.removeIf(member -> member.equals(follower) || !node.configuration().contains(member));
+        if (isWrong) {
+            updated.add(follower);
+            suspectIndex = node.core().lastIndex();
+        }
+        wrongFollowers = updated;
+    }
+
+    /** Returns the index up to which the sender of a status distrusts the snapshots of witnesses; 0 if it has none. */
+    static long suspectIndex(Packet.@Nullable StatusReply status) {
+        return metric(status, SUSPECT_INDEX);
     }
 
     /** Takes the snapshot that a follower's new status asks for. */
     public void onStatusOf(MemberId follower) {
+        trackWrongState(follower);
         long neededIndex = metric(poller.of(follower), NEEDED_SNAPSHOT);
         long now = node.loop().nanoTime();
         if (neededIndex == 0 || !node.isLeader() || now - retryAtNanos < 0 || !machines.canSnapshot() || isDisputed()) {

@@ -37,7 +37,7 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
     private int failures;
     private long retryAtNanos;
 
-    /** The index of the snapshot that was current during a dispute, and may be the wrong side's; otherwise 0. */
+    /** The index of the snapshot that may hold a diverged member's state; otherwise 0. */
     private long suspectIndex;
 
     // As of the last tick. Read by any thread.
@@ -65,6 +65,8 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
         canSnapshot = offer != null && offer.takesSnapshotsOnRequest();
         if (StateRepair.isDisputed(leader)) {
             onDispute();
+        } else if (resources.snapshotIndex() <= StateRepair.suspectIndex(leader)) {
+            suspectIndex = resources.snapshotIndex();
         }
         boolean isCorrupt = resources.store().snapshots().isDamaged(); // its repair makes a copy of its own
         if (leader == null || offer == null || isCorrupt || node.isStopped()) {
