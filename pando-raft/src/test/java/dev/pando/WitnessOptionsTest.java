@@ -44,6 +44,15 @@ final class WitnessOptionsTest {
     }
 
     @Test
+    void hostRejectsAGroupWhoseOptionsAreThoseOfAWitness(@TempDir Path directory) {
+        try (Host host = Raft.options().dataDir(directory).host(ANY_PORT, group -> Raft.options().witness())) {
+            assertThatThrownBy(() -> host.start("a")).hasMessageContaining("do not support witness()");
+            assertThatThrownBy(() -> host.join("b", host.address())).hasMessageContaining("do not support witness()");
+            assertThat(host.groups()).isEmpty();
+        }
+    }
+
+    @Test
     void witnessResumesOnlyAsAWitness(@TempDir Path directory) {
         RaftOptions options = Raft.options().dataDir(directory);
         try (Member full = Raft.options().ephemeral().start(ANY_PORT)) {

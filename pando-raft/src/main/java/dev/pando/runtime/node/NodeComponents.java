@@ -1,5 +1,6 @@
 package dev.pando.runtime.node;
 
+import dev.pando.core.Ready;
 import dev.pando.core.Event;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
@@ -245,7 +246,7 @@ public final class NodeComponents {
         retention = new LogRetention(node, resources, compactor, repairCoordinator);
         witnessHandover = config.isWitness() ? new WitnessHandover(node, peers, health) : null;
         witnessCompaction =
-                config.isWitness() ? new WitnessCompaction(node, resources, dialer, poller, compactor) : null;
+                config.isWitness() ? new WitnessCompaction(node, resources, dialer, poller, compactor, this::fetchSnapshot) : null;
         PressureCompaction.Machines snapshotter = config.isWitness() ? witnessCompaction : machines;
         pressure = snapshotter == null ? null : new PressureCompaction(node, resources, compactor, snapshotter);
         compactions = new CompactionRequests(
@@ -380,5 +381,12 @@ public final class NodeComponents {
 
     private ClusterHealth health() {
         return health;
+    }
+
+    /** Fetches a snapshot that replaces the log. The caller repeats the request for as long as it needs one. */
+    void fetchSnapshot(Ready.Fetch request) {
+        if (!installer.isPending()) {
+            snapshots.fetch(request);
+        }
     }
 }

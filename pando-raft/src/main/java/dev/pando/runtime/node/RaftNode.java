@@ -178,7 +178,7 @@ public final class RaftNode implements NodeContext {
         components.compactor.tick(writer.diskFull() != null);
         components.retention.tick();
         if (components.witnessCompaction != null) {
-            components.witnessCompaction.tick();
+            components.witnessCompaction.tick(isPausedForCompaction());
         }
         components.monitor.tick(writer.waitingNanos(), writer.diskFull());
         components.stalledLeader.tick(writer.waitingNanos(), writer.sinceNanos());
@@ -254,10 +254,7 @@ public final class RaftNode implements NodeContext {
         if (persist != null && persist.restart() != null) {
             components.installer.begin(persist.restart());
         }
-        if (!components.installer.isPending()) {
-            ready.fetches()
-                    .forEach(components.snapshots::fetch); // the core repeats a fetch for as long as it is needed
-        }
+        ready.fetches().forEach(components::fetchSnapshot);
         components.writer.submit(ready.persist(), ready.messagesAfterPersist());
         for (Ready.Load load : ready.loads()) {
             components.catchUps.load(load);
@@ -358,7 +355,11 @@ public final class RaftNode implements NodeContext {
     public boolean isFarBehind() {
         return components.writer.isFarBehind()
                 || components.memory.isDiskBacklogFull()
-                || (components.pressure != null && components.pressure.isPaused());
+                || isPausedForCompaction();
+    }
+
+    private boolean isPausedForCompaction() {
+        return components.pressure != null && components.pressure.isPaused();
     }
 
     @Override

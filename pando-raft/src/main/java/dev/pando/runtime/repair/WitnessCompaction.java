@@ -1,6 +1,7 @@
 package dev.pando.runtime.repair;
 
 import dev.pando.NotDoneException;
+import dev.pando.core.Ready;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.loop.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
@@ -13,6 +14,7 @@ import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
     private final PeerDialer dialer;
     private final StatusPoller poller;
     private final LogCompactor compactor;
+    private final Consumer<Ready.Fetch> installer;
     private final LogThrottle throttle;
     private final List<Request> requests = new ArrayList<>();
 
@@ -48,7 +51,13 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
     private record Request(long index, CompletableFuture<Void> done) {}
 
     public WitnessCompaction(
-            NodeContext node, NodeResources resources, PeerDialer dialer, StatusPoller poller, LogCompactor compactor) {
+            NodeContext node,
+            NodeResources resources,
+            PeerDialer dialer,
+            StatusPoller poller,
+            LogCompactor compactor,
+            Consumer<Ready.Fetch> installer) {
+        this.installer = installer;
         this.node = node;
         this.resources = resources;
         this.dialer = dialer;
@@ -58,18 +67,20 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
         this.retryAtNanos = node.loop().nanoTime();
     }
 
-    public void tick() {
+    /** @param isPaused whether the log accepts no entries until it is compacted. The quorum may depend on that */
+    public void tick(boolean isPaused) {
         Packet.StatusReply leader = poller.ofLeader();
         WitnessOffer offer = leader == null ? null : WitnessOffer.of(leader);
         appliedIndex = node.appliedIndex();
         canSnapshot = offer != null && offer.takesSnapshotsOnRequest();
-        if (StateRepair.isDisputed(leader)) {
+        boolean isDisputed = StateRepair.isDisputed(leader);
+        if (isDisputed) {
             onDispute();
         } else if (resources.snapshotIndex() <= StateRepair.suspectIndex(leader)) {
             suspectIndex = resources.snapshotIndex();
         }
         boolean isCorrupt = resources.store().snapshots().isDamaged(); // its repair makes a copy of its own
-        if (leader == null || offer == null || isCorrupt || node.isStopped()) {
+        if (leader == null || offer == null || isCorrupt || (isDisputed && !isPaused) || node.isStopped()) {
             endCopy();
             failRequests();
             return;
@@ -82,9 +93,15 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
         }
         compactor.limitBase(offer.maxBaseIndex());
         completeRequests(offer);
+        long approvedIndex = isDisputed ? Long.MAX_VALUE : offer.comparedIndex();
         if (copy != null) {
-            copy.approveUpTo(offer.comparedIndex());
+            copy.approveUpTo(approvedIndex);
             poller.pollSoon(leader.self());
+        } else if (isPaused && offer.snapshotIndex() > node.commitIndex()) {
+            // A copy needs the entries up to its index, for which there is no space.
+            if (offer.snapshotIndex() <= approvedIndex) {
+                installer.accept(new Ready.Fetch(offer.snapshotIndex(), leader.self()));
+            }
         } else if (node.loop().nanoTime() - retryAtNanos >= 0) {
             node.configuration().server(leader.self()).ifPresent(source -> copyIfDue(source, offer));
         }
@@ -94,7 +111,7 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
         suspectIndex = resources.snapshotIndex();
         if (throttle.isDue()) {
             node.log()
-                    .warn("The full members' results differ, so this witness copies no snapshot, and its log grows."
+                    .warn("The full members' results differ, so this witness keeps its log while it has space."
                             + " Replace the member whose state is wrong.");
         }
     }

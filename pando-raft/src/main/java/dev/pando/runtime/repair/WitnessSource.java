@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a full leader's {@link WitnessOffer}. A witness cannot judge a snapshot, so the leader offers none while it is
- * halted or a voter contradicts its results. Runs on the node's event loop.
+ * halted, and approves none while a voter contradicts its results. Runs on the node's event loop.
  */
 public final class WitnessSource {
     /** Allows for a round of the divergence check on each of two members, and for the packet between them. */
@@ -72,10 +72,15 @@ public final class WitnessSource {
         long baseIndex = node.core().baseIndex();
         if (machines == null || repair == null) {
             new WitnessOffer(resources.snapshotIndex(), node.appliedIndex(), baseIndex).addTo(metrics);
-        } else if (health.halt() != null || machines.isRestoring() || machines.isSnapshotWrong() || repair.isDisputed()) {
+        } else if (health.halt() != null || machines.isRestoring() || machines.isSnapshotWrong()) {
             term = 0;
         } else {
-            advance(machines.progress().index());
+            if (repair.isDisputed()) {
+                term = 0;
+                comparedIndex = 0;
+            } else {
+                advance(machines.progress().index());
+            }
             boolean keepsLog = node.config().options().compaction().equals(CompactionPolicy.never());
             long maxBaseIndex = machines.canSnapshot() && !keepsLog ? WitnessOffer.ANY_BASE : baseIndex;
             new WitnessOffer(resources.snapshotIndex(), comparedIndex, maxBaseIndex).addTo(metrics);
