@@ -62,6 +62,7 @@ final class OptionValues implements Cloneable {
     int maxProtocolLevel;
     int maxConnections; // 0 for the default
     boolean acceptMixedLog;
+    boolean rehearseFailover;
 
     @Nullable Duration removeSilentAfter;
 

@@ -639,6 +639,18 @@ public final class RaftOptions {
         return with(b -> b.threadFactory = factory);
     }
 
+    /**
+     * Shortens the first failover by loading its code in advance. Shortly after the member or host starts, one
+     * short-lived thread runs a failover among three members that exist only on the heap. This happens once per JVM,
+     * takes about 0.5 s of CPU time, and uses no files, sockets or application code. For a host, set it in the host's
+     * options. Default: off, except in the CLI.
+     *
+     * @since 0.4
+     */
+    public RaftOptions rehearseFailover() {
+        return with(b -> b.rehearseFailover = true);
+    }
+
     // Getters
 
     /** Returns the data directory, or null if it is derived from the port. */
@@ -737,6 +749,15 @@ public final class RaftOptions {
     /** Returns the thread factory, or null for the default. */
     public @Nullable ThreadFactory threadFactory() {
         return current.threadFactory;
+    }
+
+    /**
+     * Returns whether {@link #rehearseFailover} is set.
+     *
+     * @since 0.4
+     */
+    public boolean rehearsesFailover() {
+        return current.rehearseFailover;
     }
 
     public boolean isReadReplica() {

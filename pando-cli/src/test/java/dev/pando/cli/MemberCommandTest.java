@@ -156,6 +156,7 @@ final class MemberCommandTest {
         assertThat(options.segmentBytes()).isEqualTo(64 << 10);
         assertThat(options.snapshotBytesPerSecond()).isEqualTo(4 << 20);
         assertThat(options.acceptsMixedLog()).isTrue();
+        assertThat(options.rehearsesFailover()).isTrue();
         assertThat(options.maxProtocolLevel()).isEqualTo(2);
         assertThat(options.maxConnections()).isEqualTo(50);
         assertThat(options.scrubBytesPerSecond()).isEqualTo(2 << 20);

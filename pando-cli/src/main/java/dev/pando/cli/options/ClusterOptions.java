@@ -38,7 +38,10 @@ public final class ClusterOptions {
     /** Returns these settings as {@link RaftOptions}. A value that the library rejects is a usage error. */
     public RaftOptions options() {
         try {
-            return Raft.options().electionTimeout(electionTimeout).maxEntryBytes(maxEntryBytes);
+            return Raft.options()
+                    .electionTimeout(electionTimeout)
+                    .maxEntryBytes(maxEntryBytes)
+                    .rehearseFailover();
         } catch (IllegalArgumentException e) {
             throw new CommandLine.ParameterException(command.commandLine(), Failures.messageOf(e), e);
         }

@@ -48,9 +48,13 @@ public final class FailoverRehearsal {
         this.isCancelled = isCancelled;
     }
 
-    /** Starts the rehearsal after a delay, unless there is no thread factory, the loop closes or it has started. */
-    public static void schedule(@Nullable ThreadFactory threads, EventLoop loop, BooleanSupplier isCancelled) {
-        if (threads == null) {
+    /**
+     * Starts the rehearsal after a delay, if the options ask for it. Does nothing if there is no thread factory, the
+     * loop closes first, or the rehearsal has already started.
+     */
+    public static void schedule(
+            RaftOptions options, @Nullable ThreadFactory threads, EventLoop loop, BooleanSupplier isCancelled) {
+        if (!options.rehearsesFailover() || threads == null) {
             return;
         }
         loop.schedule(DELAY_NANOS, () -> {

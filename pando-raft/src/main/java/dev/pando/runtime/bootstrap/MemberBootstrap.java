@@ -171,7 +171,8 @@ public final class MemberBootstrap {
                 decision.complete(new Discovered(Intent.RESUME, PeerList.others(options.peers(), address)));
             } else {
                 loop.execute(discovery::start);
-                FailoverRehearsal.schedule(environment.rehearsalThreads(), loop, decision::isCompletedExceptionally);
+                FailoverRehearsal.schedule(
+                        options, environment.rehearsalThreads(), loop, decision::isCompletedExceptionally);
             }
             return decision;
         });
@@ -276,8 +277,8 @@ public final class MemberBootstrap {
             CompletableFuture<Void> ready = bootstrapsWithFiles(identity, store)
                     ? new InitialCheckpoint(node, resources, acceptor, member).bootstrap()
                     : launch(node, resources, acceptor, member, identity, intent);
-            ready.thenRun(
-                    () -> FailoverRehearsal.schedule(environment.rehearsalThreads(), loops.reader, closed::isDone));
+            ready.thenRun(() ->
+                    FailoverRehearsal.schedule(options, environment.rehearsalThreads(), loops.reader, closed::isDone));
             return new Started(member, ready, watchdog::checkOnce);
         } catch (CorruptLogException e) {
             log.warn("{} The member can't start until it has fetched the missing data from other members.", e.damage());

@@ -87,7 +87,7 @@ public final class LocalHost implements Host, AccessControlled {
             throw e;
         }
         EventLoop timer = host.runtime.resources.loop(LoopKind.DISK, "pando-host-rehearsal");
-        FailoverRehearsal.schedule(MemberLauncher.threads(options), timer, host.closed::isDone);
+        FailoverRehearsal.schedule(options, MemberLauncher.threads(options), timer, host.closed::isDone);
         return host;
     }
 

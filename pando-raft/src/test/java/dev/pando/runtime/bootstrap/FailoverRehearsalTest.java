@@ -4,14 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Member;
+import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.TestOptions;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testsupport.RealClock;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +48,24 @@ final class FailoverRehearsalTest {
         assertThat(RecordingFile.readAllEvents(dir.resolve("events.jfr")))
                 .filteredOn(event -> event.getEventType().getName().startsWith("dev.pando."))
                 .noneMatch(event -> event.getThread().getJavaThreadId() == self);
+    }
+
+    @Test
+    void rehearsalIsScheduledOnlyIfTheApplicationOptsIn() {
+        assertThat(schedulesATask(Raft.options())).isFalse();
+        assertThat(schedulesATask(Raft.options().rehearseFailover())).isTrue();
+    }
+
+    /** Only records the calls of the loop, because another test may have used up the JVM's one rehearsal. */
+    private static boolean schedulesATask(RaftOptions options) {
+        List<String> calls = new ArrayList<>();
+        EventLoop loop = (EventLoop) Proxy.newProxyInstance(
+                EventLoop.class.getClassLoader(), new Class<?>[] {EventLoop.class}, (proxy, method, arguments) -> {
+                    calls.add(method.getName());
+                    return null;
+                });
+        FailoverRehearsal.schedule(options, Thread::new, loop, () -> false);
+        return calls.contains("schedule");
     }
 
     @Test
@@ -102,6 +125,7 @@ final class FailoverRehearsalTest {
         public static void main(String[] args) throws Exception {
             CompletableFuture<Boolean> rehearsed = new CompletableFuture<>();
             Member member = OPTIONS.dataDir(Path.of(args[0]))
+                    .rehearseFailover()
                     .threadFactory(task -> {
                         Thread thread = new Thread(() -> {
                             task.run();

@@ -44,6 +44,9 @@ final class ConfiguredOptions {
         if (properties.readReplica()) {
             options = options.readReplica();
         }
+        if (properties.rehearseFailover()) {
+            options = options.rehearseFailover();
+        }
         if (properties.acceptMixedLog()) {
             options = options.acceptMixedLog();
         }

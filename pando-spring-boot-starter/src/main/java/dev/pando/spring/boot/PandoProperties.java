@@ -52,6 +52,8 @@ import org.springframework.util.unit.DataSize;
  *     bean, every client has all rights.
  * @param witness Whether to join as a witness, which votes and stores the log but runs no state machines. Recipe beans
  *     still exist, but their calls fail.
+ * @param rehearseFailover Whether to shorten the first failover by loading its code in advance, which takes about
+ *     0.5 s of CPU time once per JVM.
  * @apiNote Application API.
  * @since 0.1
  */
@@ -83,13 +85,14 @@ public record PandoProperties(
         @Nullable Duration retainAge,
         @DefaultValue List<String> peers,
         @Nullable Path accessFile,
-        @DefaultValue("false") boolean witness) {
+        @DefaultValue("false") boolean witness,
+        @DefaultValue("false") boolean rehearseFailover) {
 
     /** The constructor that Spring binds the properties with. */
     @ConstructorBinding
     public PandoProperties {}
 
-    /** Creates properties of a full member without an access file. */
+    /** Creates properties of a full member without an access file or a failover rehearsal. */
     public PandoProperties(
             boolean enabled,
             String listen,
@@ -143,6 +146,7 @@ public record PandoProperties(
                 retainAge,
                 peers,
                 null,
+                false,
                 false);
     }
 

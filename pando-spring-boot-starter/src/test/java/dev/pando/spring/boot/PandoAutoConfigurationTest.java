@@ -218,6 +218,14 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    void theFailoverRehearsalIsAProperty() {
+        application()
+                .withPropertyValues("pando.found=true", "pando.rehearse-failover=true")
+                .run(context -> assertThat(context.getBean(RaftOptions.class).rehearsesFailover())
+                        .isTrue());
+    }
+
+    @Test
     void retentionIsAProperty() {
         application()
                 .withPropertyValues("pando.found=true", "pando.retain-size=2MB", "pando.retain-age=7d")

@@ -72,6 +72,9 @@ abstract class AbstractPandoPeer implements Peer {
 
     private RaftOptions options(int number) {
         RaftOptions options = Raft.options().compaction(CompactionPolicy.never());
+        if (Boolean.getBoolean("rehearseFailover")) {
+            options = options.rehearseFailover();
+        }
         if (config.roundTripMs() > 0) {
             options = options.transport(
                     () -> delay.wrap(new TcpTransport(TcpOptions.builder().build())));
