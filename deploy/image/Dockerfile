@@ -1,7 +1,7 @@
 # Container image of the pando CLI. Run `mvn package` first, then:
 #   docker build --file deploy/image/Dockerfile --tag pando:0.4.0 .
 # The health check in compose.yaml needs the base's bash and openssl.
-FROM eclipse-temurin:17.0.21_9-jre-noble@sha256:126f3add9bca0182433e1a4a909bbd29de1329e93a90d5f1b3da28cbeff2bc75
+FROM eclipse-temurin:25.0.5.1_2-jre-noble@sha256:2ec98aa522c472deadfd2b7c5b39bca680e33ef522a53a72f10789bdf89a6bb5
 
 # ADD unpacks the archive. If the ln fails, deploy/target holds several versions: run `mvn clean package`.
 ADD deploy/target/pando-*.tar.gz /opt/
