@@ -1,10 +1,18 @@
 package dev.pando.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.PandoClient;
+import dev.pando.QuotaExceededException;
 import dev.pando.cli.support.PandoFacade;
+import dev.pando.recipes.ReplicatedMap;
+import java.io.BufferedReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +47,56 @@ final class WitnessCommandsTest {
 
         assertThat(fake.run(arguments)).isEqualTo(2);
         assertThat(fake.err()).contains(message, "PANDO_WITNESS");
+    }
+
+    @Test
+    @Tag("slow")
+    void aWitnessWithASmallHeapDoesNotLowerTheDefaultQuota() throws Exception {
+        try (MemberInProcess a = MemberInProcess.run("start", dir.resolve("a"), "--map", "m", "--map-memory", "24m");
+                PandoClient client = PandoClient.connect(a.address())) {
+            List<String> command = CliProcess.command(List.of("-Xmx32m"), "join", "--witness", "--json");
+            command.addAll(List.of("--via", a.address(), "--listen", "127.0.0.1:0", "--exit-with-stdin"));
+            command.addAll(List.of("--data", dir.resolve("w").toString()));
+            command.addAll(List.of("--election-timeout", MemberInProcess.ELECTION_TIMEOUT));
+            Process witness = new ProcessBuilder(command)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            try (BufferedReader out = witness.inputReader(StandardCharsets.UTF_8)) {
+                assertThat(out.readLine()).contains("address");
+                ReplicatedMap map = ReplicatedMap.of(client, "m");
+
+                assertThatThrownBy(() -> IntStream.range(0, 2_000).forEach(i -> map.put("k" + i, new byte[64 << 10])))
+                        .isInstanceOf(QuotaExceededException.class);
+
+                assertThat(cli.run("quota", "--via", a.address())).isZero();
+                assertThat(cli.out()).contains("limit 24.0 MiB (default)");
+            } finally {
+                witness.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aWitnessIsNoWayAroundTheAccessFile() throws Exception {
+        assertThat(cli.run("certs", "127.0.0.1", "--out", dir.resolve("tls").toString())).isZero();
+        String member = dir.resolve("tls-holders/member-127.0.0.1").toString();
+        String reader = dir.resolve("tls-holders/client-admin").toString();
+        String policy = Files.writeString(dir.resolve("access"), "grant cert:admin read *\n").toString();
+        try (MemberInProcess a = MemberInProcess.run(
+                        "start", dir.resolve("a"), "--map", "m", "--tls-dir", member, "--access-file", policy);
+                MemberInProcess guarded = MemberInProcess.run(
+                        "join", dir.resolve("g"), "--witness", "--via", a.address(), "--tls-dir", member, "--access-file", policy);
+                MemberInProcess open = MemberInProcess.run(
+                        "join", dir.resolve("o"), "--witness", "--via", a.address(), "--tls-dir", member)) {
+            for (String via : List.of(guarded.address(), open.address())) {
+                assertThat(cli.run("status", "--via", via, "--tls-dir", reader)).isZero();
+                assertThat(cli.run("put", "k", "v", "--via", via, "--tls-dir", reader)).isEqualTo(12);
+                assertThat(cli.run("remove", guarded.address(), "--via", via, "--tls-dir", reader)).isEqualTo(12);
+            }
+            assertThat(cli.run("compact", "--member", guarded.address(), "--via", a.address(), "--tls-dir", reader))
+                    .isEqualTo(12);
+        }
     }
 
     @Test

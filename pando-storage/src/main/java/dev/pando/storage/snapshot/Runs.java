@@ -27,7 +27,11 @@ public record Runs(List<Accounted> accounted, List<Seen> seen) {
     public record Accounted(long run, int machine, long index) {}
 
     /** A run of a member, with the end of the observer's log when it saw the next run. */
-    public record Seen(String member, long run, long endIndex) {}
+    public record Seen(String member, long run, long endIndex) {
+        public Seen {
+            member = member.intern(); // each of a host's groups keeps many runs of the same few members
+        }
+    }
 
     public Runs withAccounted(long run, int machine, long index) {
         return new Runs(append(accounted, new Accounted(run, machine, index)), seen);

@@ -17,6 +17,7 @@ import dev.pando.Roster;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.core.membership.Server;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.time.Duration;
 import java.util.List;
@@ -96,6 +97,43 @@ final class WitnessMembershipTest {
     void joinWithOtherSettingsFailsNamingTheFlags() {
         startJoining(fullMembers(1).get(0), options -> options.witness().maxEntryBytes(1_000));
         assertThat(cluster.await(joinFailure)).hasMessageContainingAll("--max-entry", "--election-timeout");
+    }
+
+    @Test
+    void witnessCannotBeAddedManuallyBelowLevelFour() {
+        SimulatedMachine leader = cluster.grow(2, 4, options -> options).get(0);
+        Server witness = new Server(new MemberId(1, 1), cluster.machine().address(), true);
+
+        assertThat(cluster.failureOf(force(leader, new Change.AddLearner(witness))))
+                .hasMessageContaining("needs protocol level 4");
+    }
+
+    @Test
+    void memberCannotBeAddedAgainInTheOtherRole() {
+        List<SimulatedMachine> full = fullMembers(2);
+        for (SimulatedMachine each : List.of(full.get(1), addWitness())) {
+            Server other = new Server(id(each), each.address(), !member(each).self().isWitness());
+            assertThat(cluster.failureOf(force(full.get(1), new Change.AddLearner(other))))
+                    .hasMessageContaining("role cannot change");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void joinFailsIfTheMemberWasAddedManuallyInTheOtherRole(boolean isWitness) {
+        List<SimulatedMachine> full = fullMembers(2);
+        addWitness();
+        SimulatedMachine leader = full.get(0);
+        SimulatedMachine joiner = startJoining(leader, isWitness ? RaftOptions::witness : registering(List.of(A)));
+        MemberId joinerId = id(joiner);
+        cluster.cutOff(joiner, full);
+        cluster.await(force(leader, new Change.AddLearner(new Server(joinerId, joiner.address(), !isWitness))));
+        cluster.network().healAll();
+
+        assertThat(cluster.await(joinFailure)).hasMessageContaining("role");
+        cluster.await(member(joiner).abandonJoin()); // as the launcher does
+        cluster.runFor(5_000);
+        assertThat(cluster.configuration(leader).isVoter(joinerId)).isFalse();
     }
 
     @Test
