@@ -128,8 +128,8 @@ final class SnapshotMutants {
                     "p13-snapshot-that-waits-is-dropped",
                     "Fetching a newer snapshot overwrites one that is about to be installed.",
                     RAFT.edit(
-                            "runtime/node/RaftNode",
-                            "if (!components.installer.isPending()) {",
+                            "runtime/node/NodeComponents",
+                            "if (!installer.isPending()) {",
                             "if (!isStopped()) {")),
             Mutant.of(
                     "p15-full-disk-ends-a-fetch-permanently",

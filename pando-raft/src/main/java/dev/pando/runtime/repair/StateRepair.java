@@ -8,8 +8,6 @@ import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.transport.Packet;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,11 +32,8 @@ public final class StateRepair {
 
     private long retryAtNanos;
 
-    /** The end of the log when this member last saw a wrong state. A witness's snapshot up to there may hold it. */
+    /** The end of the log when this member last saw a dispute. A witness's snapshot up to there may be wrong. */
     private long suspectIndex;
-
-    /** The followers whose last status reported a wrong state. */
-    private Set<MemberId> wrongFollowers = Set.of();
 
     public StateRepair(
             NodeContext node, StatusPoller poller, StateMachineRunner machines, DivergenceDetector divergence) {
@@ -72,21 +67,6 @@ public final class StateRepair {
         }
     }
 
-    /** A follower serves no snapshot once it knows that its state is wrong, so only its first report counts. */
-    private void trackWrongState(MemberId follower) {
-        boolean isWrong = metric(poller.of(follower), WRONG_STATE) != 0;
-        if (isWrong == wrongFollowers.contains(follower)) {
-            return;
-        }
-        Set<MemberId> updated = new TreeSet<>(wrongFollowers);
-        updated.removeIf(member -> member.equals(follower) || !node.configuration().contains(member));
-        if (isWrong) {
-            updated.add(follower);
-            suspectIndex = node.core().lastIndex();
-        }
-        wrongFollowers = updated;
-    }
-
     /** Returns the index up to which the sender of a status distrusts the snapshots of witnesses; 0 if it has none. */
     static long suspectIndex(Packet.@Nullable StatusReply status) {
         return metric(status, SUSPECT_INDEX);
@@ -94,7 +74,6 @@ public final class StateRepair {
 
     /** Takes the snapshot that a follower's new status asks for. */
     public void onStatusOf(MemberId follower) {
-        trackWrongState(follower);
         long neededIndex = metric(poller.of(follower), NEEDED_SNAPSHOT);
         long now = node.loop().nanoTime();
         if (neededIndex == 0 || !node.isLeader() || now - retryAtNanos < 0 || !machines.canSnapshot() || isDisputed()) {
