@@ -130,7 +130,7 @@ final class SnapshotMutants {
                     RAFT.edit(
                             "runtime/node/NodeComponents",
                             "if (!installer.isPending()) {",
-                            "if (!isStopped()) {")),
+                            "if (true) {")),
             Mutant.of(
                     "p15-full-disk-ends-a-fetch-permanently",
                     "A snapshot counts as complete although its last chunks did not fit on the disk.",
