@@ -15,6 +15,7 @@ final class Catalogue {
                     ClusterRecoveryMutants.ALL,
                     FleetRecoveryMutants.ALL,
                     FaultyAppMutants.ALL,
+                    WitnessMutants.ALL,
                     VersionMutants.ALL,
                     TransferMutants.ALL,
                     ReadMutants.ALL,

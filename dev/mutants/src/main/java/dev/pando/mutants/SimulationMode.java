@@ -7,7 +7,8 @@ enum SimulationMode {
     CLUSTER,
     CLUSTER_OPERATOR,
     FLEET_OPERATOR,
-    FAULTY_APPS;
+    FAULTY_APPS,
+    WITNESS;
 
     SimulationOptions options() {
         SimulationOptions usual = SimulationOptions.DEFAULT;
@@ -16,6 +17,7 @@ enum SimulationMode {
             case CLUSTER_OPERATOR -> usual.operator(true);
             case FLEET_OPERATOR -> usual.operator(true).groups(3).members(3, 5);
             case FAULTY_APPS -> usual.operator(true).faultyApps(true);
+            case WITNESS -> usual.members(3, 3).witnesses(1).operationsPerSecond(40);
         };
     }
 }

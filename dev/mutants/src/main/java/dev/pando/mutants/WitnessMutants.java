@@ -1,0 +1,49 @@
+package dev.pando.mutants;
+
+import static dev.pando.mutants.SourceModule.CORE;
+import static dev.pando.mutants.SourceModule.RAFT;
+
+import java.util.List;
+
+/** Mutants of witnesses, which {@code pando sim --witnesses 1} finds. */
+final class WitnessMutants {
+    private WitnessMutants() {}
+
+    static final List<Mutant> ALL = List.of(
+            mutant(
+                    "witness-last-full-voter-is-removed",
+                    "A reconfiguration leaves only a witness to vote.",
+                    CORE.edit("Target", "!target.hasFullVoter()", "false")),
+            mutant(
+                    "witness-mark-is-lost-in-a-move",
+                    "A witness with a new address counts as a full member.",
+                    CORE.edit("membership/Configuration", "moved.address(), s.isWitness()", "moved.address(), false")),
+            mutant(
+                    "witness-keeps-leading",
+                    "A witness never transfers its leadership.",
+                    RAFT.edit("runtime/leadership/WitnessHandover", "if (successor == null) {", "if (true) {")),
+            mutant(
+                    "witness-appends-commands",
+                    "A leading witness appends what full members forward.",
+                    RAFT.edit("runtime/append/AppendAdmission", "void becomeReady() {\n        if (node.config().isWitness()) {", "void becomeReady() {\n        if (false) {")),
+            mutant(
+                    "witness-serves-clients",
+                    "A witness fails the queries of clients instead of redirecting them.",
+                    RAFT.edit("runtime/node/PacketRouter", "!WitnessGate.serves(packet)", "false")),
+            mutant(
+                    "witness-accepts-local-calls",
+                    "A witness accepts an application's calls in its own process.",
+                    RAFT.edit("runtime/local/WitnessCalls", "node.config().isWitness()", "false")),
+            mutant(
+                    "witness-keeps-its-log",
+                    "A witness copies snapshots, but deletes no entries.",
+                    RAFT.edit("runtime/repair/WitnessCompaction", "compactor.limitBase(offer.maxBaseIndex());", "")),
+            mutant(
+                    "witness-copies-no-snapshot",
+                    "A witness ignores the snapshots that its leader offers.",
+                    RAFT.edit("runtime/repair/WitnessCompaction", "long index = offer.snapshotIndex();", "long index = 0;")));
+
+    private static Mutant mutant(String name, String breaks, Edit edit) {
+        return Mutant.of(name, breaks, edit).simulatedIn(SimulationMode.WITNESS);
+    }
+}
