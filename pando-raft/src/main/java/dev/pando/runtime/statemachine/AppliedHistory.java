@@ -4,7 +4,9 @@ import dev.pando.RegisteredMachine;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.LongMap;
 import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.storage.DiskFullException;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.snapshot.AppliedFile;
 import dev.pando.storage.snapshot.Runs;
@@ -28,6 +30,7 @@ import java.util.TreeMap;
 final class AppliedHistory {
     private static final long NO_CEILING = Long.MAX_VALUE;
 
+    private final NodeContext node;
     private final NodeResources resources;
     private final LongMap<Position> byId = new LongMap<>();
     private boolean isLoaded;
@@ -62,7 +65,8 @@ final class AppliedHistory {
         }
     }
 
-    AppliedHistory(NodeResources resources) {
+    AppliedHistory(NodeContext node, NodeResources resources) {
+        this.node = node;
         this.resources = resources;
         this.startIndex = resources.store().lastIndex();
     }
@@ -124,12 +128,32 @@ final class AppliedHistory {
         position.ceiling = NO_CEILING;
         position.haltIndex = 0;
         try {
-            write(true);
+            removeCeiling(machine);
         } catch (IOException e) {
             position.ceiling = ceiling;
+            stopUnlessDiskIsFull(e);
             throw e;
         }
         isUnread = false;
+    }
+
+    private void removeCeiling(int machine) throws IOException {
+        try {
+            write(true);
+        } catch (DiskFullException e) {
+            // If the disk was already full at the halt, the file has no ceiling to remove.
+            if (isUnread || file().read().ceilings().containsKey(machine)) {
+                throw e;
+            }
+            file().sync();
+        }
+    }
+
+    /** The file shares directories with the log, and a failed fsync must never be retried. */
+    private void stopUnlessDiskIsFull(IOException failure) {
+        if (!(failure instanceof DiskFullException)) {
+            node.executeUnlessStopped(() -> node.storageFailed(failure));
+        }
     }
 
     /** Saves the indexes of a closing member, with ceilings if its log has entries after the applied index. */
@@ -180,6 +204,7 @@ final class AppliedHistory {
             write(isDurable);
         } catch (IOException e) {
             warn("written", e);
+            stopUnlessDiskIsFull(e);
         }
     }
 

@@ -100,7 +100,7 @@ public final class StateMachineRunner
 
         this.corruption = corruption;
         this.loop = resources.loops().machines;
-        this.history = new AppliedHistory(resources);
+        this.history = new AppliedHistory(node, resources);
         this.halts = new HaltController(node, monitor, history);
         this.machines = new HostedMachines(resources, halts);
         this.indexWaiters = new AppliedIndexWaiters(machines);

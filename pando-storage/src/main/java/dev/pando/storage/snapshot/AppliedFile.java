@@ -128,8 +128,11 @@ public final class AppliedFile {
         disk.syncDirectory(parent);
     }
 
-    /** Makes the last write durable. */
+    /** Makes the last write durable, if it got as far as creating the file. */
     public void sync() throws IOException {
+        if (!disk.exists(path)) {
+            return;
+        }
         try (Disk.File file = disk.open(path)) {
             file.sync();
         }
