@@ -37,7 +37,7 @@ public final class ClusterFaults extends Faults {
         history.add(processes);
         corruption = new CorruptionFaults(cluster, history, processes, listener);
         membership = new MembershipFaults(cluster, history, network, processes, listener, plan.witnesses().size());
-        alternating = new AlternatingCrashes(world, cluster, listener);
+        alternating = new AlternatingCrashes(world, cluster, listener, network, largeWrites, plan.workload());
         this.mistakes = mistakes;
         if (mistakes != null) {
             history.add(mistakes);
