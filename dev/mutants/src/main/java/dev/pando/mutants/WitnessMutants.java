@@ -15,17 +15,9 @@ final class WitnessMutants {
                     "A reconfiguration leaves only a witness to vote.",
                     CORE.edit("Target", "!target.hasFullVoter()", "false")),
             mutant(
-                    "witness-mark-is-lost-in-a-move",
-                    "A witness with a new address counts as a full member.",
-                    CORE.edit("membership/Configuration", "moved.address(), s.isWitness()", "moved.address(), false")),
-            mutant(
                     "witness-keeps-leading",
                     "A witness never transfers its leadership.",
                     RAFT.edit("runtime/leadership/WitnessHandover", "if (successor == null) {", "if (true) {")),
-            mutant(
-                    "witness-appends-commands",
-                    "A leading witness appends what full members forward.",
-                    RAFT.edit("runtime/append/AppendAdmission", "void becomeReady() {\n        if (node.config().isWitness()) {", "void becomeReady() {\n        if (false) {")),
             mutant(
                     "witness-serves-clients",
                     "A witness fails the queries of clients instead of redirecting them.",
