@@ -65,6 +65,7 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
         this.compactor = compactor;
         this.throttle = new LogThrottle(node.loop());
         this.retryAtNanos = node.loop().nanoTime();
+        this.suspectIndex = resources.snapshotIndex(); // no member stores that there has been a dispute
     }
 
     /** @param isPaused whether the log accepts no entries until it is compacted. The quorum may depend on that */

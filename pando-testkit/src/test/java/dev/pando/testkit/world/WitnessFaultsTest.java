@@ -69,6 +69,19 @@ final class WitnessFaultsTest {
     }
 
     @Test
+    void witnessReplacesTheSnapshotFromADisputeEvenIfAllMembersRestart() {
+        installDuringDispute();
+        cluster.await(member(pair.first).removeAsync(id(pair.second)));
+        pair.witness.kill();
+        pair.first.kill();
+        cluster.restart(pair.first, Build.USUAL);
+        cluster.restart(pair.witness, WitnessedPair.WITNESS);
+        cluster.runFor(15_000);
+
+        assertThat(stateFromWitness()).isEqualTo("1");
+    }
+
+    @Test
     void skipOfAnAcknowledgedCommandNeedsForceWhileTheOtherFullMemberIsDown() {
         cluster.restart(pair.second, Build.CORRECTED);
         cluster.runFor(3_000);
