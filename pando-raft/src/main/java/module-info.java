@@ -43,6 +43,7 @@ module dev.pando {
     exports dev.pando.internal.call to
             dev.pando.testkit;
     exports dev.pando.internal.command to
+            dev.pando.http,
             dev.pando.testkit;
     exports dev.pando.internal.evolution to
             dev.pando.testkit;

@@ -1,57 +1,146 @@
 package dev.pando.http;
 
+import dev.pando.internal.command.AppendBurst;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Runs short tasks on a pool, one thread for each batch. A commit completes many requests at once, and waking a thread
- * for each would cost more than their responses. Tasks must not throw. Thread-safe.
+ * Runs the steps of short requests on a pool, one thread for each batch. A commit completes many requests at once, and
+ * waking a thread for each would cost more than their responses. A batch has three stages:
+ *
+ * <ol>
+ *   <li>It sends the responses.
+ *   <li>It reads from their connections. A busy client has sent its next request by then, which spares the selector.
+ *   <li>It starts the write requests that have arrived on any connection, back to back, so that they share a commit.
+ * </ol>
+ *
+ * <p>A batch never waits for more tasks. Tasks must not block. Thread-safe.
  */
 final class BatchingExecutor implements Executor {
+    private static final Logger log = LoggerFactory.getLogger(BatchingExecutor.class);
+
+    /** The most responses in a batch. Further responses go to another thread. */
     static final int MAX_BATCH = 64;
 
     private final Executor pool;
 
-    /** The batch that accepts further tasks, even while it runs. Guarded by this. */
-    private @Nullable List<Runnable> open;
+    /** The batch whose first two stages the current thread runs. */
+    private final ThreadLocal<@Nullable Batch> current = new ThreadLocal<>();
+
+    // Guarded by this.
+
+    /** The batch that accepts further responses, even while it runs. */
+    private @Nullable Batch open;
+
+    /** The number of batches in their first two stages. */
+    private int runningBatches;
+
+    /** The writes that the next batch to end, or else the selector, will start. */
+    private List<Runnable> writes = new ArrayList<>();
+
+    private static final class Batch {
+        /** Used only by the batch's thread. */
+        final Queue<Runnable> reads = new ArrayDeque<>();
+
+        // Guarded by the executor.
+        final Queue<Runnable> responses = new ArrayDeque<>();
+        int acceptedResponses;
+    }
 
     BatchingExecutor(Executor pool) {
         this.pool = pool;
     }
 
+    /** Adds a task that sends a response. */
     @Override
-    public synchronized void execute(Runnable task) {
-        if (open != null && open.size() < MAX_BATCH) {
-            open.add(task);
-            return;
+    public synchronized void execute(Runnable response) {
+        if (open == null || open.acceptedResponses == MAX_BATCH) {
+            Batch batch = new Batch();
+            pool.execute(() -> run(batch));
+            open = batch;
         }
-        List<Runnable> batch = new ArrayList<>();
-        batch.add(task);
-        pool.execute(() -> run(batch));
-        open = batch;
+        open.responses.add(response);
+        open.acceptedResponses++;
     }
 
-    private void run(List<Runnable> batch) {
-        for (int i = 0; true; i++) {
-            Runnable task = taskAt(batch, i);
-            if (task == null) {
-                return;
-            }
-            task.run();
+    /** Reads from a connection after the responses of the current thread's batch. Outside a batch, uses the pool. */
+    void readConnection(Runnable read) {
+        Batch batch = current.get();
+        if (batch == null) {
+            pool.execute(read);
+        } else {
+            batch.reads.add(read);
         }
     }
 
-    /** Returns null at the end of the batch, and closes it. */
+    /**
+     * Starts a write request together with the others that are being read.
+     *
+     * @param selector starts the writes if no batch is running
+     */
+    void startWrite(Runnable write, Executor selector) {
+        boolean needsSelector;
+        synchronized (this) {
+            needsSelector = runningBatches == 0 && writes.isEmpty();
+            writes.add(write);
+        }
+        if (needsSelector) {
+            selector.execute(this::runWrites);
+        }
+    }
+
+    private void run(Batch batch) {
+        current.set(batch);
+        synchronized (this) {
+            runningBatches++;
+        }
+        for (Runnable task = next(batch); task != null; task = next(batch)) {
+            runIsolated(task);
+        }
+        current.remove();
+        runWrites();
+    }
+
+    /** Returns null after the last read, and closes the batch. */
     @SuppressWarnings("ReferenceEquality") // batches are distinguished by identity
-    private synchronized @Nullable Runnable taskAt(List<Runnable> batch, int index) {
-        if (index < batch.size()) {
-            return batch.get(index);
+    private synchronized @Nullable Runnable next(Batch batch) {
+        if (!batch.responses.isEmpty()) {
+            return batch.responses.remove();
+        }
+        if (!batch.reads.isEmpty()) {
+            return batch.reads.remove();
         }
         if (open == batch) {
             open = null;
         }
+        runningBatches--;
         return null;
+    }
+
+    private void runWrites() {
+        List<Runnable> due;
+        synchronized (this) {
+            if (writes.isEmpty()) {
+                return;
+            }
+            due = writes;
+            writes = new ArrayList<>();
+        }
+        AppendBurst.run(() -> due.forEach(BatchingExecutor::runIsolated));
+    }
+
+    /** Keeps a failed task from stalling the other connections of its batch. */
+    private static void runIsolated(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            log.warn("An HTTP request failed unexpectedly.", e);
+        }
     }
 }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientEndPoint extends SocketChannelEndPoint {
     private static final int NETWORK_BYTES = 8;
 
+    private final ManagedSelector selector;
     private final Connections connections;
     private final InetAddress network;
     private final String address;
@@ -49,6 +50,7 @@ final class ClientEndPoint extends SocketChannelEndPoint {
             Connections connections)
             throws IOException {
         super(channel, selector, key, scheduler);
+        this.selector = selector;
         this.connections = connections;
         this.address = String.valueOf(channel.socket().getRemoteSocketAddress()).replaceFirst("^.*/", "");
         this.network = network(((InetSocketAddress) channel.getRemoteAddress()).getAddress());
@@ -78,6 +80,11 @@ final class ClientEndPoint extends SocketChannelEndPoint {
         }
         Arrays.fill(bytes, NETWORK_BYTES, bytes.length, (byte) 0);
         return InetAddress.getByAddress(bytes);
+    }
+
+    /** Runs a task on the selector's thread, once that has read from all connections that are ready. */
+    void executeOnSelector(Runnable task) {
+        selector.submit(unused -> task.run());
     }
 
     @Override

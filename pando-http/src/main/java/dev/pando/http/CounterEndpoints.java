@@ -32,7 +32,7 @@ final class CounterEndpoints {
     }
 
     private void add(Exchange exchange, RequestFields fields) {
-        exchange.then(
+        exchange.thenRespond(
                 counters.write(exchange, counter -> counter.addAsync(fields.number("delta"))),
                 value -> exchange.respond(json(exchange.parameter(), value)));
     }

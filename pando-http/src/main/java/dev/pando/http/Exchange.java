@@ -31,6 +31,9 @@ final class Exchange {
     static final String BYTES = "application/octet-stream";
     static final String EVENTS = "text/event-stream";
 
+    /** Maximum body size of a request or response that shares a thread with others; see {@link BatchingExecutor}. */
+    static final int MAX_BATCHED_BODY_BYTES = 16 << 10;
+
     /** Maximum body size of an admin request. */
     private static final int MAX_ADMIN_BODY_BYTES = 64 << 10;
 
@@ -245,8 +248,8 @@ final class Exchange {
     }
 
     /**
-     * Like {@link #then}, but continues on the thread that completes the future. That may be a member thread, so use
-     * this only for trivial work.
+     * Like {@link #then}, but continues on the thread that completes the future. That may be the selector's thread,
+     * so the continuation must be short and must not block.
      */
     <T> void thenInline(CompletableFuture<T> future, Consumer<T> next) {
         CompletableFuture<?> unused = future.whenComplete((value, failure) -> continueWith(value, failure, next));

@@ -20,7 +20,6 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.handler.GracefulHandler;
-import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +43,6 @@ import org.slf4j.LoggerFactory;
 public final class HttpServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpServer.class);
 
-    private static final int MAX_THREADS = 16;
-    private static final int MIN_THREADS = 8;
     private static final int MAX_HEADER_BYTES = 16 << 10;
 
     /** In-flight requests allowed in addition to the limit on streaming clients. */
@@ -101,9 +98,7 @@ public final class HttpServer implements AutoCloseable {
         ReloadingTlsContext trusted = options.tls() == null ? null : new ReloadingTlsContext(options.tls());
         this.certificates = trusted;
         String name = "pando-http-" + wanted.port();
-        QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
-        threads.setName(name);
-        threads.setDaemon(true);
+        ServerThreads threads = new ServerThreads(name);
         Scheduler scheduler = new ScheduledExecutorScheduler(name + "-timer", true);
         this.server = new Server(threads, scheduler, null);
         this.connections = new Connections(
@@ -122,6 +117,7 @@ public final class HttpServer implements AutoCloseable {
                 guard,
                 new RouteAuthorizer(options),
                 connections,
+                threads,
                 options.tuning().nanoTime()));
         server.setHandler(requests);
         server.setErrorHandler(Router::reject);
@@ -192,7 +188,9 @@ public final class HttpServer implements AutoCloseable {
         HttpConfiguration http = new HttpConfiguration();
         http.setSendServerVersion(false);
         http.setRequestHeaderSize(MAX_HEADER_BYTES);
-        // Otherwise Jetty replaces a value with an earlier one on the connection that differs only in case.
+        // A cache of headers for each connection costs memory, and is no faster than parsing them.
+        http.setHeaderCacheSize(0);
+        // Otherwise Jetty replaces a value with a well-known one that differs only in case.
         http.setHeaderCacheCaseSensitive(true);
         // Routing uses the raw path, because encoded characters in it are part of a map key.
         http.setUriCompliance(UriCompliance.UNSAFE);

@@ -23,14 +23,24 @@ final class KeyRequests {
 
     static void get(Exchange exchange, Function<Consistency, CompletableFuture<Optional<MapValue>>> reader) {
         String key = exchange.parameter();
-        exchange.then(reader.apply(consistency(exchange)), found -> {
+        exchange.thenRespond(reader.apply(consistency(exchange)), found -> {
             MapValue value = found.orElseThrow(() -> noValue(key));
             exchange.header("ETag", tag(value.version()));
             if (!Preconditions.of(exchange).passesIfMatch(tag(value.version()))) {
                 throw mismatch(key, value.version());
             }
-            exchange.respond(200, Exchange.BYTES, value.bytes());
+            sendValue(exchange, value.bytes());
         });
+    }
+
+    /** Leaves a large value to another thread, because sending it would delay the other responses of its batch. */
+    private static void sendValue(Exchange exchange, byte[] value) {
+        if (value.length <= Exchange.MAX_BATCHED_BODY_BYTES) {
+            exchange.respond(200, Exchange.BYTES, value);
+        } else {
+            exchange.then(
+                    CompletableFuture.completedFuture(value), large -> exchange.respond(200, Exchange.BYTES, large));
+        }
     }
 
     static Consistency consistency(Exchange exchange) {

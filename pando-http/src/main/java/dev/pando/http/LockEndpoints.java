@@ -100,7 +100,7 @@ final class LockEndpoints {
         Duration wait = fields.durationOrZero("waitMs");
         Duration lease = fields.duration("leaseMs", wait.isZero() ? 1 : MIN_AWAITED_LEASE_MS);
         if (wait.isZero()) {
-            exchange.then(service.within(writer(exchange).tryLockAsync(name, owner, lease)), attempt -> {
+            exchange.thenRespond(service.within(writer(exchange).tryLockAsync(name, owner, lease)), attempt -> {
                 if (!attempt.acquired()) {
                     throw held(
                             exchange,

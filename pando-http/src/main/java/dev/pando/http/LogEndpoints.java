@@ -62,7 +62,7 @@ final class LogEndpoints {
             LineAppends appends = new LineAppends(exchange, service, maxJsonBytes);
             exchange.then(appends.begin(), runs -> exchange.respond(runs.json()));
         } else {
-            exchange.thenInline(
+            exchange.thenRespond(
                     withPayload(exchange, payload -> service.within(log.appendAsync(payload))),
                     where -> exchange.respond(json(where)));
         }

@@ -175,7 +175,7 @@ final class MapEndpoints {
                     : service.within(transaction.commitAsync(numbered.session(), numbered.number()))
                             .thenApply(result -> result.orElseThrow(numbered::reused));
         });
-        exchange.then(committed, result -> {
+        exchange.thenRespond(committed, result -> {
             if (!result.done()) {
                 String key = result.failedKey().orElseThrow();
                 throw new ProblemException(

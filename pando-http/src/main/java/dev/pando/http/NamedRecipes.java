@@ -71,7 +71,7 @@ final class NamedRecipes<T> {
     }
 
     void get(Exchange exchange, Reader<T> reader) {
-        exchange.then(
+        exchange.thenRespond(
                 reader.read(exchange, exchange.parameter(), of(exchange), KeyRequests.consistency(exchange)),
                 exchange::respond);
     }

@@ -58,7 +58,7 @@ final class QueueEndpoints {
                 isRaw ? maxBytes : Json.maxBodyBytes(maxBytes),
                 service.bodies(),
                 body -> queues.write(exchange, queue -> queue.offerAsync(isRaw ? body : PayloadJson.parse(body))));
-        exchange.then(offered, id -> exchange.respond(Json.object().put("id", id)));
+        exchange.thenRespond(offered, id -> exchange.respond(Json.object().put("id", id)));
     }
 
     private void take(Exchange exchange, RequestFields fields) {

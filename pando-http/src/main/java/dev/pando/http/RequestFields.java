@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /** The fields of a JSON request body. Each accessor throws {@link ProblemException} for a missing or invalid value. */
 record RequestFields(ObjectNode body) {
-    /** A write whose arguments are the fields of its body. */
+    /** A write whose arguments are the fields of its body. Like an endpoint, it must not block. */
     @FunctionalInterface
     interface Action {
         void run(Exchange exchange, RequestFields fields);
@@ -17,7 +17,7 @@ record RequestFields(ObjectNode body) {
         return Route.guarded(
                         "POST",
                         path,
-                        exchange -> exchange.then(
+                        exchange -> exchange.thenInline(
                                 exchange.jsonBody(allowed), body -> action.run(exchange, new RequestFields(body))))
                 .numbered();
     }

@@ -79,6 +79,10 @@ record Route(
         return method.equals("GET") ? List.of("GET", "HEAD") : List.of(method);
     }
 
+    boolean serves(String requested) {
+        return method.equals(requested) || (requested.equals("HEAD") && method.equals("GET"));
+    }
+
     boolean isOpen() {
         return rule == null;
     }

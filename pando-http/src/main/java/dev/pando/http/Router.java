@@ -26,14 +26,20 @@ final class Router extends Handler.Abstract.NonBlocking {
     private final RouteAuthorizer authorizer;
     private final Connections connections;
     private final LongSupplier nanoTime;
-    private final BatchingExecutor responder =
-            new BatchingExecutor(task -> getServer().getThreadPool().execute(task));
+    private final ServerThreads threads;
 
-    Router(Api api, Guard guard, RouteAuthorizer authorizer, Connections connections, LongSupplier nanoTime) {
+    Router(
+            Api api,
+            Guard guard,
+            RouteAuthorizer authorizer,
+            Connections connections,
+            ServerThreads threads,
+            LongSupplier nanoTime) {
         this.api = api;
         this.guard = guard;
         this.authorizer = authorizer;
         this.connections = connections;
+        this.threads = threads;
         this.nanoTime = nanoTime;
     }
 
@@ -71,13 +77,33 @@ final class Router extends Handler.Abstract.NonBlocking {
             if (!exchange.isRead()) {
                 checkWrite(exchange, route);
             }
-            route.endpoint().handle(exchange);
+            dispatch(route, exchange, client, callback);
         } catch (ProblemException e) {
             reject(exchange, e);
         } catch (RuntimeException e) {
             exchange.reject(e);
         }
         return true;
+    }
+
+    /** Runs the endpoint. A small write is batched; a large one would delay the others for little gain. */
+    private void dispatch(Route route, Exchange exchange, ClientEndPoint client, Callback callback) {
+        long length = Exchange.bodyLength(exchange.request());
+        if (exchange.isRead() || length < 0 || length > Exchange.MAX_BATCHED_BODY_BYTES) {
+            route.endpoint().handle(exchange);
+        } else {
+            threads.batches().startWrite(() -> runBatched(route, exchange, callback), client::executeOnSelector);
+        }
+    }
+
+    private static void runBatched(Route route, Exchange exchange, Callback callback) {
+        try {
+            route.endpoint().handle(exchange);
+        } catch (RuntimeException e) {
+            exchange.reject(e);
+        } catch (Error e) {
+            callback.failed(e); // as Jetty does for a handler that throws
+        }
     }
 
     private void countAuthorized(Request request) {
@@ -146,16 +172,14 @@ final class Router extends Handler.Abstract.NonBlocking {
     }
 
     private Exchange exchange(Request request, Response response, Callback callback, String parameter, Fields query) {
-        return new Exchange(
-                request, response, callback, getServer().getThreadPool(), responder, nanoTime, parameter, query);
+        return new Exchange(request, response, callback, threads, threads.batches(), nanoTime, parameter, query);
     }
 
     private static Route find(List<Route> routes, String method, String path, Response response) {
-
         Route best = null;
         for (Route route : routes) {
-            if (route.matches(path)
-                    && route.methods().contains(method)
+            if (route.serves(method)
+                    && route.matches(path)
                     && (best == null || route.fixedLength() > best.fixedLength())) {
                 best = route;
             }

@@ -52,12 +52,12 @@ final class SessionEndpoints {
     }
 
     private void open(Exchange exchange) {
-        exchange.then(member.openClientSession(TIME_TO_LIVE), session -> answer(exchange, session));
+        exchange.thenRespond(member.openClientSession(TIME_TO_LIVE), session -> answer(exchange, session));
     }
 
     private void renew(Exchange exchange) {
         ClientSession session = member.clientSession(exchange.parameter());
-        exchange.then(session.renew(), done -> answer(exchange, session));
+        exchange.thenRespond(session.renew(), done -> answer(exchange, session));
     }
 
     private static void answer(Exchange exchange, ClientSession session) {

@@ -45,6 +45,9 @@ final class Utf8 {
      * @throws ProblemException if the text is not percent-encoded UTF-8
      */
     static String percentDecode(String text, String where) {
+        if (isUnescapedAscii(text)) {
+            return text;
+        }
         byte[] raw = text.getBytes(StandardCharsets.UTF_8);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(raw.length);
         // Jetty decodes the request line, and leaves a replacement character where unencoded bytes were invalid.
@@ -68,5 +71,15 @@ final class Utf8 {
                     "'" + Exchange.brief(text) + "' in the " + where + " is not valid percent-encoded UTF-8.");
         }
         return decoded;
+    }
+
+    private static boolean isUnescapedAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char each = text.charAt(i);
+            if (each == '%' || each >= 0x80) {
+                return false;
+            }
+        }
+        return true;
     }
 }

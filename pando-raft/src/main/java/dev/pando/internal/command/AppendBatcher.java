@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * return, as with asynchronous callers, the loop tries this less and less often.
  *
  * <p>No append waits here longer than 1 ms: half of it for the batch in flight, and half for returning callers. Only
- * on a busy host are {@linkplain EventLoop#batchingDelayNanos the waits longer}.
+ * on a busy host are {@linkplain EventLoop#batchingDelayNanos the waits longer}. An {@link AppendBurst} adds its own
+ * duration.
  */
 public final class AppendBatcher<T> {
     /** A batch of this size is proposed without waiting for more. */
@@ -94,7 +95,7 @@ public final class AppendBatcher<T> {
             isLone = wasLone && targetSize == 1;
         }
         if (isDue) {
-            (isLone ? loneExecutor : loop).execute(this::flushIfDue);
+            AppendBurst.wake(isLone ? loneExecutor : loop, this::flushIfDue);
         }
         return true;
     }

@@ -1,8 +1,10 @@
 package dev.pando.runtime.append;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.pando.internal.command.AppendBatcher;
+import dev.pando.internal.command.AppendBurst;
 import dev.pando.runtime.ManualLoop;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,6 +42,25 @@ class AppendBatcherTest {
     void loneAppendIsProposedImmediately() {
         round(0, 5);
         round(1, 5);
+        assertThat(proposed).containsExactly("1 at 5", "1 at 10");
+    }
+
+    @Test
+    void burstIsProposedAsOneBatchAtItsEnd() {
+        AppendBurst.run(() -> round(0, 5, 10, 20));
+        loop.runUntil(20 * US);
+        assertThat(proposed).containsExactly("3 at 20");
+    }
+
+    @Test
+    void failedBurstDelaysNeitherItsOwnAppendsNorLaterOnes() {
+        Runnable failing = () -> {
+            round(0, 5);
+            throw new IllegalStateException();
+        };
+        assertThatIllegalStateException().isThrownBy(() -> AppendBurst.run(failing));
+        loop.runUntil(7 * US);
+        round(1, 3);
         assertThat(proposed).containsExactly("1 at 5", "1 at 10");
     }
 
