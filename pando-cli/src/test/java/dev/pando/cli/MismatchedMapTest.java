@@ -32,7 +32,8 @@ final class MismatchedMapTest {
                     .isEqualTo("pando join: The cluster refused the join request. " + seed.address()
                             + ": The cluster has state machine 's'"
                             + " (pando/map), which this member lacks. Register it with ReplicatedMap.register (in"
-                            + " the CLI, --map s).");
+                            + " the CLI, --map s). If this member is meant to be a witness, start it with witness()"
+                            + " (--witness) instead.");
 
             assertThat(cli.run("members", "--via", seed.address(), "--json")).isZero();
             assertThat(Json.parse(cli.out()).findValuesAsText("address")).containsExactly(seed.address());

@@ -2,6 +2,7 @@ package dev.pando.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.pando.InvalidDataException;
 import dev.pando.Member;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -122,5 +124,48 @@ final class WitnessRecoveryTest {
 
         assertIsDisplaced("w", WITNESS);
         assertGrowsAndSurvivesTheLossOf(first, Sums.IN_MEMORY);
+    }
+
+    @Test
+    void aMemberThatJoinsARecoveredWitnessReplaysNoCompactedEntry() {
+        RaftOptions full = Sums.IN_MEMORY.options();
+        Member first = track(on("a", "a", full).start("a:1"));
+        Member witness = track(on("w", "w", WITNESS).join("w:1", "a:1"));
+        first.machine(Sums.TYPE).submit(3L);
+        long snapshotIndex = first.compactAsync().join().snapshotIndex();
+        assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
+            do { // the witness's segment also gets entries after the snapshot
+                first.machine(Sums.TYPE).submit(0L);
+            } while (witness.status().vitals().storage().snapshotIndex() < snapshotIndex);
+        });
+        stopAll();
+
+        recover("w", true);
+        track(on("a", "w", full).resume("a:1"));
+        Member joined = track(on("b", "b", full).join("b:1", "a:1"));
+
+        assertThat(joined.log().firstIndex()).isGreaterThan(snapshotIndex).isGreaterThan(1);
+    }
+
+    @Test
+    void aJoinThatLackedTheWitnessOptionSucceedsOnceCorrected() {
+        Member first = track(on("a", "a", Sums.IN_MEMORY.options()).start("a:1"));
+        first.machine(Sums.TYPE).submit(3L);
+        assertThatThrownBy(() -> track(on("w", "w", Sums.BASE).join("w:1", "a:1"))).hasMessageContaining("--witness");
+
+        on("w", "w", WITNESS).join("w:1", "a:1").close();
+
+        Member witness = track(on("w", "w", WITNESS).resume("w:1"));
+        assertThat(first.roster().witnesses()).containsExactly(witness.self());
+    }
+
+    @Test
+    void dataThatWasMovedIntoTheDataDirectoryIsNamed() {
+        on("a", "a/moved", Sums.BASE).start("a:1").close();
+
+        assertThatThrownBy(() -> track(on("a", "a", Sums.BASE).start("a:1")))
+                .hasMessageContaining("subdirectory 'moved'");
+        assertThatThrownBy(() -> track(on("a", "a", Sums.BASE).resume("a:1")))
+                .hasMessageContaining("subdirectory 'moved'");
     }
 }

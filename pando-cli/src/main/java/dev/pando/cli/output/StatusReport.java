@@ -87,13 +87,25 @@ public final class StatusReport {
                     known(member.lastContactMs(), " ms"),
                     VitalsReport.millis(member.roundTripMicros())));
         }
-        return summary(status, group)
+        return divergenceWarning(status, colours)
+                + summary(status, group)
                 + System.lineSeparator()
                 + table
                 + System.lineSeparator()
                 + machines(status, group).map(MachinesReport::details).orElse("")
                 + haltsElsewhere(status)
                 + VitalsReport.text(status, before);
+    }
+
+    /** Members that disagree without a majority keep running, so their states do not show the problem. */
+    private static String divergenceWarning(Status status, Colours colours) {
+        long count = status.vitals().divergedMachines();
+        if (count <= 0) {
+            return "";
+        }
+        String warning = "DIVERGED    the members' results have differed in " + count + " of the state machines, even if"
+                + " all are ok below. See the log of " + named(status, status.self());
+        return colours.error(warning) + System.lineSeparator();
     }
 
     /** The status has the state machines of the reporting member only. */

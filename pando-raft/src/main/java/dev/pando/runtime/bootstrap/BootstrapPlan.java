@@ -21,6 +21,9 @@ record BootstrapPlan(List<String> settings) {
     private static final String ADDRESS = "the address ";
     private static final String WITNESS = "the role of a witness";
     private static final String WITNESS_FLAGS = " A witness needs the same --peers, --election-timeout and --max-entry.";
+    private static final String NO_MACHINES = "no state machine or map";
+    private static final String WITNESS_HINT =
+            " If the peer without state machines is meant to be a witness, start it with witness() (--witness).";
 
     // The positions of the settings that a witness does not have.
     private static final int MACHINES = 1;
@@ -33,7 +36,7 @@ record BootstrapPlan(List<String> settings) {
                 .toList();
         BootstrapPlan plan = new BootstrapPlan(List.of(
                 "the peers " + String.join(",", config.options().peers()),
-                machines.isEmpty() ? "no state machine or map" : "the state machines " + machines,
+                machines.isEmpty() ? NO_MACHINES : "the state machines " + machines,
                 "an election timeout of " + config.electionTimeoutMs() + " ms",
                 "a maximum entry size of " + config.maxEntryBytes() + " bytes",
                 restores ? "a backup to restore" : "no backup to restore"));
@@ -82,8 +85,10 @@ record BootstrapPlan(List<String> settings) {
         if (ours.equals(theirs)) {
             return null;
         }
+        boolean mayBeWitness = ours.contains(NO_MACHINES) != theirs.contains(NO_MACHINES);
         return "It has " + onlyIn(theirs, ours) + ", where this member expects " + onlyIn(ours, theirs)
-                + ". Give all peers the same settings." + (hasWitness ? WITNESS_FLAGS : "");
+                + ". Give all peers the same settings." + (hasWitness ? WITNESS_FLAGS : "")
+                + (mayBeWitness ? WITNESS_HINT : "");
     }
 
     private static String onlyIn(List<String> these, List<String> others) {

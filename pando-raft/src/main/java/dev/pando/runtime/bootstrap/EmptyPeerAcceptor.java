@@ -102,6 +102,12 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
         if (explanation == null) {
             return new Verdict.Refusal(Verdict.Code.CLOSED, "The member is still starting. Retry shortly.");
         }
+        if (hello.sender() != null) {
+            return new Verdict.Refusal(
+                    Verdict.Code.CLOSED,
+                    "The member has no data, and waits for a leader. If most voters have lost their data, run"
+                            + " pando recover on a survivor's.");
+        }
         boolean isProbe = !hello.isOfMember()
                 && hello.incarnation() != 0
                 && hello.cluster().equals(ClusterId.UNKNOWN);

@@ -236,6 +236,9 @@ public final class MemberBootstrap {
                 if (environment.rollbackCheck().rejectsOnlyVoter(found.recoveredLog(), identity.member())) {
                     throw environment.rollbackCheck().failure();
                 }
+                if (found.lastIndex() > 0) {
+                    WitnessChecks.checkStoredRole(options, directory.identity().orElseThrow(), path);
+                }
                 checkMachines(found, path, backup != null);
                 EntryLimitCheck.checkLog(found, resolved, config.maxEntryBytes(), path);
             });

@@ -25,7 +25,14 @@ public final class WitnessChecks {
         }
     }
 
-    /** Also applies to an unfinished join, because the cluster may already have recorded the role. */
+    /** Returns whether the options correct the role of a member that never joined. Its log must also be empty. */
+    static boolean correctsRole(RaftOptions options, Identity stored) {
+        return stored.admission().isWitness() != options.isWitness()
+                && stored.state() == Identity.State.JOINING
+                && !stored.admission().isReplica()
+                && options.logStore() == null;
+    }
+
     static void checkStoredRole(RaftOptions options, Identity stored, Path directory) {
         boolean wasWitness = stored.admission().isWitness();
         if (wasWitness == options.isWitness()) {

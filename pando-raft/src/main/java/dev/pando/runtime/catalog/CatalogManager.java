@@ -218,6 +218,9 @@ public final class CatalogManager {
             mismatch = offered.isEmpty() || members.anyDisagreeing(false).isEmpty() ? null : Mismatches.rawLog(offered);
         } else {
             mismatch = Mismatches.lacking(required, offered);
+            if (mismatch != null && offered.isEmpty()) {
+                mismatch += " If this member is meant to be a witness, start it with witness() (--witness) instead.";
+            }
         }
         if (mismatch == null) {
             mismatch = MachineRegistry.outdated(required, offered);

@@ -369,7 +369,7 @@ final class JoinProcedure {
                     || reason.refusal() == Verdict.Code.DENIED;
             if (isFinal && !isFinished) {
                 stop();
-                lifecycle.joinRejected(address + ": " + reason.detail());
+                lifecycle.joinRejected(address + ": " + PeerDialer.describeFailure(node, reason));
             } else if (!isFinished && isGroupNowhere(address, reason.refusal())) {
                 stop();
                 lastErrors.put(address, reason.detail());

@@ -125,7 +125,8 @@ public final class MembershipLifecycle {
                 && node.configuration().isLearner(node.self())
                 && health.isHaltedUnlikeLeader()
                 && !health.isRepairing()) {
-            resources.voting().completeExceptionally(new JoinException("The join has failed." + joinProblem));
+            String message = "The join has failed." + joinProblem + " This member stops, so no repair follows.";
+            resources.voting().completeExceptionally(new JoinException(message));
         }
     }
 

@@ -207,7 +207,7 @@ final class ClusterSurvey {
     private String obstacle(List<Status.MemberStatus> members) {
         RaftCore core = node.core();
         if (!core.canCommit()) {
-            return whyNoQuorum(members) + components.peers.describeRejection();
+            return whyNoQuorum(members) + components.peers.describeUnavailability() + components.peers.describeRejection();
         }
         if (node.isLeader()) {
             String notFormed = components.seedGate.obstacle();

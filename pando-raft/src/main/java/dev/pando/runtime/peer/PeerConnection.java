@@ -63,6 +63,9 @@ final class PeerConnection implements ConnectionHandler {
     /** Why the peer rejects this member until a version, an option or the deny list changes; null if it does not. */
     private @Nullable String rejection;
 
+    /** Why the process at the peer's address accepts no members; null if it gave no such response. */
+    private @Nullable String unavailability;
+
     /** Whether another member has responded at the peer's address since the peer last did. */
     private boolean isDisplaced;
 
@@ -124,6 +127,10 @@ final class PeerConnection implements ConnectionHandler {
         return rejection == null
                 ? ""
                 : " Member " + server.id().brief() + " at " + server.address() + " rejects this member: " + rejection;
+    }
+
+    String describeUnavailability() {
+        return unavailability == null ? "" : " " + server.address() + " responds: " + unavailability;
     }
 
     /** Dials the member, alternating between its known address and the hinted ones. */
@@ -287,6 +294,7 @@ final class PeerConnection implements ConnectionHandler {
         open = !closed;
         if (open) {
             rejection = null;
+            unavailability = null;
             isDisplaced &= !dialledAddress.equals(server.address());
             priority = welcome.priority();
             level = welcome.level();
@@ -331,7 +339,10 @@ final class PeerConnection implements ConnectionHandler {
         }
         isDisplaced |= dialledAddress.equals(server.address())
                 && (reason.refusal() == Verdict.Code.OTHER_MEMBER || reason.refusal() == Verdict.Code.ITSELF);
-        rejection = needsOperator(reason) ? reason.detail() : null;
+        rejection = needsOperator(reason) ? PeerDialer.describeFailure(node, reason) : null;
+        if (dialledAddress.equals(server.address())) {
+            unavailability = code == Verdict.Code.CLOSED ? reason.detail() : null;
+        }
         logFailure(reason);
         if (wasOpen) {
             peers.step.accept(new Event.Unreachable(server.id()));
@@ -385,7 +396,7 @@ final class PeerConnection implements ConnectionHandler {
                     "No connection to member {} at {}: {}",
                     server.id().brief(),
                     server.address(),
-                    reason.detail());
+                    PeerDialer.describeFailure(node, reason));
         }
     }
 

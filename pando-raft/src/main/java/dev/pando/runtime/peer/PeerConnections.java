@@ -340,6 +340,15 @@ public final class PeerConnections {
                 .orElse("");
     }
 
+    /** Quotes the processes that run at the peers' addresses but accept no members; empty if there are none. */
+    public String describeUnavailability() {
+        StringBuilder text = new StringBuilder();
+        for (PeerConnection peer : outbound.values()) {
+            text.append(peer.describeUnavailability());
+        }
+        return text.toString();
+    }
+
     /**
      * Closes the connections of members that do not support the cluster's protocol level, which may just have been
      * raised. They learn the reason when they reconnect.

@@ -29,6 +29,15 @@ public final class PeerDialer {
         this.levels = levels;
     }
 
+    /** Describes a failed connection. If the options differ, adds which values are this member's. */
+    public static String describeFailure(NodeContext node, ConnectionHandler.CloseReason reason) {
+        if (reason.refusal() != Verdict.Code.OPTIONS) {
+            return reason.detail();
+        }
+        return reason.detail() + " This member is the connecting one, with " + node.config().maxEntryBytes()
+                + " bytes and " + node.config().electionTimeoutMs() + " ms.";
+    }
+
     /** Dials a peer as a member of its cluster. */
     public Connection connectAsMember(MemberId peer, String address, ConnectionHandler handler) {
         return connect(address, hello(node.self(), peer), handler);

@@ -3,6 +3,7 @@ package dev.pando.runtime.snapshot;
 import dev.pando.NotDoneException;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.SnapshotPoint;
+import dev.pando.core.StoredLog;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.call.Futures;
 import dev.pando.runtime.context.CorruptionListener;
@@ -54,6 +55,9 @@ public final class LogCompactor {
     /** The index up to which entries may be deleted. Only a witness has a limit. Used only on the node's event loop. */
     private long maxBaseIndex;
 
+    /** Whether {@link #hideAfterStart} has yet to run. Used only on the node's event loop. */
+    private boolean mustHideAfterStart;
+
     /** Takes a snapshot. Called on the snapshot loop. */
     public interface SnapshotTask {
         /**
@@ -93,6 +97,46 @@ public final class LogCompactor {
         maxBaseIndex = node.config().isWitness() ? 0 : Long.MAX_VALUE;
         snapshotIndex = resources.snapshotIndex();
         previousSnapshotIndex = snapshotIndex;
+        mustHideAfterStart = snapshotIndex > store.baseIndex() && wasWitnessOfMachines();
+    }
+
+    /** Also holds for a member that was recovered from a witness, for as long as it has the witness's segments. */
+    private boolean wasWitnessOfMachines() {
+        return store.recoveredLog().configurations().stream()
+                .map(StoredLog.ConfigurationAt::configuration)
+                .anyMatch(each -> each.isWitness(node.self()) && !each.machines().isEmpty());
+    }
+
+    /** Repeats {@link #hideCovered}, whose effect is not stored. */
+    private void hideAfterStart() {
+        if (!mustHideAfterStart) {
+            return;
+        }
+        mustHideAfterStart = false;
+        long upTo = snapshotIndex;
+        resources.loops().writer.execute(() -> {
+            try {
+                long base = hideCovered(upTo);
+                node.executeUnlessStopped(() -> listener.compacted(base));
+            } catch (IOException e) {
+                node.loop().execute(() -> node.storageFailed(e));
+            }
+        });
+    }
+
+    /**
+     * Stops serving the entries that the snapshot covers, unless it ends after the index. A witness's segments end
+     * elsewhere than its leader's, so they may keep an entry that an operator compacted to prevent its replay. Runs on
+     * the writer loop.
+     *
+     * @return the index before the first entry that is still served
+     */
+    private long hideCovered(long upTo) throws IOException {
+        SnapshotStore.Snapshot current = store.snapshots().current();
+        if (current == null || current.point().index() > upTo) {
+            return store.baseIndex();
+        }
+        return store.beginAfterSnapshot();
     }
 
     public BackupRetention backups() {
@@ -199,6 +243,7 @@ public final class LogCompactor {
 
     /** Starts the requests whose last entry is now durable. Called on the node's event loop. */
     public void proceed() {
+        hideAfterStart();
         if (waiting.isEmpty()) {
             return;
         }
@@ -217,6 +262,7 @@ public final class LogCompactor {
 
     /** Runs a postponed compaction when it is due. Called on the node's event loop. */
     public void tick(boolean isDiskFull) {
+        hideAfterStart();
         retention.tick(snapshotIndex, isDiskFull);
         isPostponed |= backups.tick(isDiskFull);
         if (isPostponed && !retention.isHolding()) {
@@ -341,7 +387,7 @@ public final class LogCompactor {
         boolean isOverLimit = retention.isOverLimit();
         resources.loops().writer.execute(() -> {
             try {
-                long base = store.compact(upTo);
+                long base = compactStore(upTo);
                 node.executeUnlessStopped(() -> {
                     retention.compacted(base, isOverLimit);
                     listener.compacted(base);
@@ -352,6 +398,14 @@ public final class LogCompactor {
                 node.loop().execute(() -> node.storageFailed(e));
             }
         });
+    }
+
+    private long compactStore(long upTo) throws IOException {
+        long base = store.compact(upTo);
+        if (node.config().isWitness()) {
+            return hideCovered(upTo);
+        }
+        return base;
     }
 
     /** Returns the lowest match index of the responsive followers, or {@code Long.MAX_VALUE} if there are none. */

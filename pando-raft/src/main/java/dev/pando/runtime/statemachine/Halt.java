@@ -31,7 +31,8 @@ record Halt(
     private static final int MAX_CACHED_CHARS = 650;
 
     /** Ends the message of a divergence. A leader of an older version takes no snapshot on request. */
-    static final String REPAIR = "The member repairs itself with a snapshot from a healthy leader. If it stays halted, "
+    static final String REPAIR = "A member that keeps running repairs itself with a snapshot from a healthy leader."
+            + " If it stays halted, "
             + RejectionMarks.WRONG_SNAPSHOT + " after a further command, or replace the member.";
 
     /** Keeps the caller of a command that the state machine has passed over from submitting a duplicate. */

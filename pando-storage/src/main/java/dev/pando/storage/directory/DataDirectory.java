@@ -116,7 +116,7 @@ public final class DataDirectory implements AutoCloseable {
     public static DataDirectory open(
             Disk disk, Path directory, LogOptions options, CustomLogStore.@Nullable Factory store) throws IOException {
         List<String> names = list(disk, directory);
-        DirectoryContents.checkNotForeign(directory, names, store != null);
+        DirectoryContents.checkNotForeign(disk, directory, names, store != null);
         try {
             if (!names.contains(IDENTITY)) {
                 ReplicaGuard.checkMayCreate(disk, directory);
@@ -188,7 +188,9 @@ public final class DataDirectory implements AutoCloseable {
     public static DataDirectory openExisting(
             Disk disk, Path directory, LogOptions options, CustomLogStore.@Nullable Factory store) throws IOException {
         if (!holdsMember(disk, directory)) {
-            DirectoryContents.checkNoLogWithoutIdentity(directory, list(disk, directory));
+            List<String> names = list(disk, directory);
+            DirectoryContents.checkNoLogWithoutIdentity(directory, names);
+            DirectoryContents.checkNoNestedMember(disk, directory, names);
             throw new StorageException("There is no member data in " + directory
                     + ". Check that the disk is mounted and the path is correct. To create a new member"
                     + " there, start a cluster or join one.");
@@ -202,7 +204,7 @@ public final class DataDirectory implements AutoCloseable {
         try {
             List<String> names = disk.list(directory);
             DirectoryContents.checkNotForeign(
-                    directory, names, store != null); // again: another process may have held the lock
+                    disk, directory, names, store != null); // again: another process may have held the lock
             if (!names.isEmpty()) {
                 disk.syncDirectory(directory); // the process that saved the identity may have died before this fsync
             }

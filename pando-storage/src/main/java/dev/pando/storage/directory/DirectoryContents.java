@@ -1,5 +1,6 @@
 package dev.pando.storage.directory;
 
+import dev.pando.storage.Disk;
 import dev.pando.storage.JournalBarrier;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.custom.CustomLogOpener;
@@ -7,6 +8,7 @@ import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.internal.LockFiles;
 import dev.pando.storage.internal.Remedies;
 import dev.pando.storage.snapshot.LocalFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -44,7 +46,7 @@ final class DirectoryContents {
         }
     }
 
-    static void checkNotForeign(Path directory, List<String> names, boolean isStoreGiven) throws StorageException {
+    static void checkNotForeign(Disk disk, Path directory, List<String> names, boolean isStoreGiven) throws StorageException {
         if (names.contains(IDENTITY)) {
             return;
         }
@@ -53,6 +55,7 @@ final class DirectoryContents {
                 .filter(name -> !EMPTY.contains(name) && !(isStoreGiven && name.equals(CustomLogOpener.FOLDER)))
                 .toList();
         if (!foreign.isEmpty()) {
+            checkNoNestedMember(disk, directory, foreign);
             throw new StorageException(directory + " contains files that do not belong to Pando, such as '"
                     + foreign.get(0) + "'. Specify an empty directory, or a path that does not exist yet.");
         }
@@ -63,6 +66,25 @@ final class DirectoryContents {
         if (names.contains(GROUPS)) {
             throw new StorageException(directory.resolve(IDENTITY)
                     + " is missing, although the directory holds a member's log. " + Remedies.MISSING);
+        }
+    }
+
+    /** Moving a member's directory to a path that exists puts it inside that directory. */
+    static void checkNoNestedMember(Disk disk, Path directory, List<String> names) throws StorageException {
+        for (String name : names) {
+            if (holdsIdentity(disk, directory.resolve(name))) {
+                throw new StorageException("There is no member in " + directory + ", but its subdirectory '" + name
+                        + "' holds a member's data. Use that as the data directory, or move it so that it replaces "
+                        + directory + ". Nothing was changed.");
+            }
+        }
+    }
+
+    private static boolean holdsIdentity(Disk disk, Path path) {
+        try {
+            return disk.list(path).contains(IDENTITY);
+        } catch (IOException e) {
+            return false; // not a readable directory; the caller rejects it with its own message
         }
     }
 }

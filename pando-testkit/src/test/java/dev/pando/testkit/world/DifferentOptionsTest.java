@@ -24,7 +24,8 @@ final class DifferentOptionsTest {
                 .endsWith(" rejects this member: All members must use the same options. The maximum entry size"
                         + " (maxEntryBytes) is 1048576 bytes on the accepting member and 1048576 on the"
                         + " connecting member; the election timeout is 1000 ms and 2000 ms respectively. In the CLI,"
-                        + " set --max-entry and --election-timeout.");
+                        + " set --max-entry and --election-timeout. This member is the connecting one, with 1048576"
+                        + " bytes and 2000 ms.");
         assertThat(cluster.leader()).isEqualTo(leader);
 
         other.kill();

@@ -85,4 +85,15 @@ final class WitnessPeersTest {
         cluster.runFor(30_000);
         assertThat(peers.machines).noneMatch(peers::hasData);
     }
+
+    @Test
+    void witnessReportsThatTheFullMembersAreEmpty() {
+        SimulatedMachine witness = makeWitness(0);
+        peers.runAllUntilFormed();
+        cluster.othersThan(witness).forEach(peers::wipe);
+        cluster.othersThan(witness).forEach(peers::run);
+        cluster.runFor(10_000);
+
+        assertThat(member(witness).status().obstacle()).contains("has no data", "pando recover");
+    }
 }

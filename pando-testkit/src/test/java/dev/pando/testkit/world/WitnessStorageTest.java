@@ -206,4 +206,19 @@ final class WitnessStorageTest {
         assertThat(WitnessedPair.snapshotIndex(raw.witness)).isEqualTo(last);
         assertThat(WitnessedPair.logBytes(raw.witness)).isLessThan(4L * WitnessedPair.LARGE.length());
     }
+
+    @Test
+    void witnessServesNoEntryThatItsSnapshotCoversEvenAfterARestart() {
+        cluster.await(submit(pair.first, A, "1"));
+        long index = cluster.await(member(pair.first).compactAsync()).snapshotIndex();
+        cluster.await(submit(pair.first, A, "2"));
+        cluster.runFor(8_000);
+        assertThat(member(pair.witness).log().firstIndex()).isEqualTo(index + 1);
+
+        pair.first.kill();
+        pair.second.kill();
+        cluster.restart(pair.witness, WitnessedPair.WITNESS);
+        cluster.runFor(500);
+        assertThat(member(pair.witness).log().firstIndex()).isEqualTo(index + 1);
+    }
 }

@@ -347,7 +347,15 @@ final class IncomingConnection implements HandshakeSlots.Pending {
     }
 
     private void reject(Verdict.Refusal rejection) throws IOException {
-        log.info(Topic.REJECTED, remoteAddress + " was rejected: " + rejection.reason());
+        String message = remoteAddress + " was rejected: " + rejection.reason();
+        if (rejection.code() == Verdict.Code.OTHER_MEMBER) {
+            // A member looks for a lost peer at every address that it knows. It logs a real change of address itself.
+            log.debug(message);
+        } else if (rejection.code() == Verdict.Code.OPTIONS) {
+            log.info(Topic.REJECTED, message + " This member is the accepting one.");
+        } else {
+            log.info(Topic.REJECTED, message);
+        }
         respondAndClose(Handshake.encode(rejection));
     }
 

@@ -74,4 +74,8 @@ final class RateLimitedLog {
         });
         return next.nanos == now;
     }
+
+    void debug(String message) {
+        LOG.debug("{}", message);
+    }
 }
