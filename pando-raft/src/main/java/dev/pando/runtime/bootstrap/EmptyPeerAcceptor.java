@@ -94,7 +94,8 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
                     "This address leads to this process, whose own address is " + address
                             + ". List and advertise each member under one address.");
         }
-        if (hello.sender() != null) {
+        boolean isFromCluster = hello.sender() != null;
+        if (isFromCluster) {
             claimedBy(hello.cluster());
             onDialled.accept(hello);
         }
@@ -102,7 +103,7 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
         if (explanation == null) {
             return new Verdict.Refusal(Verdict.Code.CLOSED, "The member is still starting. Retry shortly.");
         }
-        if (hello.sender() != null) {
+        if (isFromCluster) {
             return new Verdict.Refusal(
                     Verdict.Code.CLOSED,
                     "The member has no data, and waits for a leader. If most voters have lost their data, run"

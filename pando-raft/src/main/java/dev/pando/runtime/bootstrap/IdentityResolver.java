@@ -57,10 +57,10 @@ final class IdentityResolver {
         }
         if (WitnessChecks.correctsRole(options, found)) {
             // The member takes a new id, because the cluster may have recorded the old one in the other role.
-            MemberId id = new MemberId(environment.random(), environment.random());
+            MemberId newId = new MemberId(environment.random(), environment.random());
             List<String> contacts = intent == Intent.JOIN ? via : found.admission().via();
             Admission corrected = admission(contacts, found.admission());
-            return new Identity(id, found.cluster(), Identity.State.JOINING, advertised, corrected);
+            return new Identity(newId, found.cluster(), Identity.State.JOINING, advertised, corrected);
         }
         WitnessChecks.checkStoredRole(options, found, directory.path());
         boolean isRejoining = found.state() == Identity.State.JOINING && intent == Intent.JOIN;

@@ -63,7 +63,7 @@ final class PeerConnection implements ConnectionHandler {
     /** Why the peer rejects this member until a version, an option or the deny list changes; null if it does not. */
     private @Nullable String rejection;
 
-    /** Why the process at the peer's address accepts no members; null if it gave no such response. */
+    /** Why the process at the peer's address cannot act as that peer; null if it gave no such response. */
     private @Nullable String unavailability;
 
     /** Whether another member has responded at the peer's address since the peer last did. */
@@ -127,6 +127,13 @@ final class PeerConnection implements ConnectionHandler {
         return rejection == null
                 ? ""
                 : " Member " + server.id().brief() + " at " + server.address() + " rejects this member: " + rejection;
+    }
+
+    private static @Nullable String unavailabilityOf(CloseReason reason) {
+        if (reason.refusal() == Verdict.Code.OTHER_MEMBER) { // such as a wiped peer that has begun to join
+            return reason.detail() + " If most voters have lost their data, run pando recover on a survivor's.";
+        }
+        return reason.refusal() == Verdict.Code.CLOSED ? reason.detail() : null;
     }
 
     String describeUnavailability() {
@@ -341,7 +348,7 @@ final class PeerConnection implements ConnectionHandler {
                 && (reason.refusal() == Verdict.Code.OTHER_MEMBER || reason.refusal() == Verdict.Code.ITSELF);
         rejection = needsOperator(reason) ? PeerDialer.describeFailure(node, reason) : null;
         if (dialledAddress.equals(server.address())) {
-            unavailability = code == Verdict.Code.CLOSED ? reason.detail() : null;
+            unavailability = unavailabilityOf(reason);
         }
         logFailure(reason);
         if (wasOpen) {

@@ -340,7 +340,7 @@ public final class PeerConnections {
                 .orElse("");
     }
 
-    /** Quotes the processes that run at the peers' addresses but accept no members; empty if there are none. */
+    /** Quotes the processes that run at the peers' addresses but cannot act as them; empty if there are none. */
     public String describeUnavailability() {
         StringBuilder text = new StringBuilder();
         for (PeerConnection peer : outbound.values()) {

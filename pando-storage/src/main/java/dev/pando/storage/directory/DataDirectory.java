@@ -312,12 +312,13 @@ public final class DataDirectory implements AutoCloseable {
      * <p>On a full disk, a {@linkplain Identity#isOver terminal} identity or one with a new divergence may instead
      * overwrite the old one in place, and a crash during that write can leave neither.
      *
-     * @throws IllegalArgumentException if the identity belongs to another member
+     * @throws IllegalArgumentException if the identity belongs to another member, unless it restarts an unfinished join
+     *     in the other role
      * @throws StorageFullException if the disk is full; the old identity is still present, unless it lacks a divergence
      * @throws StorageException if the write failed; either the old or the new identity may be present
      */
     public void save(Identity newIdentity) throws IOException {
-        if (identity != null && !identity.member().equals(newIdentity.member())) {
+        if (identity != null && !identity.member().equals(newIdentity.member()) && !correctsRole(identity, newIdentity)) {
             throw new IllegalArgumentException("The data directory belongs to member " + identity.member()
                     + " and cannot be assigned to member " + newIdentity.member() + ".");
         }
@@ -337,6 +338,12 @@ public final class DataDirectory implements AutoCloseable {
             throw unusable(directory, e);
         }
         identity = newIdentity;
+    }
+
+    private static boolean correctsRole(Identity before, Identity after) {
+        return before.state() == Identity.State.JOINING
+                && after.state() == Identity.State.JOINING
+                && before.admission().isWitness() != after.admission().isWitness();
     }
 
     private void saveOnFullDisk(Identity newIdentity, DiskFullException full) throws IOException {

@@ -86,14 +86,16 @@ final class WitnessPeersTest {
         assertThat(peers.machines).noneMatch(peers::hasData);
     }
 
-    @Test
-    void witnessReportsThatTheFullMembersAreEmpty() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5_000})
+    void witnessPointsToRecoveryIfTheFullMembersReturnEmpty(int downMs) {
         SimulatedMachine witness = makeWitness(0);
         peers.runAllUntilFormed();
         cluster.othersThan(witness).forEach(peers::wipe);
+        cluster.runFor(downMs);
         cluster.othersThan(witness).forEach(peers::run);
-        cluster.runFor(10_000);
+        cluster.runFor(30_000);
 
-        assertThat(member(witness).status().obstacle()).contains("has no data", "pando recover");
+        assertThat(cluster.await(member(witness).clusterStatus()).obstacle()).contains("lost their data", "pando recover");
     }
 }
