@@ -96,6 +96,22 @@ class GrowingSegmentsTest {
     }
 
     @Test
+    void onlyLogThatIsSealedAfterFewWritesGetsASmallSegmentUntilItIsBusy() throws IOException {
+        options = sizes(0, 4096).withBackground(Runnable::run);
+        try (LogStore store = open(disk)) {
+            write(store, 1, 100);
+            store.seal(1);
+            write(store, 1, 100);
+            assertThat(kibOf(".log")).containsExactly(4096, 1024);
+            assertThat(kibOf(".new")).isEmpty();
+            write(store, 20, 10 * KIB);
+            assertThat(kibOf(".new")).containsExactly(4096);
+            store.seal(2);
+            assertThat(kibOf(".log")).containsExactly(4096, 1024, 4096);
+        }
+    }
+
+    @Test
     void segments_double_up_to_the_maximum_also_across_restarts() throws IOException {
         for (int restart = 0; restart < 30; restart++) {
             try (LogStore store = open(disk)) {

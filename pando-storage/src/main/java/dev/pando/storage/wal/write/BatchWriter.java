@@ -8,6 +8,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.StorageFullException;
+import dev.pando.storage.files.LazyFile;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.LogPosition;
@@ -197,8 +198,10 @@ public final class BatchWriter {
         if (shouldRollEarly(batch)) {
             return frames.position();
         }
-        long wanted = frames.position() + BatchLayout.maxBytesOf(batch, reserveBytes());
-        return space.upTo(active.file().file(), bytes, frames.nextBlock(), wanted);
+        long batchBytes = BatchLayout.maxBytesOf(batch, 0);
+        long lazyEnd = LazyFile.allocate(active.file().file(), frames.position(), batchBytes);
+        long wanted = frames.position() + batchBytes + reserveBytes();
+        return Math.min(lazyEnd, space.upTo(active.file().file(), bytes, frames.nextBlock(), wanted));
     }
 
     private List<BatchLayout.Step> place(BatchPlan batch, long usableEnd, boolean reserve) {
@@ -377,7 +380,7 @@ public final class BatchWriter {
         }
         Map.@Nullable Entry<Long, LogEntry> configuration = configurations.lastEntry();
         int headerBytes = SegmentHeader.lengthWith(configuration == null ? null : configuration.getValue());
-        long bytes = spares.sizes().after(shrinks ? 0 : frames.position(), headerBytes, 0);
+        long bytes = spares.sizes().forSealAt(frames.position()).after(shrinks ? 0 : frames.position(), headerBytes, 0);
         if (shrinks) {
             spares.deleteReadyAbove(bytes);
         }
@@ -399,9 +402,7 @@ public final class BatchWriter {
         delete(covered);
     }
 
-    /**
-     * Stops serving all entries that the current snapshot covers, because some are corrupt. Their segments may remain.
-     */
+    /** Stops serving the entries that the snapshot covers, because some are corrupt. Their segments may remain. */
     public void beginAfterSnapshot() {
         SnapshotPoint point = snapshots.point();
         boolean isInLog = point.index() > chain.base().index()

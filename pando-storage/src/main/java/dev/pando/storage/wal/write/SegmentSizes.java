@@ -19,6 +19,9 @@ record SegmentSizes(int firstBytes, int maxBytes) {
 
     private static final int MIN_REDUCED_BYTES = 1 << 20;
 
+    /** A segment of this many times its expected use never gets a spare; see {@link SpareSchedule}. */
+    private static final int SEALED_GROWTH_FACTOR = 16;
+
     static SegmentSizes of(LogOptions options) {
         int max = options.segmentBytes();
         return new SegmentSizes(
@@ -31,6 +34,15 @@ record SegmentSizes(int firstBytes, int maxBytes) {
         return usableBytes < 0
                 ? this
                 : new SegmentSizes((int) Math.min(firstBytes, limit), (int) Math.min(maxBytes, limit));
+    }
+
+    /**
+     * Returns the sizes for the successor of a segment that compaction seals at this offset. A quiet log would hardly
+     * use a whole segment. If it becomes busy, it preallocates one while it writes to the small one.
+     */
+    SegmentSizes forSealAt(long usedBytes) {
+        long bytes = Math.max(MIN_REDUCED_BYTES, SEALED_GROWTH_FACTOR * Long.highestOneBit(usedBytes));
+        return new SegmentSizes((int) Math.min(firstBytes, bytes), maxBytes);
     }
 
     /**
