@@ -61,14 +61,15 @@ final class HostWatchdog {
         if (isClosed) {
             return;
         }
-        if (checksFiles) {
-            try {
+        try {
+            directory.checkNotFailed();
+            if (checksFiles) {
                 directory.checkInPlace();
                 journal.checkInPlace();
-            } catch (StorageException e) {
-                fail.accept(new StorageFailedException("The host has stopped. " + Failures.messageOf(e), e));
-                return;
             }
+        } catch (StorageException e) {
+            fail.accept(new StorageFailedException("The host has stopped. " + Failures.messageOf(e), e));
+            return;
         }
         checkReplicas.run();
         isProbing = false;

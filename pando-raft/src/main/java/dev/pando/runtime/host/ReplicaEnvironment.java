@@ -117,6 +117,7 @@ final class ReplicaEnvironment implements Environment {
 
     @Override
     public Path machineDirectory(Path usual) throws IOException {
+        host.directory.unpack(replica);
         return host.environment.machineDirectory(usual);
     }
 

@@ -1,6 +1,7 @@
 package dev.pando.storage.journal;
 
 import dev.pando.storage.Disk;
+import dev.pando.storage.files.LazyFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -8,7 +9,7 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** An open file of a {@link JournaledDisk}. Several threads may read it while one thread writes. */
-final class JournaledFile implements Disk.File {
+final class JournaledFile implements Disk.File, LazyFile {
     /** Absolute and normalized. */
     final Path path;
 
@@ -127,6 +128,11 @@ final class JournaledFile implements Disk.File {
             file.sync();
         }
         unsynced = Unsynced.NOTHING;
+    }
+
+    @Override
+    public long allocate(long from, long bytes) throws IOException {
+        return LazyFile.allocate(file, from, bytes);
     }
 
     @Override

@@ -85,10 +85,12 @@ public final class OfflineHost {
      */
     public static ClusterId clusterOf(Path replica) {
         try {
-            return DataDirectory.identityIn(new FileDiskForReading(), replica)
+            Disk disk = new FileDiskForReading();
+            Path host = HostLayout.hostOf(disk, replica);
+            return DataDirectory.identityIn(host == null ? disk : HostDirectory.withPackedReplicas(disk, host), replica)
                     .map(Identity::cluster)
                     .orElse(ClusterId.UNKNOWN);
-        } catch (StorageException e) {
+        } catch (IOException e) {
             return ClusterId.UNKNOWN;
         }
     }
@@ -115,7 +117,7 @@ public final class OfflineHost {
                 isInMemory ? StoppedHost.inMemory(disk, path, Notices.LOGGED) : StoppedHost.onDisk(disk, path)) {
             Map<String, ReplicaRecord> current = new LinkedHashMap<>();
             for (ReplicaRecord record : host.directory().records()) {
-                if (wouldResume(disk, record, host.directory().pathOf(record))) {
+                if (wouldResume(host.directory().replicaDisk(), record, host.directory().pathOf(record))) {
                     current.put(record.group(), record);
                 }
             }
@@ -165,7 +167,7 @@ public final class OfflineHost {
             List<HostVerification.Replica> replicas = new ArrayList<>();
             for (ReplicaRecord record : host.directory().records()) {
                 Path directory = host.directory().pathOf(record);
-                if (wouldResume(disk, record, directory)) {
+                if (wouldResume(host.directory().replicaDisk(), record, directory)) {
                     replicas.add(new HostVerification.Replica(record.group(), directory, verify(host, record)));
                 }
             }

@@ -1,46 +1,54 @@
-package dev.pando.storage.journal;
+package dev.pando.storage.files;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.internal.DiskCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
+import java.util.Map;
 
 /**
- * One of the journal's own files, on which all replicas depend. Any replica's thread may write it, so an interrupt must
+ * A file on which all replicas of a host depend. Any replica's thread may write it, so an interrupt must
  * not fail it. An interrupt closes the file and hides the result of an fsync; the file is then reopened, and the same
  * bytes are written again before the next fsync. One thread at a time may use it.
  */
-final class SharedFile implements AutoCloseable {
+public final class SharedFile implements AutoCloseable {
     private final DiskCall<Disk.File> opener;
     private volatile Disk.File file;
 
     /** I/O that is safe to repeat. */
-    interface Step {
+    public interface Step {
         void run() throws IOException;
     }
 
-    SharedFile(DiskCall<Disk.File> opener) throws IOException {
+    public SharedFile(DiskCall<Disk.File> opener) throws IOException {
         this.opener = opener;
         this.file = opener.run();
     }
 
     /** Returns the open file, whose reads survive an interrupt by themselves. */
-    Disk.File forReading() {
+    public Disk.File forReading() {
         return file;
     }
 
     /** Writes and fsyncs. Leaves the buffer's position unchanged. */
-    void writeDurably(ByteBuffer source, long position) throws IOException {
+    public void writeDurably(ByteBuffer source, long position) throws IOException {
+        writeDurably(Map.of(position, source));
+    }
+
+    /** Like the method above, for several writes by position, with one fsync. */
+    public void writeDurably(Map<Long, ByteBuffer> writes) throws IOException {
         uninterruptibly(
                 () -> {
-                    file.write(source.duplicate(), position);
+                    for (Map.Entry<Long, ByteBuffer> write : writes.entrySet()) {
+                        file.write(write.getValue().duplicate(), write.getKey());
+                    }
                     file.sync();
                 },
                 this::reopen);
     }
 
-    void truncate(long size) throws IOException {
+    public void truncate(long size) throws IOException {
         uninterruptibly(() -> file.truncate(size), this::reopen);
     }
 
@@ -50,7 +58,7 @@ final class SharedFile implements AutoCloseable {
     }
 
     /** Repeats a step until no interrupt cuts it short, and then restores the thread's interrupt status. */
-    static void uninterruptibly(Step step, Step beforeRetry) throws IOException {
+    public static void uninterruptibly(Step step, Step beforeRetry) throws IOException {
         boolean wasInterrupted = false;
         try {
             while (true) {
