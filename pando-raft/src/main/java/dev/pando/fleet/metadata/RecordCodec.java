@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.Codec;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -35,7 +36,7 @@ public class RecordCodec<T> implements Codec<T> {
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
         @Override
         protected Shape computeValue(Class<?> type) {
-            List<RecordComponent> components = List.of(type.getRecordComponents());
+            List<RecordComponent> components = componentsOf(type);
             try {
                 return new Shape(
                         components,
@@ -54,6 +55,12 @@ public class RecordCodec<T> implements Codec<T> {
 
     public RecordCodec(Class<T> root) {
         this.root = root;
+    }
+
+    /** Returns the components that are encoded. A server is its id and address, because hosts have no witnesses. */
+    public static List<RecordComponent> componentsOf(Class<?> record) {
+        List<RecordComponent> all = List.of(record.getRecordComponents());
+        return record == Server.class ? all.subList(0, 2) : all;
     }
 
     @Override

@@ -65,7 +65,7 @@ final class FleetFormatTest {
                 found.put(
                         name,
                         name
-                                + Stream.of(raw.getRecordComponents())
+                                + RecordCodec.componentsOf(raw).stream()
                                         .map(each -> (each.isAnnotationPresent(Trailing.class) ? "trailing " : "")
                                                 + describe(each.getGenericType(), found) + " " + each.getName())
                                         .collect(Collectors.joining(", ", "(", ")"))
