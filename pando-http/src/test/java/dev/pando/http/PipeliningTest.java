@@ -1,0 +1,63 @@
+package dev.pando.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.testsupport.RealClock;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Connections whose next request has always arrived, so that the batch that responds also reads it. */
+@Tag("slow")
+@Tag("real-clock")
+class PipeliningTest {
+    private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 ([0-9]{3} )");
+
+    @Test
+    void batchedUnbatchedAndRejectedRequestsKeepTheirOrder() throws IOException {
+        List<Socket> sockets = new ArrayList<>();
+        try (ServedCluster cluster = new ServedCluster(1, true)) {
+            int port = cluster.server(0).uri().getPort();
+            for (int i = 0; i <= BatchingExecutor.MAX_BATCH; i++) {
+                Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+                sockets.add(socket);
+                socket.setSoTimeout(RealClock.TIMEOUT_MS);
+                socket.getOutputStream().write(requests("/map/k" + i).getBytes(UTF_8));
+            }
+            for (Socket socket : sockets) {
+                assertThat(statuses(socket)).isEqualTo("200 412 400 200 204 404 ");
+            }
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    /** Only the last request is a read, because a slow read's disconnect probe would consume those after it. */
+    private static String requests(String path) {
+        return request("PUT " + path, "If-None-Match: *", "a")
+                + request("PUT " + path, "If-None-Match: *", "b")
+                + request("PUT " + path, "If-Match: malformed", "c")
+                + request("PUT " + path, "If-Match: *", "d".repeat(Exchange.MAX_BATCHED_BODY_BYTES + 1))
+                + request("DELETE " + path, "If-Match: *", "")
+                + request("GET " + path, "Connection: close", "");
+    }
+
+    private static String request(String start, String header, String body) {
+        return start + " HTTP/1.1\r\nHost: localhost\r\n" + header + "\r\nContent-Length: " + body.length() + "\r\n\r\n"
+                + body;
+    }
+
+    private static String statuses(Socket socket) throws IOException {
+        String responses = new String(socket.getInputStream().readAllBytes(), UTF_8);
+        return STATUS.matcher(responses).results().map(each -> each.group(1)).collect(Collectors.joining());
+    }
+}
