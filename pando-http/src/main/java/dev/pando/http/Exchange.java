@@ -304,12 +304,21 @@ final class Exchange {
                 throw Preconditions.untagged(); // an endpoint with tags checks first, to report the current one
             }
             if (!conditions.passesIfNoneMatch(tag)) {
-                response.getHeaders().put(HttpHeader.CONTENT_LENGTH, body.length); // any other length is forbidden
-                respond(304);
+                sendNotModified();
                 return;
             }
         }
         send(status, contentType, body);
+    }
+
+    /**
+     * Sends 304 without Content-Length. A last write would add a length of 0, which is forbidden, and Jetty 12.0.9
+     * closes the connection if given the length of the omitted body.
+     */
+    private void sendNotModified() {
+        probe.stop(response);
+        response.setStatus(304);
+        response.write(false, ByteBuffer.allocate(0), callback);
     }
 
     private void send(int status, String contentType, byte[] body) {
