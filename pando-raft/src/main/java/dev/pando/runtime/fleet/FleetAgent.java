@@ -137,13 +137,11 @@ public final class FleetAgent implements Hosts {
 
     /** Returns false while a replica may still be placed on a host that lacks protocol level 4. Called by any thread. */
     public boolean doAllHostsSupportVersions() {
-        return hasEndedRollback() || (attachment == null && supportsLedger() && isStandalone());
-    }
-
-    /** Returns whether the host's fleet is at protocol level 4, which version 0.3 cannot run. Called by any thread. */
-    public boolean hasEndedRollback() {
         Attachment current = attachment;
-        return current != null && current.group().member().committedProtocolLevel() >= FeatureLevel.MACHINE_VERSIONS;
+        if (current == null) {
+            return supportsLedger() && isStandalone();
+        }
+        return current.group().member().committedProtocolLevel() >= FeatureLevel.MACHINE_VERSIONS;
     }
 
     /** Returns whether the host runs at another address than when it was last in contact with its fleet. */

@@ -61,15 +61,14 @@ final class HostWatchdog {
         if (isClosed) {
             return;
         }
-        try {
-            directory.checkNotFailed();
-            if (checksFiles) {
+        if (checksFiles) {
+            try {
                 directory.checkInPlace();
                 journal.checkInPlace();
+            } catch (StorageException e) {
+                fail.accept(new StorageFailedException("The host has stopped. " + Failures.messageOf(e), e));
+                return;
             }
-        } catch (StorageException e) {
-            fail.accept(new StorageFailedException("The host has stopped. " + Failures.messageOf(e), e));
-            return;
         }
         checkReplicas.run();
         isProbing = false;

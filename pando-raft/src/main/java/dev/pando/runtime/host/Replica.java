@@ -383,7 +383,6 @@ final class Replica {
         }
         if (!reason.isEmpty()) {
             holdBack(reason);
-            files.flush();
         } else if (isHeldByFence && files.hasReplica() && !runner.isInUse()) {
             host.log.logLimited(Level.INFO, "The replica of group '{}' is no longer fenced.", group);
             runner.publishStopped("");

@@ -117,7 +117,6 @@ final class ReplicaEnvironment implements Environment {
 
     @Override
     public Path machineDirectory(Path usual) throws IOException {
-        host.directory.unpack(replica);
         return host.environment.machineDirectory(usual);
     }
 

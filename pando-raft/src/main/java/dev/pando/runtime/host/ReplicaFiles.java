@@ -4,7 +4,6 @@ import dev.pando.InvalidDataException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
-import dev.pando.internal.argument.GroupNames;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.host.ReplicaRecord;
@@ -140,16 +139,8 @@ final class ReplicaFiles {
     }
 
     void create() throws IOException {
-        boolean mayPack = !group.equals(GroupNames.METADATA) && !host.options.isEphemeral() && host.fleet.hasEndedRollback();
-        records.add(mayPack ? host.directory.createPacked(group) : host.directory.create(group));
+        records.add(host.directory.create(group));
         isNew = true;
-    }
-
-    /** Lets offline tools read a fenced replica while its host runs. */
-    void flush() throws IOException {
-        if (hasReplica()) {
-            host.directory.flush(current());
-        }
     }
 
     /** Records that the replica belongs to its group, and deletes its predecessors. */
@@ -178,7 +169,7 @@ final class ReplicaFiles {
     private boolean holdsLog(ReplicaRecord record) throws IOException {
         Path directory = host.directory.pathOf(record);
         return record.state() == State.ACTIVE
-                && !DataDirectory.groups(host.directory.replicaDisk(), directory).isEmpty();
+                && !DataDirectory.groups(host.environment.disk(), directory).isEmpty();
     }
 
     /**
@@ -230,7 +221,7 @@ final class ReplicaFiles {
                             : "This host's replica of group '{}' was removed from the group. Deleting its files.",
                     group);
         }
-        if (host.directory.replicaDisk().exists(path())) {
+        if (host.environment.disk().exists(path())) {
             tidy(() -> host.journal.deleteFiles(current()));
         }
         tidy(host.directory.fleet().id().equals(ClusterId.UNKNOWN) ? this::forgetPredecessors : this::deleteAll);
@@ -252,7 +243,7 @@ final class ReplicaFiles {
     void trashAll(String reason) throws IOException {
         while (!isEmpty()) {
             ReplicaRecord oldest = records.get(0);
-            if (isTombstone(oldest) || !host.directory.replicaDisk().exists(host.directory.pathOf(oldest))) {
+            if (isTombstone(oldest) || !host.environment.disk().exists(host.directory.pathOf(oldest))) {
                 forget(0);
             } else {
                 host.trash.add(oldest, reason);

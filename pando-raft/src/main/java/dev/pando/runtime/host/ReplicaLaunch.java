@@ -16,7 +16,6 @@ import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.repair.StartupRepair;
-import dev.pando.storage.StorageException;
 import dev.pando.storage.host.ReplicaRecord;
 import java.time.Duration;
 import java.util.List;
@@ -101,13 +100,6 @@ final class ReplicaLaunch {
     }
 
     private ReplicaEnvironment newEnvironment() {
-        if (options.logStore() != null) {
-            try {
-                host.directory.unpack(replica); // the store may keep files in the replica's directory
-            } catch (StorageException e) {
-                throw new InvalidDataException(Failures.messageOf(e), e);
-            }
-        }
         return new ReplicaEnvironment(host, replica, cluster, options.logStore() != null);
     }
 

@@ -21,7 +21,7 @@ public final class DirectoryCheck {
     private final Path directory;
     private final Disk.Lock lock;
 
-    /** The first {@linkplain Disk#fileKey key} of each watched path. A packed replica's files have none yet. */
+    /** The {@linkplain Disk#fileKey key} that each watched path had when it was first checked. */
     private final Map<Path, Optional<Object>> keys = new HashMap<>();
 
     public DirectoryCheck(Disk disk, Path directory, Disk.Lock lock) {
@@ -43,11 +43,9 @@ public final class DirectoryCheck {
         try {
             for (Path path : held) {
                 Optional<Object> key = keyOf(path);
-                Optional<Object> known = keys.getOrDefault(path, Optional.empty());
-                if (known.isPresent() && !known.equals(key)) {
+                if (!keys.computeIfAbsent(path, first -> key).equals(key)) {
                     throw lost(path + " was replaced");
                 }
-                keys.put(path, key);
             }
             for (Path path : required) {
                 Optional<Object> unused = keyOf(path);

@@ -1,7 +1,5 @@
 package dev.pando.storage.host;
 
-import static dev.pando.storage.host.CatalogFile.TRASHED;
-
 import dev.pando.storage.Disk;
 import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
@@ -16,21 +14,23 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
- * The records of a host's replicas, each in a file of its own or in the slot of a {@link PackedReplica}. Thread-safe.
+ * The records of a host's replicas, each in a file of its own, so that corruption affects one replica. Thread-safe;
+ * changes to different records do not wait for each other.
  */
 final class Catalog {
     /** Ends the name of the file that keeps the highest forgotten number from being reused. Its content is ignored. */
     private static final String FORGOTTEN = ".forgotten";
+
+    /** Ends the name of a record's file while its replica is in the {@link Trash}. */
+    private static final String TRASHED = ".trashed";
 
     private static final Pattern FORGOTTEN_NAME = Pattern.compile("[1-9][0-9]{0,17}" + Pattern.quote(FORGOTTEN));
 
     private final Disk disk;
     private final Path directory;
     private final Path replicas;
-    private final PackedReplicas packed;
     private final Map<Long, Entry> entries = new ConcurrentSkipListMap<>();
     private final AtomicLong highestNumber = new AtomicLong();
 
@@ -49,25 +49,20 @@ final class Catalog {
         }
     }
 
-    private Catalog(Disk disk, Path directory, PackedReplicas packed) {
+    private Catalog(Disk disk, Path directory, Path replicas) {
         this.disk = disk;
         this.directory = directory;
-        this.replicas = packed.directory();
-        this.packed = packed;
+        this.replicas = replicas;
     }
 
     /** Reads the catalog, and deletes the files that a crash left in it. */
-    static Catalog open(Disk disk, Path directory, PackedReplicas packed, Notices notices) throws IOException {
-        Catalog catalog = new Catalog(disk, directory, packed);
+    static Catalog open(Disk disk, Path directory, Path replicas, Notices notices) throws IOException {
+        Catalog catalog = new Catalog(disk, directory, replicas);
         List<String> names = disk.list(directory);
-        CatalogLoader loader = new CatalogLoader(disk, directory, packed.directory(), notices);
+        CatalogLoader loader = new CatalogLoader(disk, directory, replicas, notices);
         for (ReplicaRecord record : loader.load(names)) {
             catalog.entries.put(record.number(), new Entry(record));
         }
-        for (ReplicaRecord record : packed.records(/* areTrashed= */ false)) {
-            catalog.entries.put(record.number(), new Entry(record));
-        }
-        catalog.highestNumber.set(packed.highestNumber());
         Set<Long> listed = new HashSet<>(catalog.entries.keySet());
         catalog.trashed().forEach(name -> listed.add(name.number()));
         listed.forEach(number -> catalog.highestNumber.accumulateAndGet(number, Math::max));
@@ -92,17 +87,13 @@ final class Catalog {
     }
 
     /** Skips the numbers with which a new replica would inherit another one's files or journal records. */
-    ReplicaRecord create(String group, boolean isPacked) throws IOException {
+    ReplicaRecord create(String group) throws IOException {
         ReplicaName name;
         do {
             name = new ReplicaName(highestNumber.incrementAndGet(), group);
         } while (unlisted.contains(name.number()) || disk.exists(replicas.resolve(name.toString())));
         ReplicaRecord record = new ReplicaRecord(name.number(), group, ReplicaRecord.State.CREATING, null);
-        if (isPacked) {
-            packed.add(record);
-        } else {
-            fileOf(record).write(record);
-        }
+        fileOf(record).write(record);
         entries.put(record.number(), new Entry(record));
         return record;
     }
@@ -112,20 +103,13 @@ final class Catalog {
         if (entry != null && entry.record.group().equals(record.group())) {
             synchronized (entry) {
                 if (entries.containsKey(record.number())) {
-                    update(record);
+                    fileOf(record).update(record);
                     entry.record = record;
                     return;
                 }
             }
         }
         throw new StorageException("The catalog in " + directory + " has no replica " + ReplicaName.of(record) + ".");
-    }
-
-    private void update(ReplicaRecord record) throws IOException {
-        ReplicaRecord inSlot = packed.tryUpdate(ReplicaName.of(record), image -> image.record = record);
-        if (inSlot == null) {
-            fileOf(record).update(record);
-        }
     }
 
     /** Durably removes a record, if it is present. Renames its file, which needs no disk space. */
@@ -138,11 +122,6 @@ final class Catalog {
             if (!entries.containsKey(record.number())) {
                 return;
             }
-            boolean wasPacked = packed.tryForget(ReplicaName.of(entry.record));
-            if (wasPacked) {
-                entries.remove(record.number());
-                return;
-            }
             retire(fileOf(entry.record).path(), record.number());
             entries.remove(record.number());
         }
@@ -151,19 +130,17 @@ final class Catalog {
 
     /** Returns the replicas that are in the trash. */
     List<ReplicaName> trashed() throws IOException {
-        Stream<ReplicaName> inFiles = disk.list(directory).stream()
+        return disk.list(directory).stream()
                 .filter(file -> file.endsWith(TRASHED))
                 .map(file -> ReplicaName.parse(file.substring(0, file.length() - TRASHED.length())))
-                .filter(name -> name != null && !entries.containsKey(name.number()));
-        Stream<ReplicaName> inSlots = packed.records(/* areTrashed= */ true).stream().map(ReplicaName::of);
-        return Stream.concat(inFiles, inSlots).toList();
+                .filter(name -> name != null && !entries.containsKey(name.number()))
+                .toList();
     }
 
     /** Durably marks a replica as trashed. Renames its record's file, which needs no disk space. Idempotent. */
     void trash(ReplicaRecord record) throws IOException {
         Path trashed = trashedPath(ReplicaName.of(record));
-        ReplicaRecord inSlot = packed.tryUpdate(ReplicaName.of(record), image -> image.isTrashed = true);
-        if (inSlot == null && !disk.exists(trashed)) {
+        if (!disk.exists(trashed)) {
             disk.rename(fileOf(record).path(), trashed);
         }
         disk.syncDirectory(directory);
@@ -172,11 +149,6 @@ final class Catalog {
 
     /** Durably undoes {@link #trash}. A record that has become corrupt is rebuilt. Idempotent. */
     ReplicaRecord untrash(ReplicaName name, Notices notices) throws IOException {
-        ReplicaRecord inSlot = packed.tryUpdate(name, image -> image.isTrashed = false);
-        if (inSlot != null) {
-            entries.put(inSlot.number(), new Entry(inSlot));
-            return inSlot;
-        }
         Path file = new CatalogFile(disk, directory, name).path();
         if (!disk.exists(file)) {
             disk.rename(trashedPath(name), file);
@@ -191,10 +163,6 @@ final class Catalog {
 
     /** Like {@link #forget}, for a replica in the trash. */
     void forgetTrashed(ReplicaName name) throws IOException {
-        boolean wasPacked = packed.tryForget(name);
-        if (wasPacked) {
-            return;
-        }
         retire(trashedPath(name), name.number());
         keepHighestForgotten(name.number());
     }
@@ -210,7 +178,7 @@ final class Catalog {
     }
 
     private Path trashedPath(ReplicaName name) {
-        return new CatalogFile(disk, directory, name).trashedPath();
+        return directory.resolve(name + TRASHED);
     }
 
     /** Of the durable file for this number and the one kept so far, deletes the lower. */

@@ -9,7 +9,6 @@ import dev.pando.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The file that holds one {@link ReplicaRecord}. Its length never changes. One thread at a time may write it. */
@@ -17,10 +16,6 @@ record CatalogFile(Disk disk, Path catalog, ReplicaName name) {
     private static final int FORMAT = 1;
     private static final String TITLE = "pando-replica ";
     private static final String SUFFIX = ".replica";
-
-    /** Replaces the suffix while the replica is in the {@link Trash}. */
-    static final String TRASHED = ".trashed";
-
     private static final int STATE_LENGTH = 8;
     private static final MemberId NO_MEMBER = new MemberId(0, 0);
 
@@ -29,15 +24,6 @@ record CatalogFile(Disk disk, Path catalog, ReplicaName name) {
         return fileName.endsWith(SUFFIX)
                 ? ReplicaName.parse(fileName.substring(0, fileName.length() - SUFFIX.length()))
                 : null;
-    }
-
-    /** Returns whether these names in the catalog include a replica's record, even in the trash. */
-    static boolean isAmong(ReplicaName name, Set<String> fileNames) {
-        return fileNames.contains(name + SUFFIX) || fileNames.contains(name + TRASHED);
-    }
-
-    Path trashedPath() {
-        return catalog.resolve(name + TRASHED);
     }
 
     Path path() {
@@ -95,7 +81,7 @@ record CatalogFile(Disk disk, Path catalog, ReplicaName name) {
         }
     }
 
-    static byte[] encode(ReplicaRecord record) {
+    private static byte[] encode(ReplicaRecord record) {
         String state = record.state().name();
         return ChecksummedText.encode(TITLE + FORMAT + "\n"
                 + "number " + record.number() + "\n"

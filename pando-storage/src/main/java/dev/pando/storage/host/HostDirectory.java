@@ -29,7 +29,6 @@ import java.util.function.Supplier;
  * lock, .pando-owner             as in a member's directory
  * host-identity                  the directory's format, and the host's ID and fleet
  * catalog/NUMBER-GROUP.replica   a replica's record, and later its tombstone
- * catalog/0.packed, 1.packed     the records and files of small replicas; see {@link PackedReplica}
  * catalog/NUMBER.forgotten       keeps the number of a forgotten record from being reused
  * catalog/NUMBER.standing        whether the replica is fenced; see {@link Fences}
  * catalog/host.fence             why all replicas are fenced
@@ -43,9 +42,6 @@ import java.util.function.Supplier;
  * changed. After any other {@link StorageException}, the change may or may not survive a restart.
  */
 public final class HostDirectory implements AutoCloseable {
-    /** With less free space, a new replica takes the space for its files at once. */
-    private static final long MIN_FREE_BYTES_TO_PACK = 64 << 20;
-
     private final Disk disk;
     private final Path directory;
     private final Path replicas;
@@ -54,8 +50,7 @@ public final class HostDirectory implements AutoCloseable {
     private final Catalog catalog;
     private final Trash trash;
     private final Fences fences;
-    private final PackedReplicas packed;
-    private final PackedDisk replicaDisk;
+    private final Disk replicaDisk;
 
     /** Guarded by its own monitor. */
     private final DirectoryCheck placement;
@@ -67,10 +62,6 @@ public final class HostDirectory implements AutoCloseable {
     private final ReadWriteLock changes = new ReentrantReadWriteLock();
 
     private volatile FleetMembership fleet;
-
-    /** Whether the host's identity says that the slot files exist. Written under the monitor of {@link #placement}. */
-    private volatile boolean hasSlotFiles;
-
     private boolean isClosed; // guarded by changes
 
     private HostDirectory(Disk disk, Path directory, Disk.Lock lock, Supplier<MemberId> newHostId, Notices notices)
@@ -92,22 +83,10 @@ public final class HostDirectory implements AutoCloseable {
             }
         }
         watched.add(directory.resolve(HostLayout.IDENTITY));
-        Disk shared = new ReplicaDisk(disk, ReplicaDisk.MAX_DESCRIPTORS);
-        this.packed = new PackedReplicas(disk, shared, directory);
-        this.replicaDisk = new PackedDisk(shared, packed);
-        this.hasSlotFiles = identity.hasSlotFiles();
-        if (hasSlotFiles) {
-            watched.addAll(packed.paths());
-        }
-        try {
-            packed.open(hasSlotFiles, notices);
-            this.catalog = Catalog.open(disk, records, packed, notices);
-            this.trash = new Trash(this, new PackedDisk(disk, packed), catalog, notices);
-            this.fences = new Fences(this, disk, records, catalog.records());
-        } catch (IOException | RuntimeException e) {
-            packed.close();
-            throw e;
-        }
+        this.catalog = Catalog.open(disk, records, replicas, notices);
+        this.trash = new Trash(this, disk, catalog, notices);
+        this.fences = new Fences(this, disk, records, catalog.records());
+        this.replicaDisk = new ReplicaDisk(disk, ReplicaDisk.MAX_DESCRIPTORS);
         this.placement = new DirectoryCheck(disk, directory, lock);
         placement.run(watched, List.of()); // records the file keys
     }
@@ -149,7 +128,7 @@ public final class HostDirectory implements AutoCloseable {
             throws IOException {
         HostIdentityFile.Content identity = HostIdentityFile.read(disk, directory);
         if (identity == null) {
-            identity = new HostIdentityFile.Content(newHostId.get(), FleetMembership.NONE, false);
+            identity = new HostIdentityFile.Content(newHostId.get(), FleetMembership.NONE);
             HostIdentityFile.write(disk, directory, identity.id());
         } else {
             disk.syncDirectory(directory); // the process that wrote the file may have died before this fsync
@@ -166,16 +145,9 @@ public final class HostDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns a disk for reading, which shows a host's packed replicas as they were last synced. Takes no lock. */
-    public static Disk withPackedReplicas(Disk disk, Path directory) throws IOException {
-        PackedReplicas packed = new PackedReplicas(disk, disk, directory);
-        packed.openForReading();
-        return new PackedDisk(disk, packed);
-    }
-
     /** Returns the directories of a group's replicas, without opening the host's. Only a replacement makes them two. */
     public static List<Path> replicasOf(Disk disk, Path directory, String group) throws IOException {
-        return replicasIn(withPackedReplicas(disk, directory), directory.resolve(HostLayout.REPLICAS), group);
+        return replicasIn(disk, directory.resolve(HostLayout.REPLICAS), group);
     }
 
     /** Like {@link #replicasOf}, in the given folder of a host's directory. */
@@ -202,20 +174,14 @@ public final class HostDirectory implements AutoCloseable {
             return;
         }
         synchronized (placement) {
-            saveIdentity(new HostIdentityFile.Content(id, changed, hasSlotFiles));
+            checkInPlace();
+            placement.forget(directory.resolve(HostLayout.IDENTITY));
+            fleet = change(() -> {
+                HostIdentityFile.writeFleet(disk, directory, id, changed);
+                return changed;
+            });
+            checkInPlace(); // records the new file
         }
-    }
-
-    private void saveIdentity(HostIdentityFile.Content identity) throws StorageException {
-        checkInPlace();
-        placement.forget(directory.resolve(HostLayout.IDENTITY));
-        change(() -> {
-            HostIdentityFile.writeFleet(disk, directory, identity);
-            return identity;
-        });
-        fleet = identity.fleet();
-        hasSlotFiles = identity.hasSlotFiles();
-        checkInPlace(); // records the new file
     }
 
     public Path path() {
@@ -256,54 +222,7 @@ public final class HostDirectory implements AutoCloseable {
 
     /** Durably adds a record with the next number, in the state {@link ReplicaRecord.State#CREATING}. */
     public ReplicaRecord create(String group) throws StorageException {
-        return change(() -> catalog.create(group, /* isPacked= */ false));
-    }
-
-    /**
-     * Like {@link #create}, for a {@linkplain PackedReplica packed} replica, unless disk space is short. The record
-     * becomes durable with the replica's log. The host must be in a fleet, and version 0.3 then rejects its directory.
-     */
-    public ReplicaRecord createPacked(String group) throws StorageException {
-        long usableBytes = change(() -> disk.usableBytes(directory));
-        if (usableBytes >= 0 && usableBytes < MIN_FREE_BYTES_TO_PACK) {
-            return create(group);
-        }
-        synchronized (placement) {
-            if (!hasSlotFiles) {
-                change(() -> {
-                    packed.createSlotFiles();
-                    return true;
-                });
-                saveIdentity(new HostIdentityFile.Content(id, fleet, true));
-                watched.addAll(packed.paths());
-                checkInPlace(); // records the new files
-            }
-        }
-        return change(() -> catalog.create(group, /* isPacked= */ true));
-    }
-
-    /** Durably creates a replica's files if it is packed, for code that uses the file system directly. */
-    public void unpack(ReplicaRecord record) throws StorageException {
-        change(() -> {
-            replicaDisk.unpack(pathOf(record));
-            return record;
-        });
-    }
-
-    /** Lets other processes read all that a replica has written, which a packed one may hold only in memory. */
-    public void flush(ReplicaRecord record) throws StorageException {
-        change(() -> {
-            PackedReplica replica = packed.find(ReplicaName.of(record).toString());
-            if (replica != null) {
-                replica.commit();
-            }
-            return record;
-        });
-    }
-
-    /** @throws StorageException if the packed replicas can no longer be written; the host must stop */
-    public void checkNotFailed() throws StorageException {
-        packed.checkNotFailed();
+        return change(() -> catalog.create(group));
     }
 
     /**
@@ -330,7 +249,7 @@ public final class HostDirectory implements AutoCloseable {
      * @throws StorageException if the identity is corrupt, unreadable or of a newer format
      */
     public Optional<Identity> identityOf(ReplicaRecord record) throws StorageException {
-        return DataDirectory.identityIn(replicaDisk, pathOf(record));
+        return DataDirectory.identityIn(disk, pathOf(record));
     }
 
     /**
@@ -374,9 +293,7 @@ public final class HostDirectory implements AutoCloseable {
         try {
             if (!isClosed) {
                 isClosed = true;
-                try (lock) {
-                    packed.close();
-                }
+                lock.close();
             }
         } finally {
             changes.writeLock().unlock();

@@ -26,9 +26,6 @@ final class HostIdentityFile {
     /** Adds the fleet. An older version, which would ignore the fleet, rejects it. */
     private static final int FLEET_FORMAT = 2;
 
-    /** Has the same fields, and says that the {@link SlotFiles} exist. An older version would ignore their replicas. */
-    private static final int PACKED_FORMAT = 3;
-
     private static final String TITLE = "pando-host ";
 
     /** Names allowed in an empty directory: leftovers of an earlier attempt, and what a file system puts in its root. */
@@ -42,7 +39,7 @@ final class HostIdentityFile {
     private static final String REMEDY = " Nothing was changed. Put the file back, or start a host with an empty data"
             + " directory and replace this host's replicas.";
 
-    record Content(MemberId id, FleetMembership fleet, boolean hasSlotFiles) {}
+    record Content(MemberId id, FleetMembership fleet) {}
 
     private HostIdentityFile() {}
 
@@ -78,11 +75,9 @@ final class HostIdentityFile {
         DurableFiles.replace(disk, directory, HostLayout.IDENTITY, bytes);
     }
 
-    static void writeFleet(Disk disk, Path directory, Content content) throws IOException {
-        FleetMembership fleet = content.fleet();
-        int format = content.hasSlotFiles() ? PACKED_FORMAT : FLEET_FORMAT;
+    static void writeFleet(Disk disk, Path directory, MemberId id, FleetMembership fleet) throws IOException {
         StringBuilder text = new StringBuilder(
-                TITLE + format + "\nid " + content.id() + "\nfleet " + fleet.id() + "\naddress " + fleet.address() + "\n");
+                TITLE + FLEET_FORMAT + "\nid " + id + "\nfleet " + fleet.id() + "\naddress " + fleet.address() + "\n");
         if (!fleet.movedFrom().isEmpty()) {
             text.append("moved-from ").append(fleet.movedFrom()).append('\n');
         }
@@ -96,9 +91,8 @@ final class HostIdentityFile {
         if (text == null) {
             throw new StorageException(path + " is corrupt: its checksum is wrong." + REMEDY);
         }
-        boolean hasSlotFiles = text.format().equals(Integer.toString(PACKED_FORMAT));
-        if (!hasSlotFiles && !text.format().equals(Integer.toString(FORMAT)) && !text.format().equals(Integer.toString(FLEET_FORMAT))) {
-            throw new UnknownFormatException(path, text.format(), PACKED_FORMAT);
+        if (!text.format().equals(Integer.toString(FORMAT)) && !text.format().equals(Integer.toString(FLEET_FORMAT))) {
+            throw new UnknownFormatException(path, text.format(), FLEET_FORMAT);
         }
         try {
             String fleet = text.optional("fleet");
@@ -110,8 +104,7 @@ final class HostIdentityFile {
                                     ClusterId.parse(fleet),
                                     text.required("address"),
                                     text.values("contact"),
-                                    Objects.requireNonNullElse(text.optional("moved-from"), "")),
-                    hasSlotFiles);
+                                    Objects.requireNonNullElse(text.optional("moved-from"), "")));
         } catch (IllegalArgumentException e) {
             throw new StorageException(path + " is corrupt: " + Failures.messageOf(e) + REMEDY, e);
         }

@@ -3,7 +3,6 @@ package dev.pando.storage.journal;
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.files.SharedFile;
 import dev.pando.storage.journal.BatchQueue.Retired;
 import dev.pando.storage.journal.MarkFile.Mark;
 import java.io.IOException;

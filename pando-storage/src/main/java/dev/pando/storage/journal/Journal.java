@@ -7,7 +7,6 @@ import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.files.DirectoryCheck;
-import dev.pando.storage.files.SharedFile;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.internal.LockFiles;

@@ -5,7 +5,6 @@ import dev.pando.storage.Finding;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.files.DurableFiles;
 import dev.pando.storage.files.HostLayout;
-import dev.pando.storage.files.SharedFile;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.internal.Failures;

@@ -2,7 +2,6 @@ package dev.pando.storage.journal;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.files.SharedFile;
 import dev.pando.storage.journal.BatchQueue.Batch;
 import java.io.IOException;
 import java.nio.ByteBuffer;

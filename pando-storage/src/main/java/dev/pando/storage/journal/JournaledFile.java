@@ -1,7 +1,6 @@
 package dev.pando.storage.journal;
 
 import dev.pando.storage.Disk;
-import dev.pando.storage.files.LazyFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -9,7 +8,7 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** An open file of a {@link JournaledDisk}. Several threads may read it while one thread writes. */
-final class JournaledFile implements Disk.File, LazyFile {
+final class JournaledFile implements Disk.File {
     /** Absolute and normalized. */
     final Path path;
 
@@ -128,11 +127,6 @@ final class JournaledFile implements Disk.File, LazyFile {
             file.sync();
         }
         unsynced = Unsynced.NOTHING;
-    }
-
-    @Override
-    public long allocate(long from, long bytes) throws IOException {
-        return LazyFile.allocate(file, from, bytes);
     }
 
     @Override

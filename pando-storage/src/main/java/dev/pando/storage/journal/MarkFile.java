@@ -4,7 +4,6 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.checksum.Checksum;
 import dev.pando.storage.files.DurableFiles;
-import dev.pando.storage.files.SharedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

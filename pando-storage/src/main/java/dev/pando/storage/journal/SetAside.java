@@ -3,7 +3,6 @@ package dev.pando.storage.journal;
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.files.DurableFiles;
-import dev.pando.storage.files.SharedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -85,12 +85,10 @@ public final class OfflineHost {
      */
     public static ClusterId clusterOf(Path replica) {
         try {
-            Disk disk = new FileDiskForReading();
-            Path host = HostLayout.hostOf(disk, replica);
-            return DataDirectory.identityIn(host == null ? disk : HostDirectory.withPackedReplicas(disk, host), replica)
+            return DataDirectory.identityIn(new FileDiskForReading(), replica)
                     .map(Identity::cluster)
                     .orElse(ClusterId.UNKNOWN);
-        } catch (IOException e) {
+        } catch (StorageException e) {
             return ClusterId.UNKNOWN;
         }
     }
@@ -117,7 +115,7 @@ public final class OfflineHost {
                 isInMemory ? StoppedHost.inMemory(disk, path, Notices.LOGGED) : StoppedHost.onDisk(disk, path)) {
             Map<String, ReplicaRecord> current = new LinkedHashMap<>();
             for (ReplicaRecord record : host.directory().records()) {
-                if (wouldResume(host.directory().replicaDisk(), record, host.directory().pathOf(record))) {
+                if (wouldResume(disk, record, host.directory().pathOf(record))) {
                     current.put(record.group(), record);
                 }
             }
@@ -167,7 +165,7 @@ public final class OfflineHost {
             List<HostVerification.Replica> replicas = new ArrayList<>();
             for (ReplicaRecord record : host.directory().records()) {
                 Path directory = host.directory().pathOf(record);
-                if (wouldResume(host.directory().replicaDisk(), record, directory)) {
+                if (wouldResume(disk, record, directory)) {
                     replicas.add(new HostVerification.Replica(record.group(), directory, verify(host, record)));
                 }
             }

@@ -6,11 +6,9 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -23,9 +21,6 @@ final class ScratchDisk implements Disk {
 
     /** The files opened, created or deleted through this overlay; an empty value marks a deletion. Guarded by this. */
     private final Map<Path, Optional<ScratchFile>> files = new TreeMap<>();
-
-    /** The directories that exist only in this overlay. Guarded by this. */
-    private final Set<Path> directories = new HashSet<>();
 
     ScratchDisk(Disk disk) {
         this.disk = disk;
@@ -54,19 +49,13 @@ final class ScratchDisk implements Disk {
     }
 
     @Override
-    public synchronized void createDirectories(Path directory) throws IOException {
-        for (Path path = directory; path != null && !exists(path); path = path.getParent()) {
-            files.remove(path);
-            directories.add(path);
-        }
+    public void createDirectories(Path directory) {
+        // directories are implied by the files in them
     }
 
     @Override
     public synchronized List<String> list(Path directory) throws IOException {
         TreeSet<String> names = new TreeSet<>(disk.list(directory));
-        directories.stream()
-                .filter(path -> directory.equals(path.getParent()))
-                .forEach(path -> names.add(String.valueOf(path.getFileName())));
         files.forEach((path, file) -> {
             if (directory.equals(path.getParent())) {
                 String name = String.valueOf(path.getFileName());
@@ -82,7 +71,7 @@ final class ScratchDisk implements Disk {
     @Override
     public synchronized boolean exists(Path path) throws IOException {
         Optional<ScratchFile> known = files.get(path);
-        return known == null ? directories.contains(path) || disk.exists(path) : known.isPresent();
+        return known == null ? disk.exists(path) : known.isPresent();
     }
 
     @Override

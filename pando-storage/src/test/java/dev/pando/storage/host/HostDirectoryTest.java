@@ -146,8 +146,8 @@ class HostDirectoryTest {
         twoReplicas();
         disk.flip(IDENTITY, 20, 1);
         assertRejected(StorageException.class, "host-identity is corrupt");
-        put(disk, IDENTITY, ChecksummedText.encode("pando-host 4\n"));
-        assertRejected(UnknownFormatException.class, "host-identity has format version 4");
+        put(disk, IDENTITY, ChecksummedText.encode("pando-host 3\n"));
+        assertRejected(UnknownFormatException.class, "host-identity has format version 3");
         disk.delete(IDENTITY);
         assertRejected(StorageException.class, "host-identity is missing");
     }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.storage.Disk;
-import dev.pando.storage.files.SharedFile;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.testing.ForwardingDisk;
 import dev.pando.storage.testing.MemoryDisk;

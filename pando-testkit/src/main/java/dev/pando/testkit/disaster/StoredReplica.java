@@ -1,11 +1,9 @@
 package dev.pando.testkit.disaster;
 
 import dev.pando.core.membership.ClusterId;
-import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
-import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,14 +40,13 @@ record StoredReplica(long number, String group, Path path, Identity identity) {
         }
         Path parent = OperatedHost.DATA.resolve(folder);
         try {
-            Disk stored = HostDirectory.withPackedReplicas(disk, OperatedHost.DATA);
-            for (String name : stored.list(parent)) {
+            for (String name : disk.list(parent)) {
                 int hyphen = name.indexOf('-');
                 String group = name.substring(hyphen + 1);
                 if (hyphen > 0 && !name.contains(".") && isWanted.test(group)) {
                     long number = Long.parseLong(name.substring(0, hyphen));
                     Path path = parent.resolve(name);
-                    identityIn(stored, path)
+                    identityIn(disk, path)
                             .ifPresent(identity -> found.add(new StoredReplica(number, group, path, identity)));
                 }
             }
@@ -59,7 +56,7 @@ record StoredReplica(long number, String group, Path path, Identity identity) {
         return found;
     }
 
-    private static Optional<Identity> identityIn(Disk disk, Path path) {
+    private static Optional<Identity> identityIn(MemoryDisk disk, Path path) {
         try {
             return DataDirectory.identityIn(disk, path);
         } catch (StorageException partlyDeleted) {

@@ -96,14 +96,10 @@ final class GroupFaults {
         if (history == null || !group.mayHarm(host) || !isIntact(group, host)) {
             return false;
         }
-        Path directory = host.replicaDir(group.name());
-        Path record = host.dataDir().resolve("catalog").resolve(directory.getFileName() + ".replica");
-        if (!host.disk().exists(record)) {
-            return false; // a packed replica has no files of its own
-        }
         host.crash();
         group.harm(host);
         history.history().damaged(host.machine());
+        Path directory = host.replicaDir(group.name());
         DataDirectory.delete(host.disk(), directory);
         processes.scheduleRestart(injection, host.machine());
         return true;

@@ -5,7 +5,6 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.storage.host.HostDirectory;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
@@ -37,8 +36,7 @@ final class ReplicaFileChecks implements Observer {
     private record IdentityFile(SimulatedHost host, Path path) {
         boolean isMissing() {
             try {
-                return !host.disk().exists(path)
-                        && !HostDirectory.withPackedReplicas(host.disk(), host.dataDir()).exists(path);
+                return !host.disk().exists(path);
             } catch (IOException e) {
                 return false; // the host is about to crash
             }

@@ -10,7 +10,6 @@ import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.host.HostRuntime;
 import dev.pando.runtime.local.LocalMember;
-import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.journal.JournalEvent;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.testkit.Violation;
@@ -191,7 +190,7 @@ public final class SimulatedHost {
     public Path replicaDir(String group) {
         Path replicas = dataDir().resolve("replicas");
         try {
-            return HostDirectory.withPackedReplicas(disk(), dataDir()).list(replicas).stream()
+            return disk().list(replicas).stream()
                     .filter(name -> name.substring(name.indexOf('-') + 1).equals(group))
                     .max(Comparator.comparingLong(name -> Long.parseLong(name.substring(0, name.indexOf('-')))))
                     .map(replicas::resolve)

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.GroupExistsException;
 import dev.pando.GroupListing;
 import dev.pando.Trouble;
-import dev.pando.storage.host.HostDirectory;
-import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.util.List;
@@ -129,11 +127,6 @@ final class OnlyReplicaTest {
         backups.take(holder, GROUP);
         holder.stop();
         MemoryDisk disk = holder.machine.disk();
-        try (HostDirectory directory = HostDirectory.open(disk, OperatedHost.DATA, () -> null)) {
-            for (ReplicaRecord record : directory.records()) {
-                directory.unpack(record);
-            }
-        }
         disk.flip(StoredReplica.current(disk, GROUP).orElseThrow().path().resolve("identity"), 30, 1);
         holder.start();
         fleet.pass(5);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,24 +53,6 @@ final class FleetVersionsTest {
         assertThat(fleet.failureOf(
                         fleet.host(3).runtime().join("a", List.of(fleet.host(0).address()))))
                 .hasMessageContaining("version 1 of state machine 'value', but this member supports only version 0");
-    }
-
-    @Test
-    void hostsPackReplicasOnlyOnceRollbackHasEnded() throws IOException {
-        start(3);
-        SimulatedHost host = fleet.host(0);
-        assertThat(host.disk().list(host.dataDir().resolve("catalog"))).allMatch(name -> name.endsWith(".replica"));
-
-        fleet.host(3).machine().setHighestLevel(4);
-        fleet.restart(fleet.host(3));
-        fleet.eventually(() -> fleet.state().ledger().isPresent(), "the metadata group's upgrade");
-        fleet.runFor(5_000);
-        fleet.run(FleetScenario.creation("b"));
-        fleet.restart(host);
-        fleet.awaitSilence("b");
-
-        assertThat(host.disk().exists(host.replicaDir("a"))).isTrue();
-        assertThat(host.disk().exists(host.replicaDir("b"))).isFalse();
     }
 
     @Test

@@ -8,7 +8,6 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.StorageFullException;
-import dev.pando.storage.files.LazyFile;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.LogPosition;
@@ -198,10 +197,8 @@ public final class BatchWriter {
         if (shouldRollEarly(batch)) {
             return frames.position();
         }
-        long batchBytes = BatchLayout.maxBytesOf(batch, 0);
-        long lazyEnd = LazyFile.allocate(active.file().file(), frames.position(), batchBytes);
-        long wanted = frames.position() + batchBytes + reserveBytes();
-        return Math.min(lazyEnd, space.upTo(active.file().file(), bytes, frames.nextBlock(), wanted));
+        long wanted = frames.position() + BatchLayout.maxBytesOf(batch, reserveBytes());
+        return space.upTo(active.file().file(), bytes, frames.nextBlock(), wanted);
     }
 
     private List<BatchLayout.Step> place(BatchPlan batch, long usableEnd, boolean reserve) {

@@ -1,54 +1,46 @@
-package dev.pando.storage.files;
+package dev.pando.storage.journal;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.internal.DiskCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
-import java.util.Map;
 
 /**
- * A file on which all replicas of a host depend. Any replica's thread may write it, so an interrupt must
+ * One of the journal's own files, on which all replicas depend. Any replica's thread may write it, so an interrupt must
  * not fail it. An interrupt closes the file and hides the result of an fsync; the file is then reopened, and the same
  * bytes are written again before the next fsync. One thread at a time may use it.
  */
-public final class SharedFile implements AutoCloseable {
+final class SharedFile implements AutoCloseable {
     private final DiskCall<Disk.File> opener;
     private volatile Disk.File file;
 
     /** I/O that is safe to repeat. */
-    public interface Step {
+    interface Step {
         void run() throws IOException;
     }
 
-    public SharedFile(DiskCall<Disk.File> opener) throws IOException {
+    SharedFile(DiskCall<Disk.File> opener) throws IOException {
         this.opener = opener;
         this.file = opener.run();
     }
 
     /** Returns the open file, whose reads survive an interrupt by themselves. */
-    public Disk.File forReading() {
+    Disk.File forReading() {
         return file;
     }
 
     /** Writes and fsyncs. Leaves the buffer's position unchanged. */
-    public void writeDurably(ByteBuffer source, long position) throws IOException {
-        writeDurably(Map.of(position, source));
-    }
-
-    /** Like the method above, for several writes by position, with one fsync. */
-    public void writeDurably(Map<Long, ByteBuffer> writes) throws IOException {
+    void writeDurably(ByteBuffer source, long position) throws IOException {
         uninterruptibly(
                 () -> {
-                    for (Map.Entry<Long, ByteBuffer> write : writes.entrySet()) {
-                        file.write(write.getValue().duplicate(), write.getKey());
-                    }
+                    file.write(source.duplicate(), position);
                     file.sync();
                 },
                 this::reopen);
     }
 
-    public void truncate(long size) throws IOException {
+    void truncate(long size) throws IOException {
         uninterruptibly(() -> file.truncate(size), this::reopen);
     }
 
@@ -58,7 +50,7 @@ public final class SharedFile implements AutoCloseable {
     }
 
     /** Repeats a step until no interrupt cuts it short, and then restores the thread's interrupt status. */
-    public static void uninterruptibly(Step step, Step beforeRetry) throws IOException {
+    static void uninterruptibly(Step step, Step beforeRetry) throws IOException {
         boolean wasInterrupted = false;
         try {
             while (true) {
