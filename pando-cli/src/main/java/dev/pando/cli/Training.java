@@ -29,9 +29,13 @@ import java.util.concurrent.TimeUnit;
 /**
  * The run from which the launcher builds its start-up cache. It runs members, a host and the common client commands on
  * loopback, so that the JVM records their classes. Its files go to the working directory, which must be empty.
+ *
+ * <p>With the argument {@code profiles}, the members stay under load until the JVM has optimized their hot methods.
+ * Java 25 stores the profiles of those methods in the cache.
  */
 final class Training {
     private static final long TIMEOUT_MINUTES = 20;
+    private static final int PROFILED_ROUNDS = 40;
     private static final String RECIPES = " --map m --locks l --queue q --counter c --http 127.0.0.1:0";
     private static final String CLIENT_COMMANDS = """
         put k v
@@ -59,6 +63,7 @@ final class Training {
             abort();
         });
         try {
+            trainLoad(List.of(args).contains("profiles") ? PROFILED_ROUNDS : 1);
             trainMembers();
             trainHost();
         } catch (IOException e) {
@@ -70,6 +75,16 @@ final class Training {
     /** Skips the members' shutdown hooks, which would report success. */
     private static void abort() {
         Runtime.getRuntime().halt(ExitCode.FAILED.code());
+    }
+
+    /** Runs first: the JVM uses a stored profile only once the classes that its compilation saw are initialized. */
+    private static void trainLoad(int rounds) throws IOException {
+        String flags = " --listen 127.0.0.1:0 --election-timeout 10s --compact-after 4MiB" + RECIPES;
+        try (Service leader = new Service("start --data x" + flags);
+                Service second = new Service("join --data y --via " + leader.address() + flags);
+                Service third = new Service("join --data z --via " + leader.address() + flags)) {
+            TrainingLoad.run(leader.address(), List.of(leader.http(), second.http(), third.http()), "m", rounds);
+        }
     }
 
     private static void trainMembers() throws IOException {
@@ -145,8 +160,12 @@ final class Training {
             return started.path("address").asText();
         }
 
+        URI http() {
+            return URI.create(started.path("http").asText());
+        }
+
         void request(String line) throws IOException {
-            URI uri = URI.create(started.path("http").asText());
+            URI uri = http();
             try (Socket socket = new Socket(uri.getHost(), uri.getPort())) {
                 String headers = "Host: " + uri.getAuthority() + "\r\nConnection: close\r\nContent-Length: 1\r\n";
                 socket.getOutputStream().write((line + " HTTP/1.1\r\n" + headers + "\r\nv").getBytes(UTF_8));
