@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /** Measures the systems in turn. Arguments: {@code http|clients DATA_DIR INSTALL_DIR [RELEASE_DIR]}. */
@@ -38,8 +40,12 @@ public final class EtcdComparison {
         boolean isHttp = args[0].equals("http");
         List<String> recipes = isHttp ? List.of("--map=map") : List.of("--map=map", "--locks=locks");
         EtcdComparison comparison = new EtcdComparison(Path.of(args[1]));
-        for (int i = 2; i < args.length; i++) {
-            comparison.subjects.add(new PandoSubject(i == 2 ? Report.CHECKOUT : "release", args[i], recipes));
+        String[] javaHomes = Objects.requireNonNull(System.getenv("JAVA_HOMES")).split(":", -1);
+        for (String javaHome : javaHomes) {
+            comparison.subjects.add(PandoSubject.of(Report.CHECKOUT, args[2], javaHome, recipes));
+        }
+        if (args.length > 3) {
+            comparison.subjects.add(PandoSubject.of("release", args[3], javaHomes[0], recipes));
         }
         for (int pass = 1; !isHttp && pass <= CLIENT_PASSES; pass++) {
             comparison.measure("Client warm-up " + pass, (cluster, unused) -> warmClient(cluster));
@@ -75,6 +81,7 @@ public final class EtcdComparison {
             report.add(subject.name(), results);
             Scratch.delete(data);
         }
+        Collections.rotate(subjects, 1); // so that no system always runs first
     }
 
     private static void http(Cluster cluster, Map<String, Double> results) throws Exception {
@@ -82,15 +89,19 @@ public final class EtcdComparison {
         TimeUnit.SECONDS.sleep(SECONDS);
         results.put("idle RSS per member, MiB", cluster.meanRssMib());
         int leader = cluster.awaitLeader();
-        int between = secondsBetween(60);
+        int warmAfter = SECONDS + secondsBetween(60);
+        int halfway = Math.max(SECONDS + 1, warmAfter / 2);
         Wrk.Result cold = Wrk.run(cluster, leader, CONCURRENCY, SECONDS);
-        Wrk.Result warming = Wrk.run(cluster, leader, CONCURRENCY, between);
-        Wrk.Result warm = Wrk.run(cluster, leader, CONCURRENCY, SECONDS);
+        Wrk.Result early = Wrk.run(cluster, leader, CONCURRENCY, halfway - SECONDS);
+        Wrk.Result late = Wrk.run(cluster, leader, CONCURRENCY, Math.max(1, warmAfter - halfway));
+        Wrk.Result warm = Wrk.run(cluster, leader, CONCURRENCY, 2 * SECONDS);
+        double putsUntilHalfway = cold.rate() * SECONDS + early.rate() * (halfway - SECONDS);
+        double errors = cold.errors() + early.errors() + late.errors() + warm.errors();
         results.put("puts/s, first " + SECONDS + " s", cold.rate());
-        results.put("puts/s, next " + between + " s", warming.rate());
-        results.put("puts/s, after " + (SECONDS + between) + " s", warm.rate());
+        results.put("puts/s, first " + halfway + " s", putsUntilHalfway / halfway);
+        results.put("puts/s, after " + warmAfter + " s", warm.rate());
         results.put("RSS per member afterwards, MiB", cluster.meanRssMib());
-        results.put("non-2xx responses and socket errors", cold.errors() + warming.errors() + warm.errors());
+        results.put("non-2xx responses and socket errors", errors);
     }
 
     private static void warmClient(Cluster cluster) throws Exception {

@@ -6,15 +6,24 @@ import dev.pando.PandoClient;
 import dev.pando.recipes.ReplicatedLock;
 import dev.pando.recipes.ReplicatedMap;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** An installation of Pando, which its own launcher starts. */
-record PandoSubject(String name, String home, List<String> recipeFlags) implements Subject {
+record PandoSubject(String name, String home, String javaHome, List<String> recipeFlags) implements Subject {
+    /** Returns a subject whose name ends with Java's major version, such as {@code pando-25}. */
+    static PandoSubject of(String prefix, String home, String javaHome, List<String> recipeFlags) throws IOException {
+        String release = Files.readString(Path.of(javaHome, "release"));
+        String major = release.replaceFirst("(?s).*JAVA_VERSION=\"(\\d+).*", "$1");
+        return new PandoSubject(prefix + "-" + major, home, javaHome, recipeFlags);
+    }
+
     @Override
     public List<String> command(Cluster cluster, int member, Path data) {
-        List<String> command = new ArrayList<>(List.of(home + "/bin/pando", "run", "--data=" + data));
+        List<String> command = new ArrayList<>(List.of("env", "JAVA_HOME=" + javaHome));
+        command.addAll(List.of(home + "/bin/pando", "run", "--data=" + data));
         command.addAll(List.of("--listen=" + cluster.peer(member), "--http=" + cluster.http(member)));
         command.add("--peers=" + String.join(",", cluster.peer(0), cluster.peer(1), cluster.peer(2)));
         command.addAll(recipeFlags);

@@ -10,6 +10,7 @@ import java.util.Map;
 
 /** Prints each round's results, then their medians and the ratios of this checkout's medians to the others. */
 final class Report {
+    /** The prefix of the names of this checkout's subjects. */
     static final String CHECKOUT = "pando";
 
     /** The rounds' values by subject and metric. */
@@ -18,23 +19,28 @@ final class Report {
     void add(String subject, Map<String, Double> results) {
         results.forEach((metric, value) -> {
             samples.put(List.of(subject, metric), value);
-            System.out.printf("  %-8s %-46s %9s%n", subject, metric, Table.whole(value));
+            System.out.printf("  %-10s %-46s %9s%n", subject, metric, Table.whole(value));
         });
     }
 
     String medians() {
         var subjects =
                 samples.keySet().stream().map(key -> key.get(0)).distinct().toList();
-        var others = subjects.stream().filter(name -> !name.equals(CHECKOUT)).toList();
+        var ours = subjects.stream().filter(name -> name.startsWith(CHECKOUT)).toList();
+        var others = subjects.stream().filter(name -> !ours.contains(name)).toList();
         List<String> columns = new ArrayList<>(subjects);
         columns.add(0, "Metric");
-        others.forEach(other -> columns.add(CHECKOUT + " / " + other));
+        for (String own : ours) {
+            others.forEach(other -> columns.add(own + " / " + other));
+        }
         Table table = new Table("Medians", columns);
         for (String metric :
                 samples.keySet().stream().map(key -> key.get(1)).distinct().toList()) {
             List<String> cells = new ArrayList<>();
             subjects.forEach(subject -> cells.add(Table.whole(median(subject, metric))));
-            others.forEach(other -> cells.add(Table.ratio(median(CHECKOUT, metric) / median(other, metric))));
+            for (String own : ours) {
+                others.forEach(other -> cells.add(Table.ratio(median(own, metric) / median(other, metric))));
+            }
             table.row(metric, cells);
         }
         return table.text();
