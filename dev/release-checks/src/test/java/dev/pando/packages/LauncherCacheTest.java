@@ -20,6 +20,7 @@ final class LauncherCacheTest {
     private static final String JAVA = """
             #!/bin/sh
             case $* in *Training) [ -z "${GATE:-}" ] || cat "$GATE" ;; *' lock') env ;; esac
+            case $* in *Training*) echo "$*" >"$JAVA_HOME/training" ;; esac
             for word; do
               case $word in
                 -XX:DumpLoadedClassList=loaded | -XX:AOTMode=record) echo >loaded && echo trained >>"$JAVA_HOME/runs" ;;
@@ -133,6 +134,19 @@ final class LauncherCacheTest {
     void java25GetsAnAotCache() throws Exception {
         assertThat(run("echo 'JAVA_VERSION=\"25.0.1\"' >release; pando get; pando run"))
                 .isEqualTo("aot");
+    }
+
+    @Test
+    void onlyAnInstallOnJava25TrainsMethodProfiles() throws Exception {
+        assertThat(run("PANDO_CDS=install pando get; cat training"))
+                .contains("TieredStopAtLevel=1")
+                .endsWith("Training");
+        assertThat(run("echo 'JAVA_VERSION=\"25.0.1\"' >release; rm -r cds-*; pando get; cat training"))
+                .contains("TieredStopAtLevel=1")
+                .endsWith("Training classes");
+        assertThat(run("PANDO_CDS=install pando get; cat training"))
+                .doesNotContain("TieredStopAtLevel")
+                .endsWith("Training profiles");
     }
 
     @Test

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real-clock")
 final class LauncherTest {
     private static final String MEMBER = "-XX:+ExitOnOutOfMemoryError -XX:InitialRAMPercentage=0.2";
+    private static final String INLINING = "-XX:MaxInlineLevel=4";
     private static final String QUICK = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
     @TempDir
@@ -35,6 +36,7 @@ final class LauncherTest {
         Path java = Files.createDirectories(javaHome.resolve("bin")).resolve("java");
         Files.writeString(java, """
                 #!/bin/sh
+                case $* in *-Xinternalversion) eval "${ON_FLAG_CHECK:-}"; exit ;; esac
                 if [ "$1" = -version ]; then echo 'openjdk version "%s" 2025-04-15' >&2; else printf '%%s\\n' "$@"; fi
                 """.formatted(version));
         return Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
@@ -73,7 +75,7 @@ final class LauncherTest {
         fakeJava("17.0.15");
 
         for (String command : List.of("run", "start", "resume", "join", "replace", "host", "--config a.conf run")) {
-            assertThat(tuning("pando " + command)).as(command).isEqualTo(MEMBER);
+            assertThat(tuning("pando " + command)).as(command).startsWith(MEMBER + " " + INLINING);
         }
         for (String command : List.of("", "status", "get run", "--config run status", "--config")) {
             assertThat(tuning("pando " + command)).as(command).isEqualTo(QUICK);
@@ -84,6 +86,34 @@ final class LauncherTest {
                     .as(variable)
                     .isEqualTo("-XX:TieredStopAtLevel=1");
         }
+    }
+
+    @Test
+    void memberOmitsTuningThatJavaRejectsOrWarnsAbout() throws Exception {
+        fakeJava("25");
+
+        assertThat(tuning("ON_FLAG_CHECK=false pando run")).isEqualTo(MEMBER);
+        assertThat(tuning("ON_FLAG_CHECK='echo VM warning: obsolete' pando run"))
+                .isEqualTo(MEMBER);
+    }
+
+    @Test
+    void userFlagsOverrideTheTuningOfARealJvm() throws Exception {
+        String flags = installed.output(
+                List.of("pando", "run"), Map.of("PANDO_JVM", "-XX:MaxInlineLevel=15 -XX:+PrintFlagsFinal -version"));
+
+        assertThat(flags)
+                .containsPattern(" MaxInlineLevel += 15 ")
+                .containsPattern(" FreqInlineSize += 60 ")
+                .containsPattern(" G1ExpandByPercentOfAvailable += 1 ")
+                .doesNotContain("warning");
+    }
+
+    @Test
+    void collectorThatTheUserChoseIsNotTuned() throws Exception {
+        fakeJava("25");
+
+        assertThat(tuning("PANDO_JVM=-XX:+UseZGC pando run")).contains(INLINING).doesNotContain("G1", "Tenuring");
     }
 
     @Test
