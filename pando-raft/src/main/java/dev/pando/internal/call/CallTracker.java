@@ -2,8 +2,8 @@ package dev.pando.internal.call;
 
 import dev.pando.internal.Failures;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,15 +12,26 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The loop reads no clock and allocates nothing for a call. Each call has a number instead, and an observer that
  * sees the same number twice knows that the call has lasted since.
+ *
+ * <p>Every command makes several calls, so the loop also avoids storing references. With the G1 garbage collector, each
+ * such store into a long-lived object costs a memory fence.
  */
 public final class CallTracker {
+    private static final MachineCall[] CALLS = MachineCall.values();
+    private static final int NONE = -1;
+
     private final boolean ownsThread;
     private final AtomicLong number = new AtomicLong();
-    private final AtomicReference<@Nullable Thread> runner = new AtomicReference<>();
 
-    // Published by the write to runner.
+    /** The ordinal of the current call, or {@link #NONE}. */
+    private final AtomicInteger running = new AtomicInteger(NONE);
+
+    // Published by the write to running, and kept after the call.
     private @Nullable String machine;
-    private Object call = "";
+    private @Nullable Thread runner;
+
+    /** The ordinal of the current or last call. Used only by the loop. */
+    private int last;
 
     /** Set under the lock before an interrupt. The call then takes the lock to end, and so waits for the interrupt. */
     private volatile boolean isInterrupting;
@@ -48,7 +59,7 @@ public final class CallTracker {
      * @param machine the name of the state machine; null if the call belongs to none
      * @param nanos the time since the call was first observed
      */
-    public record Running(long number, @Nullable String machine, Object call, long nanos) {
+    public record Running(long number, @Nullable String machine, MachineCall call, long nanos) {
         /** Returns a sentence that names the call. */
         public String describe() {
             return (machine == null ? "The application" : "State machine '" + machine + "'") + " has been in " + call
@@ -72,7 +83,7 @@ public final class CallTracker {
     // Called by the loop
 
     /** Makes a call. What it throws is {@linkplain Failures#contained contained}. */
-    public <T extends @Nullable Object, E extends Exception> T call(@Nullable String name, Object what, Code<T, E> code)
+    public <T extends @Nullable Object, E extends Exception> T call(@Nullable String name, MachineCall what, Code<T, E> code)
             throws E {
         enter(name, what);
         try {
@@ -85,7 +96,7 @@ public final class CallTracker {
     }
 
     /** Like {@link #call}, without a result. */
-    public <E extends Exception> void run(@Nullable String name, Object what, Action<E> action) throws E {
+    public <E extends Exception> void run(@Nullable String name, MachineCall what, Action<E> action) throws E {
         call(name, what, () -> {
             action.run();
             return true;
@@ -93,12 +104,16 @@ public final class CallTracker {
     }
 
     /** Begins a call, on a path that must not allocate. {@link #exit} must follow. */
-    public void enter(@Nullable String name, Object what) {
-        clearInterrupt();
-        machine = name;
-        call = what;
+    @SuppressWarnings("ReferenceEquality") // only avoids a store
+    public void enter(@Nullable String name, MachineCall what) {
+        if (machine != name) {
+            machine = name;
+        }
+        if (runner != Thread.currentThread()) {
+            runner = Thread.currentThread();
+        }
         number.setRelease(number.getPlain() + 1);
-        runner.setRelease(Thread.currentThread());
+        moveTo(what);
         Runnable task = onNextCall;
         if (task != null) {
             onNextCall = null;
@@ -107,10 +122,10 @@ public final class CallTracker {
     }
 
     /** Notes that the current call continues in another of the application's methods. */
-    public void moveTo(Object what) {
+    public void moveTo(MachineCall what) {
         clearInterrupt();
-        call = what;
-        runner.setRelease(Thread.currentThread());
+        last = what.ordinal();
+        running.setRelease(last);
     }
 
     /** Returns whether {@link #interrupt} has reached the current call, whose result then cannot be trusted. */
@@ -119,7 +134,7 @@ public final class CallTracker {
     }
 
     public void exit() {
-        runner.set(null);
+        running.set(NONE);
         if (isInterrupting) {
             synchronized (this) {
                 isInterrupting = false;
@@ -134,8 +149,8 @@ public final class CallTracker {
         }
     }
 
-    public Object lastCall() {
-        return call;
+    public MachineCall lastCall() {
+        return CALLS[last];
     }
 
     // Called by any thread
@@ -147,7 +162,8 @@ public final class CallTracker {
 
     /** Returns the current call, or null if there is none. */
     public synchronized @Nullable Running observe(long nowNanos) {
-        if (runner.get() == null) {
+        int call = running.get();
+        if (call == NONE) {
             return null;
         }
         long current = number.get();
@@ -155,14 +171,14 @@ public final class CallTracker {
             observedNumber = current;
             observedSinceNanos = nowNanos;
         }
-        return new Running(current, machine, call, nowNanos - observedSinceNanos);
+        return new Running(current, machine, CALLS[call], nowNanos - observedSinceNanos);
     }
 
     /** Interrupts the call with this number, unless it has ended. */
     public synchronized void interrupt(long callNumber) {
         boolean wasInterrupting = isInterrupting;
         isInterrupting = true;
-        Thread thread = runner.get();
+        Thread thread = running.get() == NONE ? null : runner;
         if (thread != null && number.get() == callNumber) {
             interruptedNumber = callNumber;
             thread.interrupt();

@@ -13,6 +13,7 @@ import dev.pando.core.membership.Server;
 import dev.pando.internal.Failures;
 import dev.pando.internal.LongMap;
 import dev.pando.internal.call.CallTracker;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.command.Commands;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
@@ -36,8 +37,6 @@ import org.jspecify.annotations.Nullable;
  * node's event loop, where it calls the application's codecs.
  */
 public final class CommandValidator {
-    private static final String DECODE = "the command codec's decode()";
-
     /** The codecs that accept any bytes, so that decoding would only cost a copy. */
     private static final Set<Class<?>> TOTAL_CODECS =
             Set.of(Codec.bytes().getClass(), Codec.buffers().getClass());
@@ -246,7 +245,7 @@ public final class CommandValidator {
         if (type == null || TOTAL_CODECS.contains(type.commands().getClass())) {
             return null;
         }
-        tracker.enter(type.name(), DECODE);
+        tracker.enter(type.name(), MachineCall.DECODE_COMMAND);
         try {
             return checkCommand(type, payload, level, version);
         } catch (Throwable e) { // decoding changes no state, so even an Error fails only this command
@@ -290,7 +289,7 @@ public final class CommandValidator {
         MachineType<?, ?> type = Objects.requireNonNull(registry.type(machine));
         int required;
         try {
-            required = calls.call(type.name(), DECODE, () -> requiredLevel(type.commands(), payload));
+            required = calls.call(type.name(), MachineCall.DECODE_COMMAND, () -> requiredLevel(type.commands(), payload));
         } catch (Exception | Error e) { // a codec may fail although it has just succeeded
             return false;
         }

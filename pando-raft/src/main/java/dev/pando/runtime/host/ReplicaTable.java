@@ -8,6 +8,7 @@ import dev.pando.UnknownGroupException;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.call.CallTracker;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.runtime.bootstrap.WitnessChecks;
 import dev.pando.runtime.env.AccessLifecycle;
 import dev.pando.runtime.local.ReplicaView;
@@ -180,7 +181,7 @@ final class ReplicaTable {
         RaftOptions options;
         try {
             options =
-                    CallTracker.onCallerThread().call(null, "the function of host()", () -> groupOptions.apply(group));
+                    CallTracker.onCallerThread().call(null, MachineCall.GROUP_OPTIONS, () -> groupOptions.apply(group));
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception | Error e) { // such as a class that one group needs and that cannot be loaded

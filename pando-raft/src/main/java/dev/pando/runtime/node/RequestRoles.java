@@ -5,6 +5,7 @@ import dev.pando.Authorizer;
 import dev.pando.MachineType;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.CallTracker;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.MachineRegistry;
@@ -75,7 +76,7 @@ final class RequestRoles {
         if (type == null) {
             return usual;
         }
-        calls.enter(type.name(), "the command codec's requiredRole()");
+        calls.enter(type.name(), MachineCall.REQUIRED_ROLE);
         try {
             AccessRole highest = AccessRole.READ;
             for (int i = 0; i < requests.size(); i++) {

@@ -6,6 +6,7 @@ import dev.pando.core.SnapshotPoint;
 import dev.pando.core.StoredLog;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.call.Futures;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
@@ -332,7 +333,7 @@ public final class LogCompactor {
             return false;
         }
         try (SnapshotStore.Writer writer = snapshots.create(state.point())) {
-            resources.loops().snapshotCalls.run(null, "the events of a compaction", () -> {
+            resources.loops().snapshotCalls.run(null, MachineCall.COMPACTION_EVENTS, () -> {
                 SnapshotCodec.write(writer, state.sessions(), events, resources.loops()::checkNotStopped);
             });
             return writer.finish();

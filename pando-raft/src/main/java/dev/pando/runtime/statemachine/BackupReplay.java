@@ -11,6 +11,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.internal.call.CallTracker;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.evolution.CatalogHistory;
 import dev.pando.internal.format.MachineIds;

@@ -2,6 +2,7 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.ConcurrentQueryable;
 import dev.pando.internal.call.CallTracker;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.MemberLoops;
 import java.util.ArrayDeque;

@@ -21,7 +21,9 @@ final class EntryContext implements CommandContext {
     private @Nullable WaitLines waiters;
 
     void moveTo(long next, LogEntry first, CatalogHistory history) {
-        catalogs = history;
+        if (catalogs != history) { // storing the same reference would still cost a GC write barrier
+            catalogs = history;
+        }
         machine = first.machine();
         index = next;
         term = first.term();

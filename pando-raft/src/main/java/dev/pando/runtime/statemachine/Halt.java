@@ -5,6 +5,7 @@ import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
 import dev.pando.internal.Failures;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.format.RejectionMarks;
 import dev.pando.internal.format.Remedy;

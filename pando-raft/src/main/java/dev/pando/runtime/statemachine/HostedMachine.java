@@ -17,6 +17,7 @@ import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.call.CallTracker;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.evolution.CatalogHistory;
 import dev.pando.internal.loop.Async;
@@ -177,7 +178,7 @@ final class HostedMachine<C, R> {
 
     /** Returns the call that has just thrown. */
     MachineCall lastCall() {
-        return (MachineCall) calls.lastCall();
+        return calls.lastCall();
     }
 
     /** Returns whether the call that has just thrown belongs to a deadline, which would stay due after a skip. */

@@ -6,6 +6,7 @@ import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.storage.snapshot.LocalFiles;
 import java.io.IOException;

@@ -8,6 +8,7 @@ import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.MachineRegistry;

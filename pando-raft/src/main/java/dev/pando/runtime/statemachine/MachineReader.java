@@ -10,6 +10,7 @@ import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.CallTracker;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.command.QueryOutcome;
 import dev.pando.internal.format.RejectionMarks;

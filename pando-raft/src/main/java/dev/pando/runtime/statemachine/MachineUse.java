@@ -3,6 +3,7 @@ package dev.pando.runtime.statemachine;
 import dev.pando.NotDoneException;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.CallTracker;
+import dev.pando.internal.call.MachineCall;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,7 @@ package dev.pando.runtime.statemachine;
 import dev.pando.FileStateMachine;
 import dev.pando.NotDoneException;
 import dev.pando.internal.call.CallTracker;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.snapshot.Checkpoint;
 import dev.pando.storage.snapshot.FileSnapshotWriter;

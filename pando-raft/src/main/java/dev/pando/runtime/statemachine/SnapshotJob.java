@@ -3,6 +3,7 @@ package dev.pando.runtime.statemachine;
 import dev.pando.StateMachine;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.internal.Failures;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.session.ResultCache;

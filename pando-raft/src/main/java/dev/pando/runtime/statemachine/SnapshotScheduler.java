@@ -6,6 +6,7 @@ import dev.pando.RaftException;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.SizePolicy;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.limit.Permits;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.CorruptionListener;

@@ -4,6 +4,7 @@ import dev.pando.MachineType;
 import dev.pando.QueryType;
 import dev.pando.StateMachine;
 import dev.pando.internal.call.CallTracker;
+import dev.pando.internal.call.MachineCall;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.Field;

@@ -3,6 +3,7 @@ package dev.pando.runtime.statemachine;
 import dev.pando.Readiness;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.CallTracker;
+import dev.pando.internal.call.MachineCall;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.health.MachineHealth;

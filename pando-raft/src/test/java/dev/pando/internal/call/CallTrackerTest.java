@@ -10,7 +10,7 @@ final class CallTrackerTest {
 
     @Test
     void interruptReachesOnlyTheCallThatItNames() {
-        calls.run("sum", "a query", () -> {
+        calls.run("sum", MachineCall.QUERY, () -> {
             calls.interrupt(calls.number());
             assertThat(Thread.currentThread().isInterrupted()).isTrue();
         });
@@ -18,7 +18,7 @@ final class CallTrackerTest {
         calls.interrupt(ended);
         assertThat(Thread.interrupted()).isFalse();
 
-        calls.run("sum", "apply()", () -> {
+        calls.run("sum", MachineCall.APPLY, () -> {
             calls.interrupt(ended);
             assertThat(Thread.interrupted()).isFalse();
             assertThat(calls.wasInterrupted()).isFalse();
@@ -27,10 +27,10 @@ final class CallTrackerTest {
 
     @Test
     void durationCountsFromTheFirstObservationOfEachCall() {
-        calls.run("sum", "apply()", () -> calls.observe(0));
+        calls.run("sum", MachineCall.APPLY, () -> calls.observe(0));
         assertThat(calls.observe(1)).isNull();
 
-        calls.run("sum", "apply()", () -> {
+        calls.run("sum", MachineCall.APPLY, () -> {
             calls.observe(2_000_000_000L);
             assertThat(calls.observe(9_000_000_000L).describe())
                     .isEqualTo("State machine 'sum' has been in apply() for 7 s.");
@@ -42,7 +42,7 @@ final class CallTrackerTest {
         RuntimeException cyclic = new RuntimeException();
         cyclic.initCause(new RuntimeException(cyclic));
 
-        assertThatThrownBy(() -> calls.run("sum", "apply()", () -> {
+        assertThatThrownBy(() -> calls.run("sum", MachineCall.APPLY, () -> {
                     throw cyclic;
                 }))
                 .hasNoCause();

@@ -1,10 +1,12 @@
-package dev.pando.runtime.statemachine;
+package dev.pando.internal.call;
 
-/** The calls that a member makes into a state machine, its factory and its codecs. */
-enum MachineCall {
+/** The calls that a member makes into application code, such as a state machine, its factory and its codecs. */
+public enum MachineCall {
+    GROUP_OPTIONS("the function of host()"),
     FACTORY("its factory"),
     HAS_INITIAL_STATE("hasInitialState()"),
     DECODE_COMMAND("the command codec's decode()"),
+    REQUIRED_ROLE("the command codec's requiredRole()"),
     APPLY("apply()"),
     CHECK_VERSION("the check of requiredVersion()"),
     ENCODE_RESULT("the result codec's encode()"),
@@ -16,6 +18,7 @@ enum MachineCall {
     WRITE_STALL("writeStall()"),
     ON_INDEX_ADVANCED("onIndexAdvanced()"),
     COMPACTION_POLICY("the compaction policy"),
+    COMPACTION_EVENTS("the events of a compaction"),
     QUERY_TYPE("queryType()"),
     QUERY("a query"),
     BEGIN_READ("beginRead()"),
