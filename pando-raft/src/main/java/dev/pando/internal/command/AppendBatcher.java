@@ -19,22 +19,25 @@ import org.jspecify.annotations.Nullable;
  * completing a batch, the loop waits briefly for its callers to return, about as long as an fsync takes. If they do not
  * return, as with asynchronous callers, the loop tries this less and less often.
  *
- * <p>No append waits here longer than 1 ms: half of it for the batch in flight, and half for returning callers. Only
- * on a busy host are {@linkplain EventLoop#batchingDelayNanos the waits longer}. An {@link AppendBurst} adds its own
- * duration.
+ * <p>An append waits up to 0.5 ms for the batch in flight, and as long again for returning callers. The callers of a
+ * large batch take longer to return, so the second wait grows with their number, to about 2 ms. On a busy host,
+ * {@linkplain EventLoop#batchingDelayNanos both waits are longer}. An {@link AppendBurst} adds its own duration.
  */
 public final class AppendBatcher<T> {
     /** A batch of this size is proposed without waiting for more. */
     private static final int FULL_BATCH = 256;
 
-    /** The longest wait for a batch in flight, and again for its callers to return. */
+    /** The longest wait for a batch in flight, and again for the callers of a small batch to return. */
     private static final long MAX_WAIT_NANOS = 500_000;
+
+    /** The time allowed for applying one entry of a large batch, completing its future and appending again. */
+    private static final long WAIT_PER_CALLER_NANOS = 8_000;
 
     /** Bounds the back-off after unsuccessful waits: the loop still tries once in 2^6 batches. */
     private static final int MAX_MISSES = 6;
 
     private final EventLoop loop;
-    private final Executor loneExecutor;
+    private final Executor batchExecutor;
     private final Consumer<List<T>> consumer;
 
     // Guarded by this.
@@ -43,9 +46,6 @@ public final class AppendBatcher<T> {
 
     /** The batch size at which the loop takes the appends. */
     private int targetSize = 1;
-
-    /** Whether the last batch was a lone append. */
-    private boolean wasLone;
 
     // The fields below belong to the loop.
 
@@ -75,27 +75,25 @@ public final class AppendBatcher<T> {
         this(loop, loop, consumer);
     }
 
-    /** @param loneExecutor passes the task that takes a lone append to the loop */
-    public AppendBatcher(EventLoop loop, Executor loneExecutor, Consumer<List<T>> consumer) {
+    /** @param batchExecutor passes the task that takes a batch to the loop */
+    public AppendBatcher(EventLoop loop, Executor batchExecutor, Consumer<List<T>> consumer) {
         this.loop = loop;
-        this.loneExecutor = loneExecutor;
+        this.batchExecutor = batchExecutor;
         this.consumer = consumer;
     }
 
     /** Queues an append. Returns false if the batcher is closed. Called by any thread. */
     public boolean add(T append) {
         boolean isDue;
-        boolean isLone;
         synchronized (this) {
             if (closed) {
                 return false;
             }
             appends.add(append);
             isDue = appends.size() == targetSize;
-            isLone = wasLone && targetSize == 1;
         }
         if (isDue) {
-            AppendBurst.wake(isLone ? loneExecutor : loop, this::flushIfDue);
+            AppendBurst.wake(batchExecutor, this::flushIfDue);
         }
         return true;
     }
@@ -110,12 +108,17 @@ public final class AppendBatcher<T> {
             await(expected); // keeps the current deadline
         } else if (expected > 1 && shouldAwaitCallers()) {
             stopWaiting();
-            timeout = loop.schedule(loop.batchingDelayNanos(MAX_WAIT_NANOS), this::onTimeout);
+            timeout = loop.schedule(waitForCallersNanos(callers), this::onTimeout);
             isAwaitingCallers = true;
             await(expected);
         } else {
             flush();
         }
+    }
+
+    private long waitForCallersNanos(int callers) {
+        long neededNanos = Math.min(callers, FULL_BATCH) * WAIT_PER_CALLER_NANOS;
+        return loop.batchingDelayNanos(Math.max(MAX_WAIT_NANOS, neededNanos));
     }
 
     private boolean shouldAwaitCallers() {
@@ -179,9 +182,9 @@ public final class AppendBatcher<T> {
             }
             batch = appends;
             appends = spare == null ? new ArrayList<>() : spare;
-            wasLone = batch.size() == 1;
-            isTimerDeferred = wasLone;
-            targetSize = wasLone ? 1 : FULL_BATCH;
+            boolean isLone = batch.size() == 1;
+            isTimerDeferred = isLone;
+            targetSize = isLone ? 1 : FULL_BATCH;
         }
         long waitNanos = loop.batchingDelayNanos(MAX_WAIT_NANOS);
         if (isTimerDeferred) {

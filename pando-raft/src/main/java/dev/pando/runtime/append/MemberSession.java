@@ -102,7 +102,7 @@ public final class MemberSession {
     }
 
     /**
-     * @param loneExecutor see {@link AppendBatcher}
+     * @param batchExecutor see {@link AppendBatcher}
      * @param callbacks completes the callers' futures, off the node's loop
      * @param random supplies 64 random bits, not 0
      * @param opener asks the leader to open a session
@@ -111,7 +111,7 @@ public final class MemberSession {
      */
     public MemberSession(
             EventLoop loop,
-            Executor loneExecutor,
+            Executor batchExecutor,
             Executor callbacks,
             LongSupplier random,
             int retryTicks,
@@ -119,7 +119,7 @@ public final class MemberSession {
             LongConsumer opener,
             Consumer<Packet.Append> sender,
             Consumer<List<CommittedCommands>> resultWaiters) {
-        this.batcher = new AppendBatcher<>(loop, loneExecutor, this::add);
+        this.batcher = new AppendBatcher<>(loop, batchExecutor, this::add);
         this.callbacks = callbacks;
         this.random = random;
         this.retryTicks = retryTicks;

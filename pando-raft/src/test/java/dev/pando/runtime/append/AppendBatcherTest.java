@@ -132,6 +132,22 @@ class AppendBatcherTest {
     }
 
     @Test
+    void waitForManyReturningCallersGrowsWithTheirNumber() {
+        round(100, 10, 700);
+        loop.runUntil(10_000 * US);
+
+        assertThat(proposed).containsExactly("2 at 800");
+    }
+
+    @Test
+    void waitForReturningCallersStopsGrowingAtAFullBatch() {
+        round(4_096, 10);
+        loop.runUntil(100_000 * US);
+
+        assertThat(proposed).containsExactly("1 at 2048");
+    }
+
+    @Test
     void appendAfterTheWaitHasExpiredIsProposedImmediately() {
         round(4, 2_000);
         assertThat(proposed).containsExactly("1 at 2000");

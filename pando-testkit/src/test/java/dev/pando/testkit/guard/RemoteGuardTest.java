@@ -13,7 +13,7 @@ final class RemoteGuardTest {
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
                         1    3000.0    3000.0   13422.6   10100.0    1688.9   21225.5    7126.5   23264.5
                        16     375.0     375.0    2458.1     755.0     938.0    2701.4    1071.1    5047.2
-                      256      33.9      33.9    1037.8      98.8     888.5     273.1      95.4    3093.9
+                      256      24.4      24.4     996.6      50.1     884.7     153.4      58.3    2975.6
                 """);
     }
 
@@ -23,7 +23,7 @@ final class RemoteGuardTest {
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
                         1    3000.0    3000.0   13422.6    9098.0    1638.9   22217.0    7118.0   21102.7
                        16     375.0     375.0    2460.2     881.0     949.5    2952.0    1064.5    4707.7
-                      256      33.4      33.4    1035.5     109.2     884.8     289.8      91.6    2778.0
+                      256      23.8      23.8     994.8      56.5     880.7     172.2      56.6    2676.1
                 """);
     }
 
@@ -32,7 +32,7 @@ final class RemoteGuardTest {
         GuardTest.assertCosts(Route.CLIENT_OF_FOLLOWER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
                        16     375.0     375.0    2458.1    1133.4    1227.1    3079.8    1068.9    6090.9
-                      256      35.8      35.8    1043.2     108.3    1149.1     293.7      93.8    3623.5
+                      256      35.8      35.8    1043.5     108.4    1149.1     289.9      97.9    3605.9
                 """);
     }
 }
