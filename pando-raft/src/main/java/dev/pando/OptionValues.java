@@ -142,7 +142,9 @@ final class OptionValues implements Cloneable {
         require(
                 machines.isEmpty(),
                 "A witness() (--witness) runs no state machines. Register them on the full members only.");
-        require(!readReplica, "A witness() (--witness) votes, and a readReplica() (--replica) does not. Use only one of them.");
+        require(
+                !readReplica,
+                "A witness() (--witness) votes, and a readReplica() (--replica) does not. Use only one of them.");
         require(priority == 0, "A witness() (--witness) never stays the leader. Remove priority() (--priority).");
         require(
                 maxProtocolLevel == 0 || maxProtocolLevel >= FeatureLevel.WITNESSES,

@@ -234,7 +234,8 @@ final class FaultyStateTest {
         Path record = dir.resolve("a/groups/0000000000000000/applied");
         assertThat(record)
                 .content()
-                .matches("pando-applied 1\ncluster \\w{32}\nmachine -?\\d+ \\d+\nceiling -?\\d+ \\d+\n(run .*\n)+crc \\w{8}\n");
+                .matches(
+                        "pando-applied 1\ncluster \\w{32}\nmachine -?\\d+ \\d+\nceiling -?\\d+ \\d+\n(run .*\n)+crc \\w{8}\n");
         Files.writeString(record, "torn");
         try (Member member = fresh("a", 0).resume(ANY);
                 PandoClient client = PandoClient.connect(member.self().address())) {

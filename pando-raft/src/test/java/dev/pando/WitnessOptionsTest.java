@@ -22,8 +22,10 @@ final class WitnessOptionsTest {
         List<UnaryOperator<RaftOptions>> others = List.of(
                 RaftOptions::readReplica, options -> options.priority(1), options -> options.maxProtocolLevel(3));
         for (UnaryOperator<RaftOptions> other : others) {
-            assertThatIllegalArgumentException().isThrownBy(() -> other.apply(Raft.options().witness()));
-            assertThatIllegalArgumentException().isThrownBy(() -> other.apply(Raft.options()).witness());
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> other.apply(Raft.options().witness()));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> other.apply(Raft.options()).witness());
         }
     }
 
@@ -45,7 +47,8 @@ final class WitnessOptionsTest {
 
     @Test
     void hostRejectsAGroupWhoseOptionsAreThoseOfAWitness(@TempDir Path directory) {
-        try (Host host = Raft.options().dataDir(directory).host(ANY_PORT, group -> Raft.options().witness())) {
+        try (Host host = Raft.options().dataDir(directory).host(ANY_PORT, group -> Raft.options()
+                .witness())) {
             assertThatThrownBy(() -> host.start("a")).hasMessageContaining("do not support witness()");
             assertThatThrownBy(() -> host.join("b", host.address())).hasMessageContaining("do not support witness()");
             assertThat(host.groups()).isEmpty();

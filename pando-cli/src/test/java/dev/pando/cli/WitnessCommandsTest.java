@@ -79,20 +79,32 @@ final class WitnessCommandsTest {
     @Test
     @Tag("slow")
     void aWitnessIsNoWayAroundTheAccessFile() throws Exception {
-        assertThat(cli.run("certs", "127.0.0.1", "--out", dir.resolve("tls").toString())).isZero();
+        assertThat(cli.run("certs", "127.0.0.1", "--out", dir.resolve("tls").toString()))
+                .isZero();
         String member = dir.resolve("tls-holders/member-127.0.0.1").toString();
         String reader = dir.resolve("tls-holders/client-admin").toString();
-        String policy = Files.writeString(dir.resolve("access"), "grant cert:admin read *\n").toString();
+        String policy = Files.writeString(dir.resolve("access"), "grant cert:admin read *\n")
+                .toString();
         try (MemberInProcess a = MemberInProcess.run(
                         "start", dir.resolve("a"), "--map", "m", "--tls-dir", member, "--access-file", policy);
                 MemberInProcess guarded = MemberInProcess.run(
-                        "join", dir.resolve("g"), "--witness", "--via", a.address(), "--tls-dir", member, "--access-file", policy);
+                        "join",
+                        dir.resolve("g"),
+                        "--witness",
+                        "--via",
+                        a.address(),
+                        "--tls-dir",
+                        member,
+                        "--access-file",
+                        policy);
                 MemberInProcess open = MemberInProcess.run(
                         "join", dir.resolve("o"), "--witness", "--via", a.address(), "--tls-dir", member)) {
             for (String via : List.of(guarded.address(), open.address())) {
                 assertThat(cli.run("status", "--via", via, "--tls-dir", reader)).isZero();
-                assertThat(cli.run("put", "k", "v", "--via", via, "--tls-dir", reader)).isEqualTo(12);
-                assertThat(cli.run("remove", guarded.address(), "--via", via, "--tls-dir", reader)).isEqualTo(12);
+                assertThat(cli.run("put", "k", "v", "--via", via, "--tls-dir", reader))
+                        .isEqualTo(12);
+                assertThat(cli.run("remove", guarded.address(), "--via", via, "--tls-dir", reader))
+                        .isEqualTo(12);
             }
             assertThat(cli.run("compact", "--member", guarded.address(), "--via", a.address(), "--tls-dir", reader))
                     .isEqualTo(12);

@@ -92,8 +92,7 @@ final class ClusterRun extends Run implements Cluster.Host {
             mistakes = null;
             load = application.create(world, cluster, history, plan.workload(), this::violated);
         }
-        faults = new ClusterFaults(
-                world, cluster, history, reporter, mistakeFaults, load::enlargeNextWrite, plan);
+        faults = new ClusterFaults(world, cluster, history, reporter, mistakeFaults, load::enlargeNextWrite, plan);
         Invariants.of(history, world::nowWithJumpsNanos).forEach(history::add);
         Situations.detectors(history, reached, faults::isPartitioned).forEach(history::add);
         long segmentBytes = memberOptions(plan, seed).segmentBytes();

@@ -166,7 +166,9 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private List<String> addresses() {
-        return IntStream.range(0, processes.size()).mapToObj(TestCluster::address).toList();
+        return IntStream.range(0, processes.size())
+                .mapToObj(TestCluster::address)
+                .toList();
     }
 
     /**
@@ -291,8 +293,9 @@ public final class TestCluster implements AutoCloseable {
                 .filter(host -> !inside.contains(host))
                 .toList();
         if (inside.isEmpty() || outside.isEmpty()) {
-            throw new IllegalArgumentException("A partition needs members on both sides, but "
-                    + (processes.size() - outside.size()) + " of " + processes.size() + " were given. Pass one side only.");
+            throw new IllegalArgumentException(
+                    "A partition needs members on both sides, but " + (processes.size() - outside.size()) + " of "
+                            + processes.size() + " were given. Pass one side only.");
         }
         network.partition(inside, outside);
     }

@@ -26,7 +26,8 @@ enum Sums {
     WITH_CHECKPOINTS;
 
     static final MachineType<Long, Long> TYPE = new MachineType<>("sum", Codec.longs(), Codec.longs());
-    static final RaftOptions BASE = Raft.options().electionTimeout(Duration.ofMillis(500)).segmentBytes(64 << 10);
+    static final RaftOptions BASE =
+            Raft.options().electionTimeout(Duration.ofMillis(500)).segmentBytes(64 << 10);
 
     RaftOptions options() {
         return options(TYPE);

@@ -82,7 +82,9 @@ final class WitnessRecoveryTest {
     }
 
     private void assertIsDisplaced(String host, RaftOptions options) {
-        assertThatThrownBy(() -> track(on(host, host, options).resume(host + ":1")).closed().join())
+        assertThatThrownBy(() -> track(on(host, host, options).resume(host + ":1"))
+                        .closed()
+                        .join())
                 .hasMessageContaining("was replaced by cluster");
     }
 
@@ -151,7 +153,8 @@ final class WitnessRecoveryTest {
     void aJoinThatLackedTheWitnessOptionSucceedsOnceCorrected() {
         Member first = track(on("a", "a", Sums.IN_MEMORY.options()).start("a:1"));
         first.machine(Sums.TYPE).submit(3L);
-        assertThatThrownBy(() -> track(on("w", "w", Sums.BASE).join("w:1", "a:1"))).hasMessageContaining("--witness");
+        assertThatThrownBy(() -> track(on("w", "w", Sums.BASE).join("w:1", "a:1")))
+                .hasMessageContaining("--witness");
 
         on("w", "w", WITNESS).join("w:1", "a:1").close();
 

@@ -127,10 +127,7 @@ final class SnapshotMutants {
             Mutant.of(
                     "p13-snapshot-that-waits-is-dropped",
                     "Fetching a newer snapshot overwrites one that is about to be installed.",
-                    RAFT.edit(
-                            "runtime/node/NodeComponents",
-                            "if (!installer.isPending()) {",
-                            "if (true) {")),
+                    RAFT.edit("runtime/node/NodeComponents", "if (!installer.isPending()) {", "if (true) {")),
             Mutant.of(
                     "p15-full-disk-ends-a-fetch-permanently",
                     "A snapshot counts as complete although its last chunks did not fit on the disk.",

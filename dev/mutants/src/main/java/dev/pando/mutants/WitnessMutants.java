@@ -33,7 +33,10 @@ final class WitnessMutants {
             mutant(
                     "witness-copies-no-snapshot",
                     "A witness ignores the snapshots that its leader offers.",
-                    RAFT.edit("runtime/repair/WitnessCompaction", "long index = offer.snapshotIndex();", "long index = 0;")));
+                    RAFT.edit(
+                            "runtime/repair/WitnessCompaction",
+                            "long index = offer.snapshotIndex();",
+                            "long index = 0;")));
 
     private static Mutant mutant(String name, String breaks, Edit edit) {
         return Mutant.of(name, breaks, edit).simulatedIn(SimulationMode.WITNESS);

@@ -103,8 +103,9 @@ public final class StatusReport {
         if (count <= 0) {
             return "";
         }
-        String warning = "DIVERGED    the members' results have differed in " + count + " of the state machines, even if"
-                + " all are ok below. See the log of " + named(status, status.self());
+        String warning =
+                "DIVERGED    the members' results have differed in " + count + " of the state machines, even if"
+                        + " all are ok below. See the log of " + named(status, status.self());
         return colours.error(warning) + System.lineSeparator();
     }
 

@@ -83,8 +83,8 @@ public final class CallTracker {
     // Called by the loop
 
     /** Makes a call. What it throws is {@linkplain Failures#contained contained}. */
-    public <T extends @Nullable Object, E extends Exception> T call(@Nullable String name, MachineCall what, Code<T, E> code)
-            throws E {
+    public <T extends @Nullable Object, E extends Exception> T call(
+            @Nullable String name, MachineCall what, Code<T, E> code) throws E {
         enter(name, what);
         try {
             return code.run();

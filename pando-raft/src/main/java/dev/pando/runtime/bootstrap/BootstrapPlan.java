@@ -20,7 +20,8 @@ record BootstrapPlan(List<String> settings) {
     private static final String SEPARATOR = "; ";
     private static final String ADDRESS = "the address ";
     private static final String WITNESS = "the role of a witness";
-    private static final String WITNESS_FLAGS = " A witness needs the same --peers, --election-timeout and --max-entry.";
+    private static final String WITNESS_FLAGS =
+            " A witness needs the same --peers, --election-timeout and --max-entry.";
     private static final String NO_MACHINES = "no state machine or map";
     private static final String WITNESS_HINT =
             " If the peer without state machines is meant to be a witness, start it with witness() (--witness).";

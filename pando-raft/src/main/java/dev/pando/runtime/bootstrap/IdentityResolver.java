@@ -58,7 +58,8 @@ final class IdentityResolver {
         if (WitnessChecks.correctsRole(options, found)) {
             // The member takes a new id, because the cluster may have recorded the old one in the other role.
             MemberId newId = new MemberId(environment.random(), environment.random());
-            List<String> contacts = intent == Intent.JOIN ? via : found.admission().via();
+            List<String> contacts =
+                    intent == Intent.JOIN ? via : found.admission().via();
             Admission corrected = admission(contacts, found.admission());
             return new Identity(newId, found.cluster(), Identity.State.JOINING, advertised, corrected);
         }

@@ -276,7 +276,8 @@ public final class LocalRecovery implements Recovery {
     public boolean isWitness() {
         // An interrupted recovery has changed the identity, but not yet the configuration.
         return identity.admission().isWitness()
-                || servers().stream().anyMatch(server -> server.isWitness() && server.id().equals(member()));
+                || servers().stream()
+                        .anyMatch(server -> server.isWitness() && server.id().equals(member()));
     }
 
     @Override

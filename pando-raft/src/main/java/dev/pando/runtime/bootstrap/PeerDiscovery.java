@@ -257,7 +257,8 @@ public final class PeerDiscovery {
     private void listedResponded(String peer, long requestedAt, boolean hasPeerListened, StatusProbe.Result result) {
         Verdict.Welcome welcome = result.welcome();
         listedClusters.put(peer, welcome == null ? ClusterId.UNKNOWN : welcome.cluster());
-        boolean isWitness = welcome != null && welcome.member().equals(plan.ofWitness().emptyId(peer));
+        boolean isWitness =
+                welcome != null && welcome.member().equals(plan.ofWitness().emptyId(peer));
         if (isWitness) {
             witnesses.add(peer);
         } else {

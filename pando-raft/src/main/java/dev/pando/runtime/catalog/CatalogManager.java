@@ -234,7 +234,8 @@ public final class CatalogManager {
     /** Returns why a state machine cannot be retired, or null if it can be or already is. */
     public Packet.@Nullable Refusal checkRetirement(String name) {
         if (node.config().isWitness()) {
-            return Rejections.busy("The leader is a witness, which retires no state machine. Retry once a full member leads.");
+            return Rejections.busy(
+                    "The leader is a witness, which retires no state machine. Retry once a full member leads.");
         }
         if (node.configuration().machine(name).isPresent()) {
             return usage.isHalted() ? null : seedGate.rejection(); // no second voter can join during a halt

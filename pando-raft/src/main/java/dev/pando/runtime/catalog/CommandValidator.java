@@ -289,7 +289,8 @@ public final class CommandValidator {
         MachineType<?, ?> type = Objects.requireNonNull(registry.type(machine));
         int required;
         try {
-            required = calls.call(type.name(), MachineCall.DECODE_COMMAND, () -> requiredLevel(type.commands(), payload));
+            required =
+                    calls.call(type.name(), MachineCall.DECODE_COMMAND, () -> requiredLevel(type.commands(), payload));
         } catch (Exception | Error e) { // a codec may fail although it has just succeeded
             return false;
         }

@@ -203,7 +203,8 @@ final class MachineComparison {
     void markOutvotedPeers(Configuration configuration, MemberId self) {
         for (PeerComparison peer : peers.values()) {
             Mismatch range = peer.firstMismatch();
-            if (range != null && Quorum.isQuorumOfFullVoters(configuration, id -> id.equals(self) || agreesOn(id, range))) {
+            if (range != null
+                    && Quorum.isQuorumOfFullVoters(configuration, id -> id.equals(self) || agreesOn(id, range))) {
                 peer.markOutvoted();
             }
         }

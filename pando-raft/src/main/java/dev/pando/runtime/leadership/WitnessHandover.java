@@ -71,6 +71,8 @@ public final class WitnessHandover {
 
     private boolean hasJustFailed(MemberId member) {
         long backoffNanos = RETRY_ELECTION_TIMEOUTS * node.config().electionTimeoutNanos();
-        return member.equals(lastTarget) && lastTerm == node.term() && node.loop().nanoTime() - lastNanos < backoffNanos;
+        return member.equals(lastTarget)
+                && lastTerm == node.term()
+                && node.loop().nanoTime() - lastNanos < backoffNanos;
     }
 }

@@ -280,7 +280,8 @@ final class JoinProcedure {
             }
             if (admission.isWitness() && welcome.level() < FeatureLevel.WITNESSES) {
                 stop(); // that member could not decode the request
-                lifecycle.joinRejected(address + ": " + WitnessAdmission.unsupportedBy(welcome.member(), welcome.level()));
+                lifecycle.joinRejected(
+                        address + ": " + WitnessAdmission.unsupportedBy(welcome.member(), welcome.level()));
                 return;
             }
             if (node.cluster().equals(ClusterId.UNKNOWN)
@@ -321,7 +322,8 @@ final class JoinProcedure {
                 isUnchecked = level < FeatureLevel.MACHINE_REGISTRATIONS;
                 List<Packet.MachineRef> machines =
                         new MachineRegistry(node.config().options().machines()).refs();
-                Server self = new Server(node.self(), node.advertised(), node.config().isWitness());
+                Server self =
+                        new Server(node.self(), node.advertised(), node.config().isWitness());
                 opened.send(
                         node.group(),
                         new Packet.Join(

@@ -197,7 +197,8 @@ public final class MembershipLifecycle {
         }
         if (configuration.contains(node.self())) {
             lastMemberIndex = index;
-            if (joining != null && configuration.isWitness(node.self()) != node.config().isWitness()) {
+            if (joining != null
+                    && configuration.isWitness(node.self()) != node.config().isWitness()) {
                 joinRejected("A reconfiguration has added this member in another role than witness() selects.");
             }
             if (hasFinalRole(configuration)) {

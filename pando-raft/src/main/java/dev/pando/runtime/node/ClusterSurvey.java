@@ -100,7 +100,16 @@ final class ClusterSurvey {
         if (id.equals(node.self())) {
             long durable = node.core().durableIndex();
             return new Status.MemberStatus(
-                    id, address, role(id), ownState(), durable, lagOf(durable), 0, 0, components.level.highest(), server.isWitness());
+                    id,
+                    address,
+                    role(id),
+                    ownState(),
+                    durable,
+                    lagOf(durable),
+                    0,
+                    0,
+                    components.level.highest(),
+                    server.isWitness());
         }
         int known = components.peers.announcedLevel(id);
         int level = known == 0 ? -1 : known;
@@ -116,7 +125,8 @@ final class ClusterSurvey {
         }
         long match = follower.matchIndex();
         long roundTrip = components.peers.roundTripMicros(id);
-        return new Status.MemberStatus(id, address, role(id), state, match, lagOf(match), silentMs, roundTrip, level, server.isWitness());
+        return new Status.MemberStatus(
+                id, address, role(id), state, match, lagOf(match), silentMs, roundTrip, level, server.isWitness());
     }
 
     private long lagOf(long matchIndex) {
@@ -207,7 +217,9 @@ final class ClusterSurvey {
     private String obstacle(List<Status.MemberStatus> members) {
         RaftCore core = node.core();
         if (!core.canCommit()) {
-            return whyNoQuorum(members) + components.peers.describeUnavailability() + components.peers.describeRejection();
+            return whyNoQuorum(members)
+                    + components.peers.describeUnavailability()
+                    + components.peers.describeRejection();
         }
         if (node.isLeader()) {
             String notFormed = components.seedGate.obstacle();

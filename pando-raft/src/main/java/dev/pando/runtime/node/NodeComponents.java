@@ -1,7 +1,7 @@
 package dev.pando.runtime.node;
 
-import dev.pando.core.Ready;
 import dev.pando.core.Event;
+import dev.pando.core.Ready;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.append.AppendRouter;
@@ -245,8 +245,9 @@ public final class NodeComponents {
         }
         retention = new LogRetention(node, resources, compactor, repairCoordinator);
         witnessHandover = config.isWitness() ? new WitnessHandover(node, peers, health) : null;
-        witnessCompaction =
-                config.isWitness() ? new WitnessCompaction(node, resources, dialer, poller, compactor, this::fetchSnapshot) : null;
+        witnessCompaction = config.isWitness()
+                ? new WitnessCompaction(node, resources, dialer, poller, compactor, this::fetchSnapshot)
+                : null;
         PressureCompaction.Machines snapshotter = config.isWitness() ? witnessCompaction : machines;
         pressure = snapshotter == null ? null : new PressureCompaction(node, resources, compactor, snapshotter);
         compactions = new CompactionRequests(

@@ -353,9 +353,7 @@ public final class RaftNode implements NodeContext {
 
     @Override
     public boolean isFarBehind() {
-        return components.writer.isFarBehind()
-                || components.memory.isDiskBacklogFull()
-                || isPausedForCompaction();
+        return components.writer.isFarBehind() || components.memory.isDiskBacklogFull() || isPausedForCompaction();
     }
 
     private boolean isPausedForCompaction() {

@@ -161,7 +161,8 @@ public final class StatusPublisher {
                                 member.lag(),
                                 member.lastContactMs() + elapsedMs,
                                 member.roundTripMicros(),
-                                member.protocolLevel(), member.isWitness()))
+                                member.protocolLevel(),
+                                member.isWitness()))
                 .toList();
     }
 
@@ -291,7 +292,16 @@ public final class StatusPublisher {
     private static Status.MemberStatus withoutProgress(Status.MemberStatus member) {
         String role = member.role().equals("leader") ? "voter" : member.role();
         return new Status.MemberStatus(
-                member.id(), member.address(), role, "unknown", -1, -1, -1, -1, member.protocolLevel(), member.isWitness());
+                member.id(),
+                member.address(),
+                role,
+                "unknown",
+                -1,
+                -1,
+                -1,
+                -1,
+                member.protocolLevel(),
+                member.isWitness());
     }
 
     /** Called on the node's event loop. */

@@ -34,8 +34,8 @@ public final class PeerDialer {
         if (reason.refusal() != Verdict.Code.OPTIONS) {
             return reason.detail();
         }
-        return reason.detail() + " This member is the connecting one, with " + node.config().maxEntryBytes()
-                + " bytes and " + node.config().electionTimeoutMs() + " ms.";
+        return reason.detail() + " This member is the connecting one, with "
+                + node.config().maxEntryBytes() + " bytes and " + node.config().electionTimeoutMs() + " ms.";
     }
 
     /** Dials a peer as a member of its cluster. */

@@ -117,7 +117,10 @@ public final class WitnessSource {
         long lowest = Long.MAX_VALUE;
         for (Server voter : node.configuration().voters()) {
             MemberId id = voter.id();
-            if (!voter.isWitness() && !id.equals(node.self()) && node.isResponsive(id) && !health.isKnownUnhealthy(id)) {
+            if (!voter.isWitness()
+                    && !id.equals(node.self())
+                    && node.isResponsive(id)
+                    && !health.isKnownUnhealthy(id)) {
                 long checkedIndex = health.checkedIndexOf(id);
                 long reportedIndex = reportedIndexes.merge(id, checkedIndex, Math::max);
                 if (reportedIndex >= overdueIndex) {

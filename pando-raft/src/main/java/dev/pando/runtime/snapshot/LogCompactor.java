@@ -105,7 +105,8 @@ public final class LogCompactor {
     private boolean wasWitnessOfMachines() {
         return store.recoveredLog().configurations().stream()
                 .map(StoredLog.ConfigurationAt::configuration)
-                .anyMatch(each -> each.isWitness(node.self()) && !each.machines().isEmpty());
+                .anyMatch(
+                        each -> each.isWitness(node.self()) && !each.machines().isEmpty());
     }
 
     /** Repeats {@link #hideCovered}, whose effect is not stored. */

@@ -81,8 +81,8 @@ public final class InitialFilesComparison {
                 .filter(this::isReported)
                 .sorted(Comparator.comparing(machine -> !isBeingAdded(machine)))
                 .limit(MAX_MACHINES)
-                .forEach(machine ->
-                        metrics.put(OriginReport.PREFIX + machine.id(), machine.origin().id()));
+                .forEach(machine -> metrics.put(
+                        OriginReport.PREFIX + machine.id(), machine.origin().id()));
     }
 
     private boolean isReported(HostedMachine<?, ?> machine) {

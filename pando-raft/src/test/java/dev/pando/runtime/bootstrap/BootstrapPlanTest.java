@@ -29,7 +29,8 @@ final class BootstrapPlanTest {
         BootstrapPlan full = new BootstrapPlan(List.of("peers", "a map", "1 s", "1 MiB", "a backup"));
         BootstrapPlan slower = new BootstrapPlan(List.of("peers", "no map", "2 s", "1 MiB", "no backup"));
 
-        assertThat(full.ofWitness().explainDifference("a:1", full.describe("a:1"))).isNull();
+        assertThat(full.ofWitness().explainDifference("a:1", full.describe("a:1")))
+                .isNull();
         assertThat(full.explainDifference("a:1", slower.ofWitness().describe("a:1")))
                 .startsWith("It has 2 s, where this member expects 1 s.")
                 .contains("--election-timeout");

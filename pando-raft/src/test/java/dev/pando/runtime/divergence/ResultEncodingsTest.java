@@ -161,7 +161,8 @@ final class ResultEncodingsTest {
         assertThat(diverge(own, last(wrapped(new NewBinary()), "b"))).isFalse();
         assertThat(diverge(own, last(new Binary(), "b"))).isTrue();
         for (Codec<?> codec : List.of(TREES, JsonCodec.of(Receipt.class), Codec.longs(), Codec.strings())) {
-            assertThat(last(wrapped(codec), "a").format()).isEqualTo(last(codec, "a").format());
+            assertThat(last(wrapped(codec), "a").format())
+                    .isEqualTo(last(codec, "a").format());
         }
     }
 

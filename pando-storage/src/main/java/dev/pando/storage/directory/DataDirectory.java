@@ -318,7 +318,9 @@ public final class DataDirectory implements AutoCloseable {
      * @throws StorageException if the write failed; either the old or the new identity may be present
      */
     public void save(Identity newIdentity) throws IOException {
-        if (identity != null && !identity.member().equals(newIdentity.member()) && !correctsRole(identity, newIdentity)) {
+        if (identity != null
+                && !identity.member().equals(newIdentity.member())
+                && !correctsRole(identity, newIdentity)) {
             throw new IllegalArgumentException("The data directory belongs to member " + identity.member()
                     + " and cannot be assigned to member " + newIdentity.member() + ".");
         }

@@ -46,7 +46,8 @@ final class DirectoryContents {
         }
     }
 
-    static void checkNotForeign(Disk disk, Path directory, List<String> names, boolean isStoreGiven) throws StorageException {
+    static void checkNotForeign(Disk disk, Path directory, List<String> names, boolean isStoreGiven)
+            throws StorageException {
         if (names.contains(IDENTITY)) {
             return;
         }

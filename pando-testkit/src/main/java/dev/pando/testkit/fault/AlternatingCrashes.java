@@ -69,7 +69,8 @@ final class AlternatingCrashes {
             first.add(second.remove(injection.random().nextInt(second.size())));
         }
         long downNanos = MIN_DOWN_NANOS + injection.lastsNanos();
-        boolean missesSnapshot = workload.compactEvery() > 0 && (workload.hasMachines() || injection.random().nextBoolean());
+        boolean missesSnapshot = workload.compactEvery() > 0
+                && (workload.hasMachines() || injection.random().nextBoolean());
         long absentNanos = missesSnapshot ? MIN_DOWN_NANOS + COMPACTION_NANOS : downNanos;
         if (missesSnapshot) {
             later(MIN_DOWN_NANOS / 2, () -> largeWrites.accept(LARGE_WRITE_BYTES));
@@ -91,7 +92,8 @@ final class AlternatingCrashes {
         }
         for (SimulatedMachine machine : cluster.running()) {
             if (machine.isWitness()) {
-                CompletableFuture<?> unused = Objects.requireNonNull(machine.member()).compactAsync();
+                CompletableFuture<?> unused =
+                        Objects.requireNonNull(machine.member()).compactAsync();
             }
         }
     }

@@ -36,7 +36,8 @@ public final class ClusterFaults extends Faults {
         this.cluster = cluster;
         history.add(processes);
         corruption = new CorruptionFaults(cluster, history, processes, listener);
-        membership = new MembershipFaults(cluster, history, network, processes, listener, plan.witnesses().size());
+        membership = new MembershipFaults(
+                cluster, history, network, processes, listener, plan.witnesses().size());
         alternating = new AlternatingCrashes(world, cluster, listener, network, largeWrites, plan.workload());
         this.mistakes = mistakes;
         if (mistakes != null) {

@@ -49,7 +49,8 @@ final class SkipAfterRestartTest extends BuildsScenario {
         long index = status(first).haltedIndex();
         assertThat(cluster.failureOf(member(first).skipAsync(index))).hasMessageContaining("may have applied");
         cluster.runFor(1_000);
-        assertThat(all).flatExtracting(host -> status(host).details()).anyMatch(each -> "restart".equals(each.remedy()));
+        assertThat(all).flatExtracting(host -> status(host).details()).anyMatch(each -> "restart"
+                .equals(each.remedy()));
         cluster.await(member(first).forceSkipAsync(index));
     }
 

@@ -256,21 +256,26 @@ final class StoredStateTest {
     void resultsOfAStateMachineAddedAtLevelThreeAgree(boolean isRead) {
         List<SimulatedMachine> members = older.grow(3, 3, build(false));
         for (SimulatedMachine each : members) {
-            older.restart(each, options -> withImport(100 + each.number()).apply(build(false).apply(options)));
+            older.restart(each, options -> withImport(100 + each.number())
+                    .apply(build(false).apply(options)));
         }
         members.forEach(each -> each.stallSnapshotsFor(4_000_000_000L));
         older.runFor(2_000);
 
         List<CompletableFuture<Long>> results = members.stream()
-                .map(each -> isRead ? read(each, LATER) : member(each).machine(LATER).submitAsync(0L))
+                .map(each ->
+                        isRead ? read(each, LATER) : member(each).machine(LATER).submitAsync(0L))
                 .toList();
 
-        assertThat(results).extracting(result -> older.await(result)).containsOnly(100L + older.leader().number());
+        assertThat(results)
+                .extracting(result -> older.await(result))
+                .containsOnly(100L + older.leader().number());
     }
 
     @ParameterizedTest
     @CsvSource({"3, false, LINEARIZABLE", "3, true, LOCAL", "4, false, LOCAL"})
-    void followerWithOtherFilesReadsOnlyFromTheLeadersCheckpoint(int level, boolean isDeclared, Consistency consistency) {
+    void followerWithOtherFilesReadsOnlyFromTheLeadersCheckpoint(
+            int level, boolean isDeclared, Consistency consistency) {
         List<SimulatedMachine> members = older.grow(3, 2, withImport(0));
         for (SimulatedMachine each : members) {
             each.setHighestLevel(level);
@@ -280,17 +285,21 @@ final class StoredStateTest {
         older.runUntil(() -> older.configuration(members.get(0)).level() == level, 15_000, "the level");
         older.runFor(1_000);
         List<SimulatedMachine> followers = older.othersThan(older.leader());
-        older.restart(followers.get(0), options -> options.machineInDirectory(LATER, context -> {
-            Sum store = importing(context, 7);
-            store.isDeclared = isDeclared;
-            return store;
-        }));
+        older.restart(
+                followers.get(0),
+                options -> options.machineInDirectory(LATER, context -> {
+                    Sum store = importing(context, 7);
+                    store.isDeclared = isDeclared;
+                    return store;
+                }));
 
         List<CompletableFuture<Long>> results = followers.stream()
                 .map(each -> member(each).machine(LATER).readAsync(0L, consistency))
                 .toList();
 
-        assertThat(results).extracting(result -> older.await(result)).containsOnly(100L + older.leader().number());
+        assertThat(results)
+                .extracting(result -> older.await(result))
+                .containsOnly(100L + older.leader().number());
     }
 
     @Test
@@ -327,11 +336,13 @@ final class StoredStateTest {
     void resultComparisonHaltsAMemberWhoseFactoryHasChangedItsCheckpoint() {
         cluster.await(member(third).machine(TYPE).submitAsync(10L));
         cluster.await(member(third).compactAsync());
-        cluster.restart(third, options -> options.machineInDirectory(TYPE, context -> {
-            Sum store = new Sum(context, false, 1);
-            store.sum = 1_000;
-            return store;
-        }));
+        cluster.restart(
+                third,
+                options -> options.machineInDirectory(TYPE, context -> {
+                    Sum store = new Sum(context, false, 1);
+                    store.sum = 1_000;
+                    return store;
+                }));
 
         assertThat(cluster.await(member(first).machine(TYPE).submitAsync(1L))).isEqualTo(11);
 
@@ -346,7 +357,8 @@ final class StoredStateTest {
         witness.setHighestLevel(4);
         witness.tune(RaftOptions::witness);
         cluster.up(witness, MemberBootstrap.Intent.JOIN, first);
-        all.subList(fullCount, all.size()).forEach(each -> cluster.await(member(each).leaveAsync()));
+        all.subList(fullCount, all.size())
+                .forEach(each -> cluster.await(member(each).leaveAsync()));
         all.subList(0, fullCount).forEach(this::restartWithImport);
         long agreed = cluster.await(member(first).machine(LATER).submitAsync(1L));
 

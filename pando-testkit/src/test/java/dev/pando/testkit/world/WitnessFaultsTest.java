@@ -175,7 +175,8 @@ final class WitnessFaultsTest {
             pair.write();
         }
 
-        assertThat(member(pair.witness).status().events()).noneMatch(event -> event.kind() == MemberEvent.Kind.FULL_DISK);
+        assertThat(member(pair.witness).status().events())
+                .noneMatch(event -> event.kind() == MemberEvent.Kind.FULL_DISK);
     }
 
     @Test

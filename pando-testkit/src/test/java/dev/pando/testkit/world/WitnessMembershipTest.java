@@ -112,7 +112,8 @@ final class WitnessMembershipTest {
     void memberCannotBeAddedAgainInTheOtherRole() {
         List<SimulatedMachine> full = fullMembers(2);
         for (SimulatedMachine each : List.of(full.get(1), addWitness())) {
-            Server other = new Server(id(each), each.address(), !member(each).self().isWitness());
+            Server other =
+                    new Server(id(each), each.address(), !member(each).self().isWitness());
             assertThat(cluster.failureOf(force(full.get(1), new Change.AddLearner(other))))
                     .hasMessageContaining("role cannot change");
         }
@@ -138,7 +139,8 @@ final class WitnessMembershipTest {
 
     @Test
     void witnessRejectsStateMachines() {
-        assertThatIllegalArgumentException().isThrownBy(() -> registering(List.of(A)).apply(Raft.options().witness()));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> registering(List.of(A)).apply(Raft.options().witness()));
     }
 
     @Test
@@ -185,7 +187,8 @@ final class WitnessMembershipTest {
         SimulatedMachine leader = full.get(0);
         Change demoteLeader = new Change.Demote(id(leader));
         Change demoteFollower = new Change.Demote(id(full.get(1)));
-        assertThat(cluster.failureOf(force(leader, demoteLeader, demoteFollower))).hasMessageContaining("last full voter");
+        assertThat(cluster.failureOf(force(leader, demoteLeader, demoteFollower)))
+                .hasMessageContaining("last full voter");
 
         CompletableFuture<Void> first = force(leader, demoteFollower);
         CompletableFuture<Void> second = force(leader, demoteLeader);

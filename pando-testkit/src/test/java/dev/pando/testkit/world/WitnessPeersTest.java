@@ -36,7 +36,8 @@ final class WitnessPeersTest {
         peers.runAllUntilFormed();
 
         assertThat(peers.clusters).hasSize(1);
-        assertThat(member(cluster.leader()).roster().witnesses()).containsExactly(member(witness).self());
+        assertThat(member(cluster.leader()).roster().witnesses())
+                .containsExactly(member(witness).self());
         cluster.await(submit(cluster.leader(), A, "x"));
     }
 
@@ -65,7 +66,8 @@ final class WitnessPeersTest {
 
         assertThat(peers.clusters).hasSize(1);
         for (SimulatedMachine full : cluster.othersThan(witness)) {
-            assertThat(member(full).roster().witnesses()).containsExactly(member(witness).self());
+            assertThat(member(full).roster().witnesses())
+                    .containsExactly(member(witness).self());
             assertThat(cluster.await(JournalMachine.read(full, A))).contains("kept");
         }
     }
@@ -96,6 +98,7 @@ final class WitnessPeersTest {
         cluster.othersThan(witness).forEach(peers::run);
         cluster.runFor(30_000);
 
-        assertThat(cluster.await(member(witness).clusterStatus()).obstacle()).contains("lost their data", "pando recover");
+        assertThat(cluster.await(member(witness).clusterStatus()).obstacle())
+                .contains("lost their data", "pando recover");
     }
 }

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a witness serves no application, and that clients and members route around it. */
 final class WitnessRoutingTest {
-    private static final MachineType<Long, Long> TYPE =
-            new MachineType<>("sum", Codec.longs().withRequiredVersion(amount -> amount < 100 ? 0 : 1), Codec.longs())
-                    .withVersion(1);
+    private static final MachineType<Long, Long> TYPE = new MachineType<>(
+                    "sum", Codec.longs().withRequiredVersion(amount -> amount < 100 ? 0 : 1), Codec.longs())
+            .withVersion(1);
 
     private final SimulatedCluster cluster = new SimulatedCluster(1);
     private final List<SimulatedMachine> full = cluster.grow(2, 4, options -> options.machine(TYPE, SumMachine::new));
@@ -74,7 +74,8 @@ final class WitnessRoutingTest {
     void aClientThatKnowsOnlyTheWitnessWritesAndReads() {
         assertThat(cluster.millisUntil(clientOf(witness).submit(TYPE, 100L))).isLessThan(100);
         for (Consistency consistency : Consistency.values()) {
-            assertThat(cluster.await(clientOf(witness).read(TYPE, 0L, consistency))).isEqualTo(100);
+            assertThat(cluster.await(clientOf(witness).read(TYPE, 0L, consistency)))
+                    .isEqualTo(100);
         }
     }
 
@@ -141,8 +142,11 @@ final class WitnessRoutingTest {
                 clientOf(witness).submit(TYPE, 10L),
                 withSession.submit(TYPE, 100L)));
 
-        assertThat(cluster.await(withSession.read(TYPE, 0L, Consistency.LINEARIZABLE))).isEqualTo(111);
-        assertThat(cluster.readAll(behind)).filteredOn(entry -> entry.term() == witnessTerm).hasSize(1);
+        assertThat(cluster.await(withSession.read(TYPE, 0L, Consistency.LINEARIZABLE)))
+                .isEqualTo(111);
+        assertThat(cluster.readAll(behind))
+                .filteredOn(entry -> entry.term() == witnessTerm)
+                .hasSize(1);
         assertThat(announced).isEmpty();
     }
 

@@ -51,7 +51,8 @@ final class WitnessStorageTest {
     @Test
     void witnessScrubsItsSnapshotAndReplacesACorruptOne() {
         pair.write();
-        cluster.restart(pair.witness, options -> WitnessedPair.WITNESS.apply(options).scrubBytesPerSecond(64 << 20));
+        cluster.restart(
+                pair.witness, options -> WitnessedPair.WITNESS.apply(options).scrubBytesPerSecond(64 << 20));
         cluster.runFor(1_000);
 
         pair.witness.disk().files().forEach((file, bytes) -> {
@@ -89,7 +90,8 @@ final class WitnessStorageTest {
         cluster.limitBandwidth(pair.second, 40_000);
 
         for (int i = 0; i < 200; i++) {
-            assertThat(cluster.millisUntil(submit(pair.first, B, WitnessedPair.LARGE))).isLessThan(1_000);
+            assertThat(cluster.millisUntil(submit(pair.first, B, WitnessedPair.LARGE)))
+                    .isLessThan(1_000);
             cluster.runFor(500);
         }
     }
@@ -199,7 +201,8 @@ final class WitnessStorageTest {
         raw.cluster.runFor(1_000);
         long last = member(raw.first).status().commitIndex();
 
-        assertThat(raw.cluster.await(member(raw.witness).compactAsync(last)).firstIndex()).isOne();
+        assertThat(raw.cluster.await(member(raw.witness).compactAsync(last)).firstIndex())
+                .isOne();
 
         raw.cluster.await(member(raw.first).compactAsync(last));
         raw.cluster.runFor(2_000);

@@ -14,7 +14,8 @@ import java.util.function.UnaryOperator;
 /** Two full members, of which the first leads, and a witness. */
 final class WitnessedPair {
     static final UnaryOperator<RaftOptions> RAW = options -> options.segmentBytes(64 << 10);
-    static final UnaryOperator<RaftOptions> WITNESS = options -> RAW.apply(options).witness();
+    static final UnaryOperator<RaftOptions> WITNESS =
+            options -> RAW.apply(options).witness();
     static final String LARGE = "x".repeat(Build.SNAPSHOT_AFTER_BYTES / 4);
 
     final SimulatedCluster cluster;

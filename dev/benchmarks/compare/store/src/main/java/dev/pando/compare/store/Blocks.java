@@ -62,7 +62,8 @@ final class Blocks extends RocksStateMachine<byte[], Long, Long, Long> {
     @Override
     protected Long read(Long unused, RocksReader reader) {
         return reader.scan(null, null)
-                .filter(entry -> Arrays.equals(entry.getValue(), block(Codec.longs().decode(entry.getKey()))))
+                .filter(entry ->
+                        Arrays.equals(entry.getValue(), block(Codec.longs().decode(entry.getKey()))))
                 .count();
     }
 }
