@@ -112,6 +112,18 @@ class GrowingSegmentsTest {
     }
 
     @Test
+    void smallSegmentAfterASealMayBeFollowedByALargerEntry() throws IOException {
+        options = sizes(0, 4096);
+        try (LogStore store = open(disk)) {
+            write(store, 1, 100);
+            store.seal(1);
+            write(store, 1, 2048 * KIB);
+        }
+        assertThat(findings(disk)).isEmpty();
+        assertThat(LogModel.readAll(open(disk))).isEqualTo(entries);
+    }
+
+    @Test
     void segments_double_up_to_the_maximum_also_across_restarts() throws IOException {
         for (int restart = 0; restart < 30; restart++) {
             try (LogStore store = open(disk)) {
