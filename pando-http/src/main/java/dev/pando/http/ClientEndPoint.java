@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
@@ -24,6 +25,7 @@ final class ClientEndPoint extends SocketChannelEndPoint {
     private final Connections connections;
     private final InetAddress network;
     private final String address;
+    private final AtomicInteger requests = new AtomicInteger();
 
     // Guarded by the lock of Connections.
 
@@ -80,6 +82,11 @@ final class ClientEndPoint extends SocketChannelEndPoint {
         }
         Arrays.fill(bytes, NETWORK_BYTES, bytes.length, (byte) 0);
         return InetAddress.getByAddress(bytes);
+    }
+
+    /** Numbers the connection's requests from 1. The number may overflow. */
+    int nextRequestNumber() {
+        return requests.incrementAndGet();
     }
 
     /** Runs a task on the selector's thread, once that has read from all connections that are ready. */

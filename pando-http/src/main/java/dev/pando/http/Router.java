@@ -19,6 +19,12 @@ import org.eclipse.jetty.util.Fields;
 
 /** Authorizes each request and dispatches it to its {@link Route}. */
 final class Router extends Handler.Abstract.NonBlocking {
+    /**
+     * One in this many requests of a connection moves to the pool. While pipelined requests get immediate responses,
+     * Jetty 12.0 keeps reading their connection, and would never return the thread to the selector or the batch.
+     */
+    static final int REQUESTS_PER_TURN = 256;
+
     private static final long INVALID_TOKEN_DELAY_MS = 1_000;
 
     private final Api api;
@@ -54,6 +60,26 @@ final class Router extends Handler.Abstract.NonBlocking {
         ClientEndPoint client = ClientEndPoint.of(request);
         connections.requestReceived(client);
         Request.addCompletionListener(request, failure -> connections.responseSent(client));
+        int number = client.nextRequestNumber();
+        if (number % REQUESTS_PER_TURN == 0) {
+            // Deferred like a write: if the pool responded before this method returns, Jetty would keep reading.
+            Runnable task = () -> serveOnPool(request, response, callback, client);
+            threads.batches().startWrite(() -> threads.execute(task), client::executeOnSelector);
+        } else {
+            serve(request, response, callback, client);
+        }
+        return true;
+    }
+
+    private void serveOnPool(Request request, Response response, Callback callback, ClientEndPoint client) {
+        try {
+            serve(request, response, callback, client);
+        } catch (RuntimeException | Error e) {
+            callback.failed(e); // as Jetty does for a handler that throws
+        }
+    }
+
+    private void serve(Request request, Response response, Callback callback, ClientEndPoint client) {
         Exchange exchange = exchange(request, response, callback, "", new Fields());
         try {
             guard.checkOrigin(request);
@@ -83,7 +109,6 @@ final class Router extends Handler.Abstract.NonBlocking {
         } catch (RuntimeException e) {
             exchange.reject(e);
         }
-        return true;
     }
 
     /** Runs the endpoint. A small write is batched; a large one would delay the others for little gain. */

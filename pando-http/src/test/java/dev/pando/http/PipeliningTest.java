@@ -3,12 +3,18 @@ package dev.pando.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.AccessRole;
+import dev.pando.Authorizer;
+import dev.pando.Member;
+import dev.pando.Raft;
 import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -26,10 +32,7 @@ class PipeliningTest {
         try (ServedCluster cluster = new ServedCluster(1, true)) {
             int port = cluster.server(0).uri().getPort();
             for (int i = 0; i <= BatchingExecutor.MAX_BATCH; i++) {
-                Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-                sockets.add(socket);
-                socket.setSoTimeout(RealClock.TIMEOUT_MS);
-                socket.getOutputStream().write(requests("/map/k" + i).getBytes(UTF_8));
+                sockets.add(send(port, requests("/map/k" + i)));
             }
             for (Socket socket : sockets) {
                 assertThat(statuses(socket)).isEqualTo("200 412 400 200 204 404 ");
@@ -39,6 +42,41 @@ class PipeliningTest {
                 socket.close();
             }
         }
+    }
+
+    /** The authorizer holds the pipeline's thread at the end of a turn, as endless further requests would. */
+    @Test
+    void longPipelineDoesNotStallOtherConnections() throws Exception {
+        CompletableFuture<Boolean> held = new CompletableFuture<>();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        Authorizer holdingFirstWrite = (principal, role, group, machine) -> {
+            if (role != AccessRole.WRITE || held.isDone()) {
+                return true;
+            }
+            held.complete(true);
+            return released.join();
+        };
+        String probes = request("GET /health/live", "Accept: */*", "").repeat(Router.REQUESTS_PER_TURN - 1);
+        String write = request("POST /log", "Connection: close\r\nContent-Type: " + Exchange.BYTES, "a");
+        try (Member member =
+                        Raft.options().ephemeral().authorizer(holdingFirstWrite).start(":0");
+                HttpServer server = HttpServer.start(member, ":0");
+                Socket pipeline = send(server.uri().getPort(), probes + write)) {
+            held.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            try (Socket other = send(server.uri().getPort(), write)) {
+                assertThat(statuses(other)).isEqualTo("200 ");
+            } finally {
+                released.complete(true);
+            }
+            assertThat(statuses(pipeline)).isEqualTo("200 ".repeat(Router.REQUESTS_PER_TURN));
+        }
+    }
+
+    private static Socket send(int port, String requests) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(RealClock.TIMEOUT_MS);
+        socket.getOutputStream().write(requests.getBytes(UTF_8));
+        return socket;
     }
 
     /** Only the last request is a read, because a slow read's disconnect probe would consume those after it. */
