@@ -31,6 +31,7 @@ final class BatchingExecutor implements Executor {
     private final Executor pool;
 
     /** The batch whose first two stages the current thread runs. */
+    @SuppressWarnings("ThreadLocalUsage") // one for each server, because servers must not share a batch
     private final ThreadLocal<@Nullable Batch> current = new ThreadLocal<>();
 
     // Guarded by this.

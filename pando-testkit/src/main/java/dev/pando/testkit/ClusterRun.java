@@ -33,6 +33,10 @@ final class ClusterRun extends Run implements Cluster.Host {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;
     private static final long SLICE_NANOS = 20 * MILLI;
+
+    /** A restarted member holds the reads of a store without a checkpoint until it has its leader's status. */
+    private static final long HELD_READ_NANOS = 2_000 * MILLI;
+
     private static final long SCAN_NANOS = 5 * SECOND;
 
     /** How long a member may keep running after a disk failure. Allows for a pause and a stalled disk. */
@@ -194,7 +198,7 @@ final class ClusterRun extends Run implements Cluster.Host {
         }
         checkStoredLogs(history);
         FullMembers.among(cluster.running()).forEach(machine -> load.checkIsSame(machine, history.committed()));
-        pass(SLICE_NANOS);
+        pass(plan.workload().hasFiles() ? HELD_READ_NANOS : SLICE_NANOS);
         load.verify(history.committed());
         throwViolation();
     }

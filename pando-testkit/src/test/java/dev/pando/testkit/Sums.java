@@ -8,6 +8,7 @@ import dev.pando.MachineType;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
+import dev.pando.testsupport.RealClock;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
@@ -27,7 +27,7 @@ enum Sums {
 
     static final MachineType<Long, Long> TYPE = new MachineType<>("sum", Codec.longs(), Codec.longs());
     static final RaftOptions BASE =
-            Raft.options().electionTimeout(Duration.ofMillis(500)).segmentBytes(64 << 10);
+            Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).segmentBytes(64 << 10);
 
     RaftOptions options() {
         return options(TYPE);

@@ -122,6 +122,7 @@ public final class CallTracker {
     }
 
     /** Notes that the current call continues in another of the application's methods. */
+    @SuppressWarnings("EnumOrdinal") // never leaves the process; storing a reference costs a GC barrier
     public void moveTo(MachineCall what) {
         clearInterrupt();
         last = what.ordinal();

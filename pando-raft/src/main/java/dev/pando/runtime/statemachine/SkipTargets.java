@@ -48,7 +48,8 @@ public final class SkipTargets implements SkipCheck.Targets {
             return "another member has applied it, and this member has a copy of its snapshot. Restart this member.";
         }
         if (index <= progress.get().appliedByHalted().getOrDefault(machine, 0L)) {
-            return "this member has applied it, and failed only in a replay. Fix the cause, and restart this member.";
+            return "this member has applied it, and failed only in a replay. Fix the cause, and restart this member."
+                    + " If the log already has a remedy for it, the halt ends when this member has caught up.";
         }
         if (!isForced && index <= progress.get().inDoubtByHalted().getOrDefault(machine, 0L)) {
             return "this member " + SkipCheck.describeDoubt(remedy, index);

@@ -3,7 +3,6 @@ package dev.pando.testkit.invariant;
 import dev.pando.core.Ready;
 import dev.pando.testkit.history.MemberHistory;
 import java.nio.file.Path;
-import java.util.Set;
 
 /** Checks that a member's log store reports nothing as durable after a write or fsync of a log file has failed. */
 final class NothingIsDurableAfterAFailure extends Invariant {
@@ -22,9 +21,8 @@ final class NothingIsDurableAfterAFailure extends Invariant {
 
     /** The record of applied commands also needs fsyncs of its own directory, and of the one with its marker. */
     private static boolean mayBeOfAppliedFile(MemberHistory member, Path failed) {
-        Set<Path> files = member.machine().disk().files().keySet();
         return failed.endsWith("applied")
-                || files.contains(failed.resolve("applied"))
-                || files.contains(failed.resolve("ceilings.new"));
+                || member.machine().hasFile(failed.resolve("applied"))
+                || member.machine().hasFile(failed.resolve("ceilings.new"));
     }
 }

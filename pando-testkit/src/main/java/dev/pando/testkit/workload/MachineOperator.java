@@ -113,7 +113,19 @@ final class MachineOperator {
     private CompletableFuture<?> remedy(LocalMember member, MachineStatus halted) {
         return retires && halted.name().equals(TallyMachine.RETIRABLE.name())
                 ? member.retireAsync(halted.name()).thenRun(() -> reached.reached(Situation.MACHINE_RETIRED))
-                : skipPoison(member, halted).thenRun(() -> reached.reached(Situation.COMMAND_SKIPPED));
+                : skip(member, halted);
+    }
+
+    /** A restarted member halts at a skipped command until its replay reaches the skip, and may reject another. */
+    private CompletableFuture<?> skip(LocalMember member, MachineStatus halted) {
+        try {
+            return skipPoison(member, halted).thenRun(() -> reached.reached(Situation.COMMAND_SKIPPED));
+        } catch (IllegalArgumentException rejected) {
+            if (!healthy.isSkipped(halted.haltedIndex())) {
+                throw rejected;
+            }
+            return CompletableFuture.completedFuture(null);
+        }
     }
 
     /**

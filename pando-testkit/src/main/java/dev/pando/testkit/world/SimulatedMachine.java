@@ -177,6 +177,10 @@ public final class SimulatedMachine {
         return disk;
     }
 
+    public boolean hasFile(Path file) {
+        return disk.files().containsKey(file);
+    }
+
     Owner owner() {
         return owner;
     }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public final class ApiCheck implements Check {
     /** The Spring Boot starter's dependencies and Jackson 3, which the CLI's jar does not contain. */
     private static final Pattern UNAVAILABLE_CLASSES =
-            Pattern.compile("(org\\.springframework|net\\.javacrumbs|tools\\.jackson)\\..*");
+            Pattern.compile("(org\\.springframework|org\\.aopalliance|net\\.javacrumbs|tools\\.jackson)\\..*");
 
     @Override
     public boolean isQuick() {
