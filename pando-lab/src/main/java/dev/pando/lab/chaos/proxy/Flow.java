@@ -51,10 +51,9 @@ final class Flow {
      * Reads from the source, up to the buffer limit.
      *
      * @param scratch a temporary read buffer
-     * @param dueNs when the data may be forwarded, by {@link System#nanoTime}, but never before earlier data
+     * @param delayNs how long to hold the data back; it is never forwarded before earlier data
      */
-    void read(ByteBuffer scratch, long dueNs) {
-        lastDueNs = dueNs - lastDueNs > 0 ? dueNs : lastDueNs;
+    void read(ByteBuffer scratch, long delayNs) {
         scratch.clear().limit(Math.min(scratch.capacity(), MAX_BYTES - bytes));
         try {
             if (source.read(scratch) < 0) {
@@ -63,7 +62,13 @@ final class Flow {
         } catch (IOException e) {
             end = End.BROKEN;
         }
-        if (scratch.flip().hasRemaining()) {
+        // The delay starts after the read, because more bytes can arrive until the read returns.
+        long dueNs = System.nanoTime() + delayNs;
+        if (dueNs - lastDueNs > 0) {
+            lastDueNs = dueNs;
+        }
+        scratch.flip();
+        if (scratch.hasRemaining()) {
             bytes += scratch.remaining();
             ByteBuffer copy = ByteBuffer.allocate(scratch.remaining()).put(scratch);
             chunks.add(new Chunk(copy.flip(), lastDueNs));

@@ -80,7 +80,7 @@ final class ProxiedConnection {
             (isCallerKey ? fromMember : toMember).onTargetWritable();
         }
         if (key.isReadable()) {
-            (isCallerKey ? toMember : fromMember).read(scratch, System.nanoTime() + faults.nextDelayNs());
+            (isCallerKey ? toMember : fromMember).read(scratch, faults.nextDelayNs());
         }
         if (!isCallerKnown) {
             recognize();
