@@ -9,8 +9,10 @@ import dev.pando.compatibility.harness.Cli;
 import dev.pando.compatibility.harness.Json;
 import dev.pando.compatibility.harness.RunningHost;
 import dev.pando.compatibility.harness.Sandbox;
+import dev.pando.compatibility.programs.StoredData;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** Checks from when an upgraded fleet follows the rules that need its ledger. A wrong result throws. */
@@ -18,6 +20,13 @@ record RecoveryRules(LoadedHosts hosts, Sandbox sandbox, Build release, Build cu
     private static final String DELETED_GROUP = "deleted";
     private static final int RETURNING = LoadedHosts.SIZE - 1;
     private static final long POLL_MS = 200;
+
+    /**
+     * Removed hosts hold the fleet's level back until their replicas leave the metadata group. After a change of
+     * controller, that takes up to 14 election timeouts.
+     */
+    private static final Duration TIMEOUT =
+            StoredData.ELECTION_TIMEOUT.multipliedBy(14).plus(Child.TIMEOUT);
 
     /** Checks that a fleet with a host of a release without a ledger rejects a command that needs one. */
     void expectNotInForce() throws IOException, InterruptedException {
@@ -74,7 +83,7 @@ record RecoveryRules(LoadedHosts hosts, Sandbox sandbox, Build release, Build cu
     }
 
     private static void await(String what, Condition condition) throws IOException, InterruptedException {
-        long deadlineNanos = System.nanoTime() + Child.TIMEOUT.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.holds()) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new IOException("Timed out waiting for " + what + ".");
