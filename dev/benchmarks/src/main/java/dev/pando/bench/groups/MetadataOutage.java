@@ -16,13 +16,19 @@ import java.util.List;
  * a write fails. Arguments: an empty directory, the number of groups, and the seconds of writing.
  */
 public final class MetadataOutage {
+    private static final int HOSTS = 4;
+    private static final int METADATA_VOTERS = 3;
+    private static final int STOPPED_VOTERS = 2;
+    private static final int POLL_MS = 100;
+    private static final int COMMAND_BYTES = 256;
+
     private long writes;
     private long failures;
 
     private MetadataOutage() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        List<Host> hosts = Hosts.startMany(Path.of(arguments[0]), 4);
+        List<Host> hosts = Hosts.startMany(Path.of(arguments[0]), HOSTS);
         MetadataOutage outage = new MetadataOutage();
         try {
             Hosts.createThroughClient(hosts, Integer.parseInt(arguments[1]));
@@ -34,10 +40,10 @@ public final class MetadataOutage {
     }
 
     private void run(List<Host> hosts, double seconds) throws InterruptedException {
-        while (voters(hosts).size() != 3) {
-            Thread.sleep(100);
+        while (voters(hosts).size() != METADATA_VOTERS) {
+            Thread.sleep(POLL_MS);
         }
-        List<Host> stopped = voters(hosts).subList(0, 2);
+        List<Host> stopped = voters(hosts).subList(0, STOPPED_VOTERS);
         List<Host> survivors =
                 hosts.stream().filter(host -> !stopped.contains(host)).toList();
         List<String> groups = survivors.get(0).groups().stream()
@@ -73,7 +79,7 @@ public final class MetadataOutage {
     private void write(PandoClient client, String group) {
         writes++;
         try {
-            client.group(group).machine(Hosts.TYPE).submit(ByteBuffer.allocate(256));
+            client.group(group).machine(Hosts.TYPE).submit(ByteBuffer.allocate(COMMAND_BYTES));
         } catch (RaftException e) {
             failures++;
             System.err.println("A write to " + group + " failed: " + e);

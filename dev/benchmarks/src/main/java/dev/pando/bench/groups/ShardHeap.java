@@ -25,6 +25,7 @@ public final class ShardHeap {
     private static final String MAP = "data";
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final byte[] VALUE = new byte[256];
+    private static final int CLIENTS = 2;
 
     /** Each client's writes in flight per shard. */
     private static final int BURST = 16;
@@ -35,7 +36,7 @@ public final class ShardHeap {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         int shards = Integer.parseInt(arguments[1]);
-        int rounds = Integer.parseInt(arguments[3]) / (2 * BURST);
+        int rounds = Integer.parseInt(arguments[3]) / (CLIENTS * BURST);
         Process host = Children.launch(
                 List.of("-Xmx" + arguments[2] + "m", "-XX:+ExitOnOutOfMemoryError"),
                 Children.CLASS_PATH,
@@ -50,9 +51,11 @@ public final class ShardHeap {
                 List<ShardedMap> maps = Stream.of(first, second)
                         .map(client -> ShardedMap.of(client, MAP, shards, TIMEOUT))
                         .toList();
+                double peak = peakMebibytes(host, maps, rounds);
+                long writes = (long) CLIENTS * BURST * rounds * shards;
                 System.out.printf(
                         "%d shards, %d writes: %.1f MiB before, at most %.1f MiB under load%n",
-                        shards, 2L * BURST * rounds * shards, idle, peakMebibytes(host, maps, rounds));
+                        shards, writes, idle, peak);
             }
         } finally {
             host.destroyForcibly().waitFor();
@@ -84,14 +87,12 @@ public final class ShardHeap {
     public static final class Server {
         private Server() {}
 
-        public static void main(String[] arguments) throws IOException {
+        public static void main(String[] arguments) {
             try (Host host =
                     Hosts.start(Path.of(arguments[0]), Hosts.LOOPBACK, ShardedMap.register(Raft.options(), MAP))) {
                 System.out.println(host.address());
                 BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-                while (requests.readLine() != null) {
-                    System.out.println(IdleGroups.retainedBytes());
-                }
+                requests.lines().forEach(request -> System.out.println(IdleGroups.retainedBytes()));
             }
         }
     }

@@ -20,6 +20,8 @@ public final class Soak {
     private static final long MAX_HEAP_RISE_BYTES = 4 * MIB;
     private static final int MIN_TREND_ROUNDS = 9;
     private static final long ROUND_MS = 20_000;
+    private static final int MIDDLE_THIRD = 1;
+    private static final int LAST_THIRD = 2;
 
     private final Path directory;
     private final List<Process> hosts = new ArrayList<>();
@@ -71,22 +73,27 @@ public final class Soak {
                         Children.launch(Children.CLASS_PATH, SoakVictim.class, addresses.toArray(String[]::new));
                 Children.readLine(victim);
                 if (number % 2 == 0) {
-                    require(
-                            new ProcessBuilder("sh", "-c", "kill -STOP " + victim.pid())
-                                            .start()
-                                            .waitFor()
-                                    == 0,
-                            "Could not pause the client.");
+                    pause(victim);
                 }
                 writes += round.overfill();
                 victim.destroyForcibly().waitFor();
                 round.drain();
             }
-            System.out.printf("%5.0f s %,9d writes%s%n", Hosts.secondsSince(startNanos), writes, sample());
-            Thread.sleep(Math.max(0, number * ROUND_MS + 1 - (long) (1000 * Hosts.secondsSince(startNanos))));
+            String usage = sample();
+            System.out.printf("%5.0f s %,9d writes%s%n", Hosts.secondsSince(startNanos), writes, usage);
+            long elapsedMs = (long) (1000 * Hosts.secondsSince(startNanos));
+            long nextRoundMs = number * ROUND_MS + 1;
+            Thread.sleep(Math.max(0, nextRoundMs - elapsedMs));
         }
     }
 
+    private static void pause(Process victim) throws IOException, InterruptedException {
+        Process kill = new ProcessBuilder("sh", "-c", "kill -STOP " + victim.pid()).start();
+        int exitCode = kill.waitFor();
+        require(exitCode == 0, "Could not pause the client.");
+    }
+
+    /** Records each host's heap, and describes its heap and disk use. */
     private String sample() throws IOException {
         long[] heap = new long[HOSTS];
         StringBuilder line = new StringBuilder();
@@ -115,7 +122,7 @@ public final class Soak {
             return;
         }
         for (int i = 0; i < HOSTS; i++) {
-            long rise = medianHeap(i, 2) - medianHeap(i, 1);
+            long rise = medianHeap(i, LAST_THIRD) - medianHeap(i, MIDDLE_THIRD);
             System.out.printf("Host %d: the median heap changed by %+.1f MiB.%n", i, (double) rise / MIB);
             require(rise <= MAX_HEAP_RISE_BYTES, "The heap of host " + i + " is rising.");
         }

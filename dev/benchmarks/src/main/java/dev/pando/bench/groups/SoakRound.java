@@ -26,6 +26,11 @@ final class SoakRound implements AutoCloseable {
     private static final int BATCH = 32;
     private static final long PAUSE_MS = 50;
     private static final Duration WAIT = Duration.ofSeconds(30);
+    private static final int QUEUE_QUOTA_BYTES = 2 << 20;
+    private static final int LOCKS_QUOTA_BYTES = 64 << 10;
+    private static final int REJECTIONS_UNTIL_FULL = 8 * BATCH;
+    private static final int MIN_VALUE_BYTES = 16;
+    private static final int VALUE_SIZES = 14;
 
     private final PandoClient hosts;
     private final ShardedMap map;
@@ -47,10 +52,10 @@ final class SoakRound implements AutoCloseable {
     }
 
     void setQuotas() {
-        long bytes = Runtime.getRuntime().maxMemory() / 4 / SoakHost.SHARDS;
-        map.shards().forEach(shard -> shard.quota().set(bytes));
-        queue.quota().set(2 << 20);
-        locks.quota().set(64 << 10);
+        long quarterOfHeap = Runtime.getRuntime().maxMemory() / 4;
+        map.shards().forEach(shard -> shard.quota().set(quarterOfHeap / SoakHost.SHARDS));
+        queue.quota().set(QUEUE_QUOTA_BYTES);
+        locks.quota().set(LOCKS_QUOTA_BYTES);
     }
 
     /** Writes until the map, the queue and the lock table are full. Returns the number of acknowledged writes. */
@@ -66,7 +71,7 @@ final class SoakRound implements AutoCloseable {
     private static <T> void overfill(IntFunction<CompletableFuture<T>> write, BiConsumer<Integer, T> onAcknowledged)
             throws InterruptedException {
         int rejected = 0;
-        for (int first = 0; rejected < 8 * BATCH; first += BATCH) {
+        for (int first = 0; rejected < REJECTIONS_UNTIL_FULL; first += BATCH) {
             List<CompletableFuture<T>> batch =
                     IntStream.range(first, first + BATCH).mapToObj(write).toList();
             for (int i = 0; i < BATCH; i++) {
@@ -97,7 +102,10 @@ final class SoakRound implements AutoCloseable {
         while (!items.isEmpty()) {
             QueueItem item = queue.take(WAIT, WAIT)
                     .orElseThrow(() -> new IllegalStateException("The queue lost the items " + items + "."));
-            Soak.require(items.remove(item.id()) && queue.done(item.token()), "Unexpected " + item + ".");
+            boolean wasOffered = items.remove(item.id());
+            Soak.require(wasOffered, "Unexpected " + item + ".");
+            boolean isDone = queue.done(item.token());
+            Soak.require(isDone, "The queue rejected the completion of " + item + ".");
         }
         locks.acquire(SoakVictim.LOCK, "survivor", WAIT, WAIT)
                 .orElseThrow(() -> new IllegalStateException("A dead client still blocks the lock."))
@@ -123,7 +131,7 @@ final class SoakRound implements AutoCloseable {
 
     /** Returns from 16 bytes to 128 KiB. */
     private byte[] value(int i) {
-        byte[] value = new byte[16 << (i % 14)];
+        byte[] value = new byte[MIN_VALUE_BYTES << (i % VALUE_SIZES)];
         new SplittableRandom(key(i).hashCode()).nextBytes(value);
         return value;
     }

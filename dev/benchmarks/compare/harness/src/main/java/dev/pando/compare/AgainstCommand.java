@@ -1,9 +1,11 @@
 package dev.pando.compare;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalDouble;
 import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
@@ -20,6 +22,10 @@ final class AgainstCommand implements Callable<Integer> {
     private static final String RATE = "throughput";
     private static final String CPU = "cpu_us_per_entry";
     private static final String ALLOCATION = "alloc_bytes_per_entry";
+    private static final int DECIMALS = 2;
+
+    /** Bare replication takes as long as both builds together, so only some rounds measure it. */
+    private static final int ROUNDS_PER_LIMIT = 5;
 
     @Mixin
     private GroupOptions options = new GroupOptions();
@@ -36,12 +42,17 @@ final class AgainstCommand implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "0.5", description = "Duration of each measurement. Default: 0.5.")
     private double seconds;
 
-    @Option(names = "--rounds", defaultValue = "11", description = "Measurements of each build. Default: 11.")
+    @Option(names = "--rounds", defaultValue = "25", description = "Measurements of each build. Default: 25.")
     private int rounds;
 
-    private record Round(ObjectNode current, ObjectNode release, double limit) {
+    /** @param limit the rate of bare replication, if this round measured it */
+    private record Round(ObjectNode current, ObjectNode release, OptionalDouble limit) {
         double ratio(String figure) {
             return current.path(figure).asDouble() / release.path(figure).asDouble();
+        }
+
+        double shareOfLimit(ObjectNode build) {
+            return build.path(RATE).asDouble() / limit.orElseThrow();
         }
     }
 
@@ -61,11 +72,7 @@ final class AgainstCommand implements Callable<Integer> {
             for (int each : inFlight) {
                 List<Round> measured = new ArrayList<>();
                 for (int round = 0; round < rounds; round++) {
-                    boolean isCurrentFirst = round % 2 == 0;
-                    ObjectNode first = measure(isCurrentFirst ? current : release, each);
-                    ObjectNode second = measure(isCurrentFirst ? release : current, each);
-                    measured.add(new Round(
-                            isCurrentFirst ? first : second, isCurrentFirst ? second : first, limit(machine, each)));
+                    measured.add(measureRound(round, current, release, machine, each));
                 }
                 options.emit(summary(measured).put("inflight", each).put("warmup_s", warmUpSeconds));
             }
@@ -73,13 +80,28 @@ final class AgainstCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Returns the most entries per second that the added round trip, or else the host, allows. */
+    /** The builds take turns to go first. */
+    private Round measureRound(int round, Group current, Group release, Machine machine, int appends) throws Exception {
+        ObjectNode ofCurrent;
+        ObjectNode ofRelease;
+        if (round % 2 == 0) {
+            ofCurrent = measure(current, appends);
+            ofRelease = measure(release, appends);
+        } else {
+            ofRelease = measure(release, appends);
+            ofCurrent = measure(current, appends);
+        }
+        if (round % ROUNDS_PER_LIMIT != 0) {
+            return new Round(ofCurrent, ofRelease, OptionalDouble.empty());
+        }
+        double limit = limit(machine, appends);
+        return new Round(ofCurrent, ofRelease, OptionalDouble.of(limit));
+    }
+
+    /** Measures bare replication, and returns its entries per second. */
     private double limit(Machine machine, int appends) throws Exception {
-        return options.roundTripMs() > 0
-                ? appends * 1e3 / options.roundTripMs()
-                : machine.limit(Setting.of(appends, options.payload()))
-                        .path(RATE)
-                        .asDouble();
+        ObjectNode figures = machine.limit(Setting.of(appends, options.payload()));
+        return figures.path(RATE).asDouble();
     }
 
     private ObjectNode measure(Group group, int appends) throws InterruptedException {
@@ -95,19 +117,22 @@ final class AgainstCommand implements Callable<Integer> {
         ObjectNode result = options.header("against");
         for (String figure : List.of(RATE, CPU, ALLOCATION)) {
             result.put(
-                            figure,
-                            median(measured, round -> round.current.path(figure).asDouble()))
-                    .put(figure + "_to_release", median(measured, round -> round.ratio(figure)));
+                    figure, median(measured, round -> round.current.path(figure).asDouble()));
+            result.put(figure + "_to_release", median(measured, round -> round.ratio(figure)));
         }
-        return result.put(
-                        "to_limit",
-                        median(measured, round -> round.current.path(RATE).asDouble() / round.limit))
-                .put(
-                        "release_to_limit",
-                        median(measured, round -> round.release.path(RATE).asDouble() / round.limit));
+        List<Round> withLimit =
+                measured.stream().filter(round -> round.limit.isPresent()).toList();
+        result.put("to_limit", median(withLimit, round -> round.shareOfLimit(round.current)));
+        result.put("release_to_limit", median(withLimit, round -> round.shareOfLimit(round.release)));
+        ArrayNode toRelease = result.putArray("rounds_to_release");
+        measured.forEach(round -> toRelease.add(Json.round(round.ratio(RATE), DECIMALS)));
+        ArrayNode toLimit = result.putArray("rounds_to_limit");
+        withLimit.forEach(round -> toLimit.add(Json.round(round.shareOfLimit(round.current), DECIMALS)));
+        return result;
     }
 
     private static double median(List<Round> measured, ToDoubleFunction<Round> figure) {
-        return Json.round(measured.stream().mapToDouble(figure).sorted().toArray()[measured.size() / 2], 2);
+        double[] sorted = measured.stream().mapToDouble(figure).sorted().toArray();
+        return Json.round(sorted[sorted.length / 2], DECIMALS);
     }
 }

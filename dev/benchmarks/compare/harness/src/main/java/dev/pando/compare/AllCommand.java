@@ -13,9 +13,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "all",
-        description =
-                "Runs the whole comparison, which takes about 85 minutes on two cores, and prints the tables. Repeat"
-                        + " the command to resume it or to retry failed steps. Exits with 1 if a step failed.")
+        description = "Runs the whole comparison, and prints the tables. Repeat"
+                + " the command to resume it or to retry failed steps. Exits with 1 if a step failed.")
 final class AllCommand implements Callable<Integer> {
     @Mixin
     private Plan plan = new Plan();

@@ -23,29 +23,12 @@ final class Details {
                 + table("limit", "payload inflight", "throughput p50_us p99_us batches")
                 + table(
                         "run",
-                        "label round_trip_ms durable members payload inflight peer",
+                        "label durable members payload inflight peer",
                         "throughput inflight_reached p50_us p99_us p999_us cpu_us_per_entry alloc_bytes_per_entry"
                                 + " device_bytes_per_entry gc_ms jit_ms warmup_s peak_rss_mb failed consistent")
-                + table(
-                        "open",
-                        "durable members payload rate peer",
-                        "throughput p50_us p99_us p999_us max_us gc_ms failed consistent")
-                + table(
-                        "path",
-                        "peer inflight path",
-                        "throughput ratio inflight_reached p50_us p99_us cpu_us_per_entry jit_ms failed consistent")
                 + table("disk", "payload peer", "disk_bytes_per_payload_byte total_acked")
-                + table(
-                        GroupsCommand.MODE,
-                        "label durable members payload groups peer",
-                        "throughput inflight_reached p50_us p99_us cpu_us_per_entry device_bytes_per_entry gc_ms jit_ms"
-                                + " start_s warmup_s leaders threads descriptors heap_mb peak_rss_mb failed consistent")
                 + table("failover", "election_ms signal peer", "failover_ms client_ms")
-                + table("restart", "label entries first_round peer", "start_call_s recovered_s same_as_leader")
-                + table(
-                        "catchup",
-                        "label entries load first_round peer",
-                        "recovered_s same_as_leader rate p99_before_us p99_us p99_after_us consistent")
+                + table("restart", "label entries peer", "start_call_s recovered_s same_as_leader")
                 + table("idle", "peer", "heap_bytes_per_member")
                 + table(
                         "verify",

@@ -37,41 +37,13 @@ final class Group implements AutoCloseable {
 
     /** Returns a load generator that appends at the leader. */
     LoadGenerator load() {
-        return load(peer::append);
-    }
-
-    LoadGenerator load(Peer.Appender appender) {
-        LoadGenerator load = new LoadGenerator(appender, config.payload(), config.dir());
+        LoadGenerator load = new LoadGenerator(peer::append, config.payload(), config.dir());
         loads.add(load);
         return load;
     }
 
-    int leader() {
-        return peer.leader();
-    }
-
     int aFollower() {
         return (peer.leader() + 1) % config.members();
-    }
-
-    Peer.Appender forwarder() {
-        return peer.forwarder(aFollower()).orElseThrow(() -> unsupported("appends on a follower"));
-    }
-
-    Peer.Client connectToLeader() {
-        return peer.connect(peer.leader()).orElseThrow(() -> unsupported("a remote client"));
-    }
-
-    private UnsupportedOperationException unsupported(String feature) {
-        return new UnsupportedOperationException(
-                "The adapter for " + peer.title() + " does not support " + feature + ".");
-    }
-
-    /** Starts the interval over which {@link #addChecks} reports the round-trip time, if one is configured. */
-    void restartRoundTrip() {
-        if (config.roundTripMs() > 0) {
-            peer.takeRoundTripMs();
-        }
     }
 
     /** Returns the disk space that the first member's data uses. */
@@ -93,9 +65,6 @@ final class Group implements AutoCloseable {
 
     /** Waits for the members to catch up, and adds the figures that show whether a measurement is valid. */
     void addChecks(ObjectNode figures) throws InterruptedException {
-        if (config.roundTripMs() > 0) {
-            figures.put("measured_round_trip_ms", Json.round(peer.takeRoundTripMs(), 2));
-        }
         long entries = loads.stream().mapToLong(LoadGenerator::acked).sum();
         boolean settled = Await.holds(SETTLING, () -> isSettled(entries));
         long sum = peer.counter(0).sum();

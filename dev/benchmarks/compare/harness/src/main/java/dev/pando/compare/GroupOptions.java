@@ -39,12 +39,6 @@ final class GroupOptions {
     private long electionMs;
 
     @Option(
-            names = "--round-trip-ms",
-            defaultValue = "0",
-            description = "Round-trip time to add between members (Pando only). Default: 0.")
-    private long roundTripMs;
-
-    @Option(
             names = "--base-port",
             description =
                     "First port; each member gets 20. Default: derived from the process id, below the ephemeral range.")
@@ -60,15 +54,14 @@ final class GroupOptions {
         return Peers.create(peer);
     }
 
-    /** Returns a copy with another payload size and group size. */
-    GroupOptions with(int otherPayload, int otherMembers) {
+    /** Returns a copy with another payload size. */
+    GroupOptions withPayload(int otherPayload) {
         GroupOptions copy = new GroupOptions();
         copy.peer = peer;
-        copy.members = otherMembers;
+        copy.members = members;
         copy.payload = otherPayload;
         copy.durable = durable;
         copy.electionMs = electionMs;
-        copy.roundTripMs = roundTripMs;
         copy.basePort = basePort;
         copy.label = label;
         copy.out = out;
@@ -82,37 +75,22 @@ final class GroupOptions {
 
     /** Starts a group of another build, on the ports between those of this build's members. */
     Group startRelease(ClassLoader loader) throws Exception {
-        GroupOptions shifted = with(payload, members);
+        GroupOptions shifted = withPayload(payload);
         shifted.basePort = basePort() + 1;
         return Group.start(Peers.create(peer, loader), shifted.config(Scratch.create()));
-    }
-
-    /** Returns the library's adapter for many groups. */
-    Hosts hosts() throws ReflectiveOperationException {
-        if (roundTripMs > 0 || basePort != null) {
-            throw new IllegalArgumentException("--round-trip-ms and --base-port do not apply to many groups.");
-        }
-        return create().hosts()
-                .orElseThrow(() -> new UnsupportedOperationException("The adapter for " + peer
-                        + " does not support many groups. Use one of " + Peers.WITH_GROUPS + "."));
     }
 
     Peer.Config config(Scratch scratch) {
         if (payload < 2 * Long.BYTES) {
             throw new IllegalArgumentException("The payload size must be at least 16 bytes, but is " + payload + ".");
         }
-        return new Peer.Config(
-                members, scratch.dir(), scratch.ram(), durable, payload, electionMs, roundTripMs, basePort());
+        return new Peer.Config(members, scratch.dir(), scratch.ram(), durable, payload, electionMs, basePort());
     }
 
     int basePort() {
         return basePort != null
                 ? basePort
                 : LOWEST_PORT + (int) (ProcessHandle.current().pid() % PORT_RANGES) * 100;
-    }
-
-    long roundTripMs() {
-        return roundTripMs;
     }
 
     int members() {
@@ -135,9 +113,7 @@ final class GroupOptions {
                 "--durable",
                 String.valueOf(durable),
                 "--election-ms",
-                String.valueOf(electionMs),
-                "--round-trip-ms",
-                String.valueOf(roundTripMs)));
+                String.valueOf(electionMs)));
     }
 
     /** Starts a result that describes this group. */
@@ -151,9 +127,6 @@ final class GroupOptions {
                 .put("payload", payload)
                 .put("durable", durable)
                 .put("election_ms", electionMs);
-        if (roundTripMs > 0) {
-            header.put("round_trip_ms", roundTripMs);
-        }
         if (label != null) {
             header.put("label", label);
         }

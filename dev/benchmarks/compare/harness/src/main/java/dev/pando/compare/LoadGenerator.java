@@ -5,24 +5,15 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongPredicate;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Appends from one thread. A closed loop limits the appends in flight, and measures latency from just before the call.
- * An open loop appends at a fixed rate, and measures latency from when an append was due, so that a stall counts
- * against every append that it delays.
- */
+/** Appends from one thread in a closed loop, which limits the appends in flight. Latency counts from just before the call. */
 final class LoadGenerator {
-    /** Bounds the memory of an open loop whose library cannot keep up. */
-    private static final int MAX_IN_FLIGHT = 1 << 13;
-
     private static final int PAYLOADS = 1024;
     private static final int STALLED_SECONDS = 30;
     private static final long SECOND = 1_000_000_000;
@@ -102,31 +93,6 @@ final class LoadGenerator {
         return figures.put("inflight_reached", Json.round(reached, 1));
     }
 
-    /** Measures an open loop. */
-    ObjectNode open(int perSecond, double seconds) throws InterruptedException {
-        Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
-        openLoop(permits, perSecond, begun -> begun < settling(seconds) * perSecond);
-        return open(permits, perSecond, begun -> begun < seconds * perSecond);
-    }
-
-    /** Returns the number of entries that {@link #open} appends. */
-    static long dueIn(int perSecond, double seconds) {
-        return (long) Math.ceil((settling(seconds) + seconds) * perSecond);
-    }
-
-    /** Measures an open loop from now until {@code end} completes. */
-    ObjectNode openUntil(int perSecond, Future<?> end) throws InterruptedException {
-        return open(new Semaphore(MAX_IN_FLIGHT), perSecond, begun -> !end.isDone());
-    }
-
-    private ObjectNode open(Semaphore permits, int perSecond, LongPredicate continues) throws InterruptedException {
-        ObjectNode figures = Json.object().put("rate", perSecond);
-        measure(figures, () -> openLoop(permits, perSecond, continues));
-        // Appends that were due within the window count, however late they complete.
-        drain(permits, MAX_IN_FLIGHT);
-        return percentiles(figures);
-    }
-
     /** The measured part of a run. */
     private interface Load {
         void run() throws InterruptedException;
@@ -144,11 +110,10 @@ final class LoadGenerator {
         figures.put("failed", failed.sum() - failedBefore);
     }
 
-    private ObjectNode percentiles(ObjectNode figures) {
+    private void percentiles(ObjectNode figures) {
         Latencies.into(recorder.getIntervalHistogram(), figures);
         recordFrom = Long.MAX_VALUE;
         recordTo = Long.MAX_VALUE;
-        return figures;
     }
 
     private void closedLoop(Semaphore permits, double seconds) throws InterruptedException {
@@ -158,19 +123,6 @@ final class LoadGenerator {
                 submit(permits, System.nanoTime());
             }
             sample(now);
-        }
-    }
-
-    private void openLoop(Semaphore permits, int perSecond, LongPredicate continues) throws InterruptedException {
-        long begin = System.nanoTime();
-        for (long i = 0; continues.test(i); i++) {
-            long due = begin + i * SECOND / perSecond;
-            for (long now; (now = System.nanoTime()) < due; ) {
-                LockSupport.parkNanos(due - now);
-            }
-            acquire(permits);
-            submit(permits, due);
-            sample(due);
         }
     }
 

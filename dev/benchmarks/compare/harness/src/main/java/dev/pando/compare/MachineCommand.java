@@ -1,7 +1,6 @@
 package dev.pando.compare;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -12,7 +11,7 @@ import picocli.CommandLine.Option;
         description = "Measures the host without any library: fsync, round trip, synced bandwidth, and bare replication"
                 + " for each setting of the comparison.")
 final class MachineCommand implements Callable<Integer> {
-    @Option(names = "--seconds", defaultValue = "1", description = "Duration of each of about 30 trials. Default: 1.")
+    @Option(names = "--seconds", defaultValue = "1", description = "Duration of each of about 20 trials. Default: 1.")
     private double seconds;
 
     @Option(names = "--out", description = "A file to append the results to, in addition to standard output.")
@@ -22,10 +21,8 @@ final class MachineCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         try (Machine machine = new Machine(Scratch.create().dir(), seconds)) {
             machine.limit(Setting.of(16)); // warms up the JIT compiler
-            for (List<Setting> settings : List.of(Setting.RATES, Setting.PAYLOADS)) {
-                for (Setting setting : settings) {
-                    Json.emit(Json.result("limit").setAll(machine.limit(setting)), out);
-                }
+            for (Setting setting : Setting.RATES) {
+                Json.emit(Json.result("limit").setAll(machine.limit(setting)), out);
             }
             Json.emit(Json.result("machine").setAll(machine.basics()), out);
         }

@@ -15,9 +15,7 @@ import picocli.CommandLine.IExecutionExceptionHandler;
         subcommands = {
             AllCommand.class,
             RunCommand.class,
-            PathsCommand.class,
             AgainstCommand.class,
-            GroupsCommand.class,
             FailoverCommand.class,
             MemberCommand.class,
             RestartCommand.class,

@@ -21,18 +21,9 @@ public interface Peer {
      * @param durable whether an entry must be on disk on a majority before it is acknowledged
      * @param payload entry size in bytes, 16 or more
      * @param electionMs election timeout to configure, or 0 for the library's default
-     * @param roundTripMs round-trip time to add between members, or 0; see {@link #takeRoundTripMs}
      * @param basePort member i may use ports basePort + 20 * i to basePort + 20 * i + 19
      */
-    record Config(
-            int members,
-            Path dir,
-            Path ramDir,
-            boolean durable,
-            int payload,
-            long electionMs,
-            long roundTripMs,
-            int basePort) {
+    record Config(int members, Path dir, Path ramDir, boolean durable, int payload, long electionMs, int basePort) {
         private static final int PORTS_EACH = 20;
 
         /** Returns a member's first port. */
@@ -87,28 +78,13 @@ public interface Peer {
     /** Stops all members that still run. */
     void stopAll() throws Exception;
 
-    /** Returns an appender at a member in this process, which forwards to the leader. Empty if unsupported. */
-    default Optional<Appender> forwarder(int member) {
-        return Optional.empty();
-    }
-
     /** Connects a remote client to a member, which may be in another process. Empty if unsupported. */
     default Optional<Client> connect(int member) {
-        return Optional.empty();
-    }
-
-    /** Returns a new adapter for many groups, which needs no call of {@link #init}. Empty if unsupported. */
-    default Optional<Hosts> hosts() {
         return Optional.empty();
     }
 
     /** Returns the election timeout in effect. Empty if the library has no single such value. */
     default OptionalLong electionTimeoutMs() {
         return OptionalLong.empty();
-    }
-
-    /** Returns the mean round-trip time that was added between members since the previous call. */
-    default double takeRoundTripMs() {
-        throw new UnsupportedOperationException("The adapter for " + title() + " does not support --round-trip-ms.");
     }
 }

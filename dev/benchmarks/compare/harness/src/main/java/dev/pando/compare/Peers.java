@@ -7,13 +7,9 @@ import java.util.Map;
 /** The libraries that have adapters, by their {@code --peer} name. */
 final class Peers {
     static final String PANDO = "pando";
-    static final String PANDO_LOG = "pando-log";
     static final String RATIS = "ratis";
     static final String JRAFT = "jraft";
     static final String JGROUPS = "jgroups";
-
-    /** The libraries that are compared with many groups. */
-    static final List<String> WITH_GROUPS = List.of(PANDO, JRAFT, RATIS);
 
     private static final Map<String, String> CLASSES = classes();
 
@@ -22,7 +18,6 @@ final class Peers {
     private static Map<String, String> classes() {
         Map<String, String> classes = new LinkedHashMap<>();
         classes.put(PANDO, "dev.pando.compare.pando.PandoPeer");
-        classes.put(PANDO_LOG, "dev.pando.compare.pando.PandoLogPeer");
         classes.put(RATIS, "dev.pando.compare.ratis.RatisPeer");
         classes.put(JRAFT, "dev.pando.compare.jraft.JRaftPeer");
         classes.put("aeron", "dev.pando.compare.aeron.AeronPeer");
@@ -39,7 +34,6 @@ final class Peers {
     static String displayName(String name) {
         return switch (name) {
             case PANDO -> "Pando";
-            case PANDO_LOG -> "Pando, raw log";
             case RATIS -> "Ratis";
             case JRAFT -> "SOFAJRaft";
             case "aeron" -> "Aeron Cluster";
@@ -49,14 +43,9 @@ final class Peers {
         };
     }
 
-    /** Returns whether the name is one of Pando's adapters. */
-    static boolean isPando(String name) {
-        return folder(name).equals(PANDO);
-    }
-
     /** Returns an adapter's module. An unknown name is a class on the user's class path. */
     static String folder(String name) {
-        return name.startsWith(PANDO) ? PANDO : CLASSES.containsKey(name) ? name : "harness";
+        return CLASSES.containsKey(name) ? name : "harness";
     }
 
     /** @param name one of {@link #names}, or a class on the class path */

@@ -2,7 +2,6 @@ package dev.pando.compare;
 
 import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -14,16 +13,9 @@ final class Plan {
     enum Part {
         MACHINE,
         RATES,
-        PAYLOADS,
-        SIZES,
-        OPEN,
         DISK,
-        PATHS,
-        DELAY,
-        GROUPS,
         FAILOVER,
         RESTART,
-        CATCHUP,
         MEMORY,
         VERIFY
     }
@@ -31,9 +23,6 @@ final class Plan {
     private static final List<String> SMALL_HEAP = List.of("-Xmx256m");
     private static final String SMALL_HEAP_LABEL = "--label small-heap";
     private static final int FAILOVERS_PER_GROUP = 10;
-
-    /** A library that runs out of memory on one of its own threads must fail, instead of continuing slowly. */
-    private static final List<String> GROUPS_FLAGS = List.of("-Xmx8g", "-XX:+ExitOnOutOfMemoryError");
 
     /** Ratis keeps the JIT compiler busy much longer than the others, so it gets this multiple of the warm-up. */
     private static final int RATIS_WARM_UP = 3;
@@ -53,9 +42,6 @@ final class Plan {
     @Option(names = "--seconds", defaultValue = "2", description = "Duration of each measurement. Default: 2.")
     private double seconds;
 
-    @Option(names = "--rate", defaultValue = "50000", description = "Open-loop appends per second. Default: 50000.")
-    private int rate;
-
     @Option(
             names = "--failovers",
             defaultValue = "50",
@@ -66,17 +52,20 @@ final class Plan {
     @Option(
             names = "--entries",
             defaultValue = "1000000",
-            description = "Entries that a restart replays. A catch-up fetches four times as many. Default: 1000000.")
+            description = "Entries that a restart replays. Default: 1000000.")
     private long entries;
 
     /** Returns the steps in order, the main comparison first. */
     List<Step> steps() {
         List<Step> steps = new ArrayList<>();
-        for (int repetition = 1; repetition <= repetitions; repetition++) {
-            addThroughput(steps, repetition);
+        // The disk's speed drifts, so the limits are measured directly before Pando, which is the first library.
+        if (parts.contains(Part.MACHINE)) {
+            for (int repetition = 1; repetition <= repetitions; repetition++) {
+                steps.add(step(Step.NO_PEER, repetition, "machine --seconds " + text(seconds / 2)));
+            }
         }
-        if (parts.contains(Part.GROUPS)) {
-            Peers.WITH_GROUPS.stream().filter(peers::contains).forEach(peer -> steps.add(groups(peer)));
+        if (parts.contains(Part.RATES)) {
+            peers.forEach(peer -> steps.add(rates(peer)));
         }
         if (parts.contains(Part.FAILOVER)) {
             peers.forEach(peer -> addFailovers(steps, peer));
@@ -90,58 +79,24 @@ final class Plan {
         return steps;
     }
 
-    private void addThroughput(List<Step> steps, int repetition) {
-        List<String> order = new ArrayList<>(peers);
-        Collections.rotate(order, 2 * (repetition - 1));
-        // The disk's speed drifts, so the limits are measured directly before Pando.
-        int machineAt = Math.max(0, order.indexOf(Peers.PANDO));
-        for (int i = 0; i < order.size(); i++) {
-            if (i == machineAt && parts.contains(Part.MACHINE)) {
-                steps.add(step(Step.NO_PEER, repetition, "machine --seconds " + text(seconds / 2)));
-            }
-            String peer = order.get(i);
-            String loops = loops(peer);
-            if (!loops.isEmpty()) {
-                steps.add(step(peer, repetition, "run" + loops + durations(warmUp(peer), seconds)));
-            }
-        }
-    }
-
     private double warmUp(String peer) {
         return peer.equals(Peers.RATIS) ? warmUp * RATIS_WARM_UP : warmUp;
     }
 
-    /** Repeats within one JVM, because starting and warming up many groups takes much longer than measuring them. */
-    private Step groups(String peer) {
-        Step step = step(peer, 1, "groups --rounds " + repetitions + durations(warmUp(peer), seconds * 5));
-        return new Step(peer, GROUPS_FLAGS, step.arguments(), 1);
-    }
-
-    /** Returns the options for everything that shares a library's warmed-up JVM. */
-    private String loops(String peer) {
-        List<Setting> settings = new ArrayList<>();
-        if (parts.contains(Part.RATES)) {
-            settings.addAll(Setting.RATES);
-        }
-        if (parts.contains(Part.PAYLOADS) && !peer.equals(Peers.PANDO_LOG)) {
-            settings.addAll(Setting.PAYLOADS);
-        }
-        if (parts.contains(Part.SIZES) && peer.equals(Peers.PANDO)) {
-            settings.addAll(Setting.SIZES);
-        }
-        String inFlight = settings.stream().map(Setting::argument).collect(Collectors.joining(","));
-        // jgroups-raft is the fastest other library, and has the most compact log.
-        boolean isDetailed = peer.equals(Peers.PANDO) || peer.equals(Peers.JGROUPS);
-        return (settings.isEmpty() ? "" : " --in-flight " + inFlight)
-                + (isDetailed && parts.contains(Part.OPEN) ? " --rate " + rate : "")
-                + (isDetailed && parts.contains(Part.DISK) ? " --disk 256,64" : "");
+    /** Repeats within one JVM, because the warm-up takes much longer than a measurement. */
+    private Step rates(String peer) {
+        String inFlight = Setting.RATES.stream()
+                .map(setting -> String.valueOf(setting.inFlight()))
+                .collect(Collectors.joining(","));
+        return step(
+                peer, 1, "run --in-flight " + inFlight + " --rounds " + repetitions + durations(warmUp(peer), seconds));
     }
 
     private void addFailovers(List<Step> steps, String peer) {
         if (peer.equals(Peers.PANDO)) {
             addFailovers(steps, peer, "KILL", failovers, FAILOVERS_PER_GROUP);
             addFailovers(steps, peer, "STOP", Math.max(1, failovers * 2 / 5), FAILOVERS_PER_GROUP);
-        } else if (!Peers.isPando(peer)) {
+        } else {
             // A new group each time, because not every library can restart a killed member immediately.
             addFailovers(steps, peer, "KILL", Math.max(1, failovers / 10), 1);
         }
@@ -156,21 +111,12 @@ final class Plan {
 
     private void addPandoOnly(List<Step> steps) {
         for (int repetition = 1; repetition <= repetitions; repetition++) {
-            if (parts.contains(Part.PATHS)) {
-                steps.add(step(Peers.PANDO, repetition, "paths" + durations(warmUp, seconds / 2)));
-            }
-            if (parts.contains(Part.DELAY)) {
-                String command = "run --round-trip-ms 10 --in-flight 4096,1";
-                steps.add(step(Peers.PANDO, repetition, command + durations(warmUp, seconds * 2)));
-            }
             if (parts.contains(Part.RESTART)) {
                 steps.add(withSmallHeap(repetition, "restart --entries " + entries));
             }
         }
-        if (parts.contains(Part.CATCHUP)) {
-            String command = "restart --while-down --load 0.5 --in-flight 4096 --entries " + 4 * entries + " --rounds "
-                    + (repetitions + 1);
-            steps.add(step(Peers.PANDO, 1, command + durations(warmUp, seconds * 2)));
+        if (parts.contains(Part.DISK)) {
+            steps.add(step(Peers.PANDO, 1, "run --disk 256,64 --seconds " + text(seconds)));
         }
         if (parts.contains(Part.MEMORY)) {
             steps.add(step(Peers.PANDO, 1, "idle"));

@@ -65,18 +65,6 @@ public final class Probe {
         return status("VmHWM:") >> 10;
     }
 
-    /** Returns the number of threads, including native ones, or -1 if unavailable. */
-    static long threads() {
-        return status("Threads:");
-    }
-
-    /** Returns the number of open file descriptors, or -1 if unavailable. */
-    static long descriptors() {
-        return SYSTEM instanceof com.sun.management.UnixOperatingSystemMXBean unix
-                ? unix.getOpenFileDescriptorCount()
-                : -1;
-    }
-
     private static long status(String field) {
         try {
             for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {

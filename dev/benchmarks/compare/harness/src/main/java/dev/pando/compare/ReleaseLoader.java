@@ -23,12 +23,15 @@ final class ReleaseLoader extends URLClassLoader {
 
     @Override
     protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        boolean isOwn = name.startsWith("dev.pando.compare.pando.")
-                || (name.startsWith("dev.pando.") && !name.startsWith("dev.pando.compare."));
-        if (!isOwn) {
+        boolean isAdapter = name.startsWith("dev.pando.compare.pando.");
+        boolean isLibrary = name.startsWith("dev.pando.") && !name.startsWith("dev.pando.compare.");
+        if (!isAdapter && !isLibrary) {
             return super.loadClass(name, resolve);
         }
         Class<?> loaded = findLoadedClass(name);
-        return loaded != null ? loaded : findClass(name);
+        if (loaded != null) {
+            return loaded;
+        }
+        return findClass(name);
     }
 }

@@ -49,7 +49,7 @@ record Results(List<ObjectNode> all) {
 
     /** Selects the closed loops that can be compared between libraries. */
     Results comparable() {
-        return mode("run").where(result -> !result.has("label") && !result.has("round_trip_ms"));
+        return mode("run").where(result -> !result.has("label"));
     }
 
     Results peer(String peer) {
@@ -71,7 +71,7 @@ record Results(List<ObjectNode> all) {
         Results ranking = comparable().at(Setting.of(256));
         return all.stream()
                 .map(result -> result.path("peer").asText())
-                .filter(peer -> !Peers.isPando(peer))
+                .filter(peer -> !peer.equals(Peers.PANDO))
                 .distinct()
                 .sorted(Comparator.comparingDouble(
                                 (String peer) -> -ranking.peer(peer).median(THROUGHPUT))

@@ -2,22 +2,14 @@ package dev.pando.compare;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(
-        name = "run",
-        description = "Measures throughput, latency and disk use in one JVM. Each combination of payload size and group"
-                + " size gets a new group.")
+@Command(name = "run", description = "Measures throughput, latency and disk use in one JVM.")
 final class RunCommand implements Callable<Integer> {
-    /** A new group or a fixed rate triggers some recompilation, so it gets a short warm-up of its own. */
-    private static final double REPEATED_WARM_UP_SECONDS = 5;
-
     /** Per-batch code is compiled only after thousands of batches, and small batches get there sooner. */
     private static final int WARM_UP_IN_FLIGHT = 16;
 
@@ -26,15 +18,8 @@ final class RunCommand implements Callable<Integer> {
     @Mixin
     private GroupOptions options = new GroupOptions();
 
-    @Option(
-            names = "--in-flight",
-            split = ",",
-            paramLabel = "N[xBYTES][@MEMBERS]",
-            description = "Closed loops with N appends in flight. BYTES and MEMBERS override --payload and --members.")
-    private List<String> inFlight = List.of();
-
-    @Option(names = "--rate", split = ",", description = "Open loops with this many appends per second.")
-    private List<Integer> rates = List.of();
+    @Option(names = "--in-flight", split = ",", description = "Closed loops with this many appends in flight.")
+    private List<Integer> inFlight = List.of();
 
     @Option(
             names = "--disk",
@@ -49,81 +34,42 @@ final class RunCommand implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "10", description = "Duration of each measurement. Default: 10.")
     private double seconds;
 
-    @Option(
-            names = "--log-entries",
-            split = ",",
-            description = "Fills the log to each of these lengths, and repeats the loops there.")
-    private List<Long> lengths = List.of(0L);
-
-    @Option(
-            names = "--fill-rate",
-            defaultValue = "100000",
-            description = "Appends per second while filling; the disk must sustain it. Default: 100000.")
-    private int fillRate;
-
-    private boolean isWarm;
-
-    private record Shape(int payload, int members) {}
+    @Option(names = "--rounds", defaultValue = "1", description = "Measurements of each loop. Default: 1.")
+    private int rounds;
 
     @Override
     public Integer call() throws Exception {
-        if (inFlight.isEmpty() && rates.isEmpty() && diskPayloads.isEmpty()) {
-            throw new IllegalArgumentException("Nothing to measure. Pass --in-flight, --rate or --disk.");
+        if (inFlight.isEmpty() && diskPayloads.isEmpty()) {
+            throw new IllegalArgumentException("Nothing to measure. Pass --in-flight or --disk.");
         }
-        Shape main = new Shape(options.payload(), options.members());
-        Map<Shape, List<Integer>> loops = new LinkedHashMap<>();
-        if (!rates.isEmpty()) {
-            loops.put(main, new ArrayList<>());
-        }
-        for (String text : inFlight) {
-            Setting setting = Setting.parse(text, main.payload(), main.members());
-            loops.computeIfAbsent(new Shape(setting.payload(), setting.members()), shape -> new ArrayList<>())
-                    .add(setting.inFlight());
-        }
-        for (Map.Entry<Shape, List<Integer>> each : loops.entrySet()) {
-            Shape shape = each.getKey();
-            measureLoops(
-                    options.with(shape.payload(), shape.members()),
-                    each.getValue(),
-                    shape.equals(main) ? rates : List.of());
+        if (!inFlight.isEmpty()) {
+            measureLoops();
         }
         for (int payload : diskPayloads) {
-            measureDisk(options.with(payload, main.members()));
+            measureDisk(options.withPayload(payload));
         }
         return 0;
     }
 
-    private void measureLoops(GroupOptions shaped, List<Integer> closed, List<Integer> open) throws Exception {
-        try (Group group = shaped.start()) {
+    private void measureLoops() throws Exception {
+        try (Group group = options.start()) {
             LoadGenerator load = group.load();
-            group.restartRoundTrip(); // fails before the warm-up if the adapter cannot add the delay
-            double warmUpSeconds = warmUp(load, closed);
-            for (long length : lengths) {
-                if (load.acked() < length) {
-                    load.open(fillRate, (double) (length - load.acked()) / fillRate);
-                }
-                for (int each : closed) {
-                    group.restartRoundTrip();
-                    ObjectNode result = shaped.header("run").put("warmup_s", warmUpSeconds);
-                    emit(result.setAll(load.closed(each, seconds)), group);
-                }
-                for (int each : open) {
-                    load.open(each, Math.min(warmUp, REPEATED_WARM_UP_SECONDS));
-                    emit(shaped.header("open").setAll(load.open(each, seconds)), group);
+            double warmUpSeconds = warmUp(load);
+            for (int round = 0; round < rounds; round++) {
+                for (int each : inFlight) {
+                    ObjectNode result = options.header("run").put("warmup_s", warmUpSeconds);
+                    result.setAll(load.closed(each, seconds));
+                    emit(result, group);
                 }
             }
         }
     }
 
-    private double warmUp(LoadGenerator load, List<Integer> closed) throws InterruptedException {
+    private double warmUp(LoadGenerator load) throws InterruptedException {
         List<WarmUp.Load> loads = new ArrayList<>();
-        if (!isWarm || closed.isEmpty()) {
-            loads.add(load.unmeasured(WARM_UP_IN_FLIGHT));
-        }
-        closed.forEach(each -> loads.add(load.unmeasured(each)));
-        double maxSeconds = isWarm ? Math.min(warmUp, REPEATED_WARM_UP_SECONDS) : warmUp;
-        isWarm = true;
-        return WarmUp.run(maxSeconds, loads);
+        loads.add(load.unmeasured(WARM_UP_IN_FLIGHT));
+        inFlight.forEach(each -> loads.add(load.unmeasured(each)));
+        return WarmUp.run(warmUp, loads);
     }
 
     /** Uses a new group, so that the figure covers batched appends only. */

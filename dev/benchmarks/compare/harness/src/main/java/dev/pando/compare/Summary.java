@@ -12,14 +12,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /** The tables for the documentation: medians of the valid results. */
 final class Summary {
-    private static final List<Setting> SETTINGS =
-            Stream.concat(Setting.RATES.stream(), Setting.PAYLOADS.stream()).toList();
-
     private final Results results;
     private final Results loops;
     private final Results pando;
@@ -37,21 +33,7 @@ final class Summary {
     }
 
     String text() {
-        GroupsSummary groups = new GroupsSummary(results);
-        return Stream.of(
-                        throughput(),
-                        ratios(),
-                        inFlight(),
-                        latency(),
-                        paths(),
-                        rawLog(),
-                        disk(),
-                        delay(),
-                        groups.throughput(),
-                        groups.costs(),
-                        failover(),
-                        other(),
-                        invalid())
+        return Stream.of(throughput(), ratios(), inFlight(), latency(), disk(), failover(), other(), invalid())
                 .map(Table::text)
                 .collect(Collectors.joining());
     }
@@ -60,7 +42,7 @@ final class Summary {
         List<String> columns = perPeerColumns("In flight");
         columns.add("No library");
         Table table = new Table("Entries per second", columns);
-        for (Setting setting : SETTINGS) {
+        for (Setting setting : Setting.RATES) {
             List<String> cells = perPeer(setting, runs -> whole(runs.median(THROUGHPUT)));
             cells.add(whole(limits.at(setting).median(THROUGHPUT)));
             table.row(label(setting), cells);
@@ -75,7 +57,7 @@ final class Summary {
                 "Against the best other library",
                 "Share of the rate with no library",
                 "Payload as a share of the disk's synced bandwidth");
-        for (Setting setting : SETTINGS) {
+        for (Setting setting : Setting.RATES) {
             double rate = pando.at(setting).median(THROUGHPUT);
             Results runs = loops.at(setting);
             String best = runs.otherPeers().stream()
@@ -95,7 +77,7 @@ final class Summary {
 
     private Table inFlight() {
         Table table = new Table("Appends in flight actually reached", perPeerColumns("Requested"));
-        for (Setting setting : SETTINGS) {
+        for (Setting setting : Setting.RATES) {
             table.row(label(setting), perPeer(setting, runs -> whole(runs.median("inflight_reached"))));
         }
         return table;
@@ -118,52 +100,6 @@ final class Summary {
         table.row(label, cells);
     }
 
-    private Table paths() {
-        Table table = new Table(
-                "Entries per second by path, and ratio to the leader",
-                "In flight",
-                "At the leader",
-                "On a follower",
-                "Through `PandoClient`",
-                "No library");
-        for (Setting setting : Setting.RATES) {
-            Results runs = results.mode("path").peer(Peers.PANDO).at(setting);
-            if (!runs.isEmpty()) {
-                table.row(
-                        label(setting),
-                        whole(runs.where("path", PathsCommand.LEADER).median(THROUGHPUT)),
-                        withRatio(runs.where("path", PathsCommand.FOLLOWER)),
-                        withRatio(runs.where("path", PathsCommand.CLIENT)),
-                        whole(limits.at(setting).median(THROUGHPUT)));
-            }
-        }
-        return table;
-    }
-
-    private static String withRatio(Results runs) {
-        return whole(runs.median(THROUGHPUT)) + format(" (%.2f)", runs.median("ratio"));
-    }
-
-    private Table rawLog() {
-        Table table = new Table(
-                "Raw log with a subscriber on each member",
-                "In flight",
-                "Share of the state machine rate",
-                "Bytes allocated per entry",
-                "The same with a state machine");
-        for (Setting setting : Setting.RATES) {
-            Results raw = loops.peer(Peers.PANDO_LOG).at(setting);
-            if (!raw.isEmpty()) {
-                table.row(
-                        label(setting),
-                        percent(raw.median(THROUGHPUT) / pando.at(setting).median(THROUGHPUT)),
-                        whole(raw.median("alloc_bytes_per_entry")),
-                        whole(pando.at(setting).median("alloc_bytes_per_entry")));
-            }
-        }
-        return table;
-    }
-
     private Table disk() {
         Results runs = results.mode("disk");
         Table table = new Table("Disk bytes per payload byte", "Library", "256-byte entries", "64-byte entries");
@@ -172,27 +108,6 @@ final class Summary {
                     Peers.displayName(peer),
                     ratio(runs.peer(peer).where("payload", 256).median("disk_bytes_per_payload_byte")),
                     ratio(runs.peer(peer).where("payload", 64).median("disk_bytes_per_payload_byte")));
-        }
-        return table;
-    }
-
-    private Table delay() {
-        Results runs = results.mode("run").peer(Peers.PANDO).where("round_trip_ms", 10);
-        Table table = new Table(
-                "With a 10 ms round trip between members",
-                "In flight",
-                "Measured round trip",
-                "p50",
-                "Entries per second",
-                "Share of in flight ÷ 10 ms");
-        for (Setting setting : Setting.RATES) {
-            Results at = runs.at(setting);
-            table.row(
-                    label(setting),
-                    format("%.1f ms", at.median("measured_round_trip_ms")),
-                    micros(at.median("p50_us")),
-                    whole(at.median(THROUGHPUT)),
-                    percent(at.median(THROUGHPUT) / (setting.inFlight() / 0.010)));
         }
         return table;
     }
@@ -231,20 +146,6 @@ final class Summary {
                 .row(
                         "CPU per entry, 4,096 in flight",
                         format("%.1f µs", pando.at(Setting.of(4096)).median("cpu_us_per_entry")));
-        for (Setting setting : Setting.SIZES) {
-            table.row(
-                    setting.members() + " members, " + setting.inFlight() + " in flight",
-                    format("%,.0f per second", pando.at(setting).median(THROUGHPUT)));
-        }
-        Results open = results.mode("open");
-        for (String peer : withPando(open)) {
-            for (double rate :
-                    DoubleStream.of(open.peer(peer).values("rate")).distinct().toArray()) {
-                table.row(
-                        Peers.displayName(peer) + ": p99 at a fixed " + whole(rate) + " per second",
-                        micros(open.peer(peer).where("rate", (long) rate).median("p99_us")));
-            }
-        }
         addMemory(table, results.peer(Peers.PANDO));
         addRecovery(table, results.peer(Peers.PANDO));
         return table;
@@ -266,17 +167,9 @@ final class Summary {
 
     private static void addRecovery(Table table, Results runs) {
         Results restart = runs.mode("restart").where("label", "small-heap");
-        Results catchUp = runs.mode("catchup").where("first_round", false).where(result -> result.has("load"));
-        double megabytes = catchUp.median("entries") * catchUp.median("payload") / 1e6;
         table.row(
                         "Restart and replay of " + whole(restart.median("entries")) + " entries with `-Xmx256m`",
                         format("%.2f s", restart.median("recovered_s")))
-                .row(
-                        "Catch-up on " + whole(megabytes) + " MB under load",
-                        format("%,.0f MB/s", megabytes / catchUp.median("recovered_s")))
-                .row("Append p99 before the catch-up", micros(catchUp.median("p99_before_us")))
-                .row("Append p99 during the catch-up", micros(catchUp.median("p99_us")))
-                .row("Append p99 after the catch-up", micros(catchUp.median("p99_after_us")))
                 .row(
                         "Append p50 with every fsync delayed by 20 ms",
                         micros(runs.mode("verify").median("p50_us_when_a_sync_takes_20_ms")));
@@ -291,9 +184,8 @@ final class Summary {
                             + result.path("last_failure").asText()
                     : result.path("error").asText("The members applied different entries.");
             String setting = result.has("inflight") ? " " + result.path("inflight") + "x" + result.path("payload") : "";
-            String groups = result.has("groups") ? ", " + result.path("groups") + " groups" : "";
             table.row(
-                    result.path("mode").asText() + " " + result.path("peer").asText() + setting + groups,
+                    result.path("mode").asText() + " " + result.path("peer").asText() + setting,
                     problem.replaceAll("[|\\s]+", " "));
         }
         return table;
@@ -316,7 +208,6 @@ final class Summary {
     }
 
     private static String label(Setting setting) {
-        return whole(setting.inFlight())
-                + (setting.payload() == Setting.PAYLOAD ? "" : ", of " + whole(setting.payload()) + " bytes");
+        return whole(setting.inFlight());
     }
 }

@@ -38,11 +38,9 @@ class ChartTest {
     void omitsRunsThatAreInvalidOrNotComparable() throws Exception {
         Results results = results(
                 run("pando", 16, 100),
-                run("pando", 16, 9).put("round_trip_ms", 10),
                 run("pando", 16, 9).put("label", "small-heap"),
                 run("pando", 16, 9).put("payload", 64),
                 run("pando", 16, 9).put("members", 5),
-                run("pando-log", 16, 9),
                 run("ratis", 16, 9).put("failed", 1),
                 run("jraft", 16, 9).put("consistent", false),
                 run("aeron", 16, 9).put("durable", false));

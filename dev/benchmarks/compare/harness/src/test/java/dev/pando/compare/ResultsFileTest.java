@@ -42,20 +42,19 @@ class ResultsFileTest {
     }
 
     @Test
-    void groupsAloneAreStepsOfTheWholeComparisonAndKeepOtherResults() throws IOException {
+    void ratesAloneAreStepsOfTheWholeComparisonAndKeepOtherResults() throws IOException {
         Path path = dir.resolve("all.jsonl");
         new ResultsFile(path).record(steps.get(0), List.of(run("pando", 1, 10)));
-        List<Step> groups =
-                CommandLine.populateCommand(new Plan(), "--parts", "GROUPS").steps();
+        List<Step> rates = CommandLine.populateCommand(new Plan(), "--parts", "RATES", "--peers", "pando,ratis")
+                .steps();
 
-        new ResultsFile(path).record(groups.get(0), List.of(run("pando", 4096, 20)));
+        new ResultsFile(path).record(rates.get(0), List.of(run("pando", 4096, 20)));
 
-        assertThat(groups.stream().map(Step::id))
+        assertThat(rates.stream().map(Step::id))
                 .containsExactly(
-                        "groups --rounds 3 --warmup 45 --seconds 10 --peer pando #1",
-                        "groups --rounds 3 --warmup 45 --seconds 10 --peer jraft #1",
-                        "groups --rounds 3 --warmup 135 --seconds 10 --peer ratis #1");
-        assertThat(steps.stream().filter(new ResultsFile(path)::isDone)).containsExactly(steps.get(0), groups.get(0));
+                        "run --in-flight 1,16,256,4096 --rounds 3 --warmup 45 --seconds 2 --peer pando #1",
+                        "run --in-flight 1,16,256,4096 --rounds 3 --warmup 135 --seconds 2 --peer ratis #1");
+        assertThat(steps.stream().filter(new ResultsFile(path)::isDone)).containsExactly(steps.get(0), rates.get(0));
     }
 
     @Test

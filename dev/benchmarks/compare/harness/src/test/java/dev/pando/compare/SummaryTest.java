@@ -14,30 +14,30 @@ class SummaryTest {
     void showsThroughputBesideTheLimitAndListsInvalidRuns() {
         Results results = results(
                 Json.object().put("mode", "machine").put("synced_mb_per_s", 300),
-                limit(64, 100_000).put("payload", 1000),
-                run("pando", 64, 60_000).put("payload", 1000).put("inflight_reached", 63.2),
-                run("ratis", 64, 20_000).put("payload", 1000).put("inflight_reached", 19.8),
-                run("aeron", 64, 90_000).put("payload", 1000).put("consistent", false));
+                limit(256, 100_000),
+                run("pando", 256, 60_000).put("inflight_reached", 63.2),
+                run("ratis", 256, 20_000).put("inflight_reached", 19.8),
+                run("aeron", 256, 90_000).put("consistent", false));
 
         assertThat(new Summary(results).text()).isEqualTo("""
                         ## Entries per second
 
                         | In flight | Pando | Ratis | No library |
                         | --- | --- | --- | --- |
-                        | 64, of 1,000 bytes | 60,000 | 20,000 | 100,000 |
+                        | 256 | 60,000 | 20,000 | 100,000 |
 
                         ## Pando's throughput in proportion
 
                         | In flight | Against the best other library | Share of the rate with no library \
                         | Payload as a share of the disk's synced bandwidth |
                         | --- | --- | --- | --- |
-                        | 64, of 1,000 bytes | 3.00 × Ratis | 60% | 60% |
+                        | 256 | 3.00 × Ratis | 60% | 15% |
 
                         ## Appends in flight actually reached
 
                         | Requested | Pando | Ratis |
                         | --- | --- | --- |
-                        | 64, of 1,000 bytes | 63 | 20 |
+                        | 256 | 63 | 20 |
 
                         ## Other measurements
 
@@ -49,7 +49,7 @@ class SummaryTest {
 
                         | Run | Problem |
                         | --- | --- |
-                        | run aeron 64x1000 | The members applied different entries. |
+                        | run aeron 256x256 | The members applied different entries. |
 
                         """);
     }

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 /** Callers that share one client, and each keep one call in flight. A failed call or wrong result fails the load. */
 final class ClientLoad {
     private static final int KEYS_PER_CALLER = 16;
+    private static final long HOLD_NANOS = 10_000;
+    private static final int GRACE_SECONDS = 60;
 
     /** Runs lock holders, which could never overlap on a client's single callback thread. */
     private static final Executor HOLDERS = Executors.newCachedThreadPool();
@@ -44,7 +46,8 @@ final class ClientLoad {
         this.kind = kind;
         versions = new int[concurrency * KEYS_PER_CALLER];
         // Gets need their keys. Otherwise, one put opens the connection.
-        await(0, IntStream.range(0, kind == Kind.GETS ? versions.length : 1).mapToObj(this::put));
+        int initialKeys = kind == Kind.GETS ? versions.length : 1;
+        await(0, IntStream.range(0, initialKeys).mapToObj(this::put));
         callers = IntStream.range(0, concurrency).mapToObj(this::caller).toList();
     }
 
@@ -55,7 +58,10 @@ final class ClientLoad {
         }
         return () -> {
             int key = number * KEYS_PER_CALLER + ThreadLocalRandom.current().nextInt(KEYS_PER_CALLER);
-            return kind == Kind.PUTS ? put(key) : get(key);
+            if (kind == Kind.PUTS) {
+                return put(key);
+            }
+            return get(key);
         };
     }
 
@@ -67,6 +73,7 @@ final class ClientLoad {
         return completed.doubleValue() / seconds;
     }
 
+    /** Makes one call after another until the deadline, and then completes {@code end}, which it returns. */
     private static CompletableFuture<?> repeat(
             Supplier<CompletableFuture<?>> caller, long deadline, AtomicLong count, CompletableFuture<Boolean> end) {
         Runnable next = () -> {
@@ -77,7 +84,11 @@ final class ClientLoad {
                 end.complete(true);
             }
         };
-        caller.get().thenRun(next).handle((unused, failure) -> failure != null && end.completeExceptionally(failure));
+        caller.get().thenRun(next).whenComplete((unused, failure) -> {
+            if (failure != null) {
+                end.completeExceptionally(failure);
+            }
+        });
         return end;
     }
 
@@ -106,13 +117,16 @@ final class ClientLoad {
     }
 
     private CompletableFuture<?> hold(Subject.Hold hold) {
-        boolean isValid = !isHeld.getAndSet(true) && lastToken.getAndSet(hold.token()) < hold.token();
-        LockSupport.parkNanos(10_000);
+        boolean wasHeld = isHeld.getAndSet(true);
+        long previousToken = lastToken.getAndSet(hold.token());
+        boolean isValid = !wasHeld && previousToken < hold.token();
+        LockSupport.parkNanos(HOLD_NANOS);
         isHeld.set(false);
         return hold.release().get().thenRun(() -> verify(isValid, "Lock holders overlap or are out of order."));
     }
 
     private static void await(long expectedSeconds, Stream<CompletableFuture<?>> calls) throws Exception {
-        CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)).get(expectedSeconds + 60, TimeUnit.SECONDS);
+        CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+                .get(expectedSeconds + GRACE_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -21,11 +21,16 @@ import java.util.concurrent.TimeUnit;
 final class Cluster implements AutoCloseable {
     static final int MEMBERS = 3;
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int POLL_MS = 25;
+    private static final int READ_TIMEOUT_MS = 5_000;
 
     final Subject subject;
     final Path dir;
     final List<Runnable> onClose = new ArrayList<>();
+
+    /** The members' peer addresses, followed by their HTTP addresses. */
     final List<String> addresses = new ArrayList<>();
+
     private final List<Process> processes = new ArrayList<>();
     private int leader;
 
@@ -73,7 +78,8 @@ final class Cluster implements AutoCloseable {
     /** Fails if a member has exited, or the load did not end at the leader. */
     void checkLeader() throws Exception {
         int before = leader;
-        verify(awaitLeader() == before, "Leadership moved from member %s to %s.", before, leader);
+        int after = awaitLeader();
+        verify(after == before, "Leadership moved from member %s to %s.", before, after);
     }
 
     /** Retries until the result is not negative. */
@@ -89,7 +95,7 @@ final class Cluster implements AutoCloseable {
             } catch (IOException e) {
                 last = e;
             }
-            Thread.sleep(25);
+            Thread.sleep(POLL_MS);
         }
         throw new IOException("Gave up waiting for " + what + ". Members: " + processes, last);
     }
@@ -97,7 +103,7 @@ final class Cluster implements AutoCloseable {
     JsonNode send(int member, Subject.Request request) throws IOException {
         URI uri = URI.create("http://" + http(member) + request.path());
         HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
-        connection.setReadTimeout(5_000);
+        connection.setReadTimeout(READ_TIMEOUT_MS);
         connection.setRequestMethod(request.method());
         connection.setRequestProperty("Accept", "application/json");
         if (!request.body().isEmpty()) {

@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Measures the systems in turn. Arguments: {@code http|clients DATA_DIR INSTALL_DIR [RELEASE_DIR]}. */
+/** Measures the systems in turn. Arguments: {@code http|clients DATA_DIR INSTALL_DIR}. */
 public final class EtcdComparison {
     private static final int ROUNDS = Integer.getInteger("rounds", 3);
     private static final int SECONDS = Integer.getInteger("seconds", 5);
     private static final int CONCURRENCY = Integer.getInteger("concurrency", 64);
     private static final int CLIENT_PASSES = Integer.getInteger("clientPasses", 2);
+    private static final int HTTP_WARM_AFTER_SECONDS = 60;
+    private static final int CLIENTS_WARM_AFTER_SECONDS = 20;
 
     private final List<Subject> subjects = new ArrayList<>(List.of(new EtcdSubject("etcd")));
     private final Report report = new Report();
@@ -44,11 +46,10 @@ public final class EtcdComparison {
         for (String javaHome : javaHomes) {
             comparison.subjects.add(PandoSubject.of(Report.CHECKOUT, args[2], javaHome, recipes));
         }
-        if (args.length > 3) {
-            comparison.subjects.add(PandoSubject.of("release", args[3], javaHomes[0], recipes));
-        }
-        for (int pass = 1; !isHttp && pass <= CLIENT_PASSES; pass++) {
-            comparison.measure("Client warm-up " + pass, (cluster, unused) -> warmClient(cluster));
+        if (!isHttp) {
+            for (int pass = 1; pass <= CLIENT_PASSES; pass++) {
+                comparison.measure("Client warm-up " + pass, (cluster, unused) -> warmClient(cluster));
+            }
         }
         for (int round = 1; round <= ROUNDS; round++) {
             if (isHttp) {
@@ -89,7 +90,7 @@ public final class EtcdComparison {
         TimeUnit.SECONDS.sleep(SECONDS);
         results.put("idle RSS per member, MiB", cluster.meanRssMib());
         int leader = cluster.awaitLeader();
-        int warmAfter = SECONDS + secondsBetween(60);
+        int warmAfter = SECONDS + secondsBetween(HTTP_WARM_AFTER_SECONDS);
         int halfway = Math.max(SECONDS + 1, warmAfter / 2);
         Wrk.Result cold = Wrk.run(cluster, leader, CONCURRENCY, SECONDS);
         Wrk.Result early = Wrk.run(cluster, leader, CONCURRENCY, halfway - SECONDS);
@@ -106,7 +107,8 @@ public final class EtcdComparison {
 
     private static void warmClient(Cluster cluster) throws Exception {
         cluster.start();
-        var connection = cluster.subject.connect(cluster, cluster.awaitLeader());
+        int leader = cluster.awaitLeader();
+        var connection = cluster.subject.connect(cluster, leader);
         for (ClientLoad.Kind kind : ClientLoad.Kind.values()) {
             new ClientLoad(connection, kind, CONCURRENCY).run(2 * SECONDS);
         }
@@ -114,9 +116,10 @@ public final class EtcdComparison {
 
     private static void clients(Cluster cluster, ClientLoad.Kind kind, Map<String, Double> results) throws Exception {
         String name = kind.name().toLowerCase(Locale.ROOT);
-        int between = secondsBetween(20);
+        int between = secondsBetween(CLIENTS_WARM_AFTER_SECONDS);
         cluster.start();
-        var connection = cluster.subject.connect(cluster, cluster.awaitLeader());
+        int leader = cluster.awaitLeader();
+        var connection = cluster.subject.connect(cluster, leader);
         ClientLoad load = new ClientLoad(connection, kind, CONCURRENCY);
         long compileMs = Probe.compileMillis();
         results.put(name + "/s, first " + SECONDS + " s", load.run(SECONDS));
@@ -124,7 +127,8 @@ public final class EtcdComparison {
         load.run(between);
         long cpuNanos = Probe.cpuNanos();
         results.put(name + "/s, after " + (SECONDS + between) + " s", load.run(SECONDS));
-        results.put(name + ", warm: client's CPU, % of a core", (Probe.cpuNanos() - cpuNanos) / 1e7 / SECONDS);
+        double cores = (Probe.cpuNanos() - cpuNanos) / 1e9 / SECONDS;
+        results.put(name + ", warm: client's CPU, % of a core", 100 * cores);
         load.readBack();
     }
 

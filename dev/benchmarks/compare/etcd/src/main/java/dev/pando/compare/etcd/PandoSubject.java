@@ -38,9 +38,9 @@ record PandoSubject(String name, String home, String javaHome, List<String> reci
     @Override
     public int leader(Cluster cluster) throws IOException {
         JsonNode status = cluster.send(0, new Request("GET", "/status", ""));
+        boolean hasThreeVoters = status.path("spareVoters").asInt() == 1;
         for (JsonNode member : status.path("members")) {
-            if (member.path("role").asText().equals("leader")
-                    && status.path("spareVoters").asInt() == 1) {
+            if (hasThreeVoters && member.path("role").asText().equals("leader")) {
                 return cluster.addresses.indexOf(member.path("address").asText());
             }
         }

@@ -13,19 +13,20 @@ final class Report {
     /** The prefix of the names of this checkout's subjects. */
     static final String CHECKOUT = "pando";
 
+    private record Key(String subject, String metric) {}
+
     /** The rounds' values by subject and metric. */
-    private final ListMultimap<List<String>, Double> samples = LinkedListMultimap.create();
+    private final ListMultimap<Key, Double> samples = LinkedListMultimap.create();
 
     void add(String subject, Map<String, Double> results) {
         results.forEach((metric, value) -> {
-            samples.put(List.of(subject, metric), value);
+            samples.put(new Key(subject, metric), value);
             System.out.printf("  %-10s %-46s %9s%n", subject, metric, Table.whole(value));
         });
     }
 
     String medians() {
-        var subjects =
-                samples.keySet().stream().map(key -> key.get(0)).distinct().toList();
+        var subjects = samples.keySet().stream().map(Key::subject).distinct().toList();
         var ours = subjects.stream().filter(name -> name.startsWith(CHECKOUT)).toList();
         var others = subjects.stream().filter(name -> !ours.contains(name)).toList();
         List<String> columns = new ArrayList<>(subjects);
@@ -34,8 +35,8 @@ final class Report {
             others.forEach(other -> columns.add(own + " / " + other));
         }
         Table table = new Table("Medians", columns);
-        for (String metric :
-                samples.keySet().stream().map(key -> key.get(1)).distinct().toList()) {
+        var metrics = samples.keySet().stream().map(Key::metric).distinct().toList();
+        for (String metric : metrics) {
             List<String> cells = new ArrayList<>();
             subjects.forEach(subject -> cells.add(Table.whole(median(subject, metric))));
             for (String own : ours) {
@@ -47,7 +48,7 @@ final class Report {
     }
 
     private double median(String subject, String metric) {
-        var values = samples.get(List.of(subject, metric));
+        var values = samples.get(new Key(subject, metric));
         return values.isEmpty() ? Double.NaN : Quantiles.median().compute(values);
     }
 }

@@ -27,6 +27,9 @@ final class Wrk {
             end
             """;
 
+    /** wrk's own report, and the three numbers that the script prints. Tabs separate them. */
+    private static final int OUTPUT_FIELDS = 4;
+
     private Wrk() {}
 
     /** The rate of 2xx responses per second, and the number of other responses and socket errors. */
@@ -41,7 +44,11 @@ final class Wrk {
         Process wrk = builder.redirectErrorStream(true).start();
         String output = new String(wrk.getInputStream().readAllBytes(), UTF_8);
         String[] fields = output.split("\t", -1);
-        verify(wrk.waitFor() == 0 && fields.length == 4, "wrk failed: %s", output);
-        return new Result(Double.parseDouble(fields[1]), Double.parseDouble(fields[2]) + Double.parseDouble(fields[3]));
+        int exitCode = wrk.waitFor();
+        verify(exitCode == 0 && fields.length == OUTPUT_FIELDS, "wrk failed: %s", output);
+        double rate = Double.parseDouble(fields[1]);
+        double otherResponses = Double.parseDouble(fields[2]);
+        double socketErrors = Double.parseDouble(fields[3]);
+        return new Result(rate, otherResponses + socketErrors);
     }
 }

@@ -16,11 +16,9 @@ import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
 import dev.pando.compare.Counter;
-import dev.pando.compare.Hosts;
 import dev.pando.compare.Peer;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** SOFAJRaft with its default bolt transport and RocksDB log. */
@@ -68,7 +66,7 @@ public final class JRaftPeer implements Peer {
         nodes[i] = services[i].start();
     }
 
-    static NodeOptions options(Config config, Path dir, Configuration members, Machine machine) {
+    private static NodeOptions options(Config config, Path dir, Configuration members, Machine machine) {
         RaftOptions raft = new RaftOptions();
         raft.setSync(config.durable());
         raft.setSyncMeta(config.durable());
@@ -142,11 +140,6 @@ public final class JRaftPeer implements Peer {
         }
     }
 
-    @Override
-    public Optional<Hosts> hosts() {
-        return Optional.of(new JRaftHosts());
-    }
-
     private static final class Done extends CompletableFuture<Void> implements Closure {
         @Override
         public void run(Status status) {
@@ -158,7 +151,7 @@ public final class JRaftPeer implements Peer {
         }
     }
 
-    static final class Machine extends StateMachineAdapter {
+    private static final class Machine extends StateMachineAdapter {
         private final Counter counter;
         private volatile boolean leading;
 

@@ -1,7 +1,6 @@
 package dev.pando.compare.ratis;
 
 import dev.pando.compare.Counter;
-import dev.pando.compare.Hosts;
 import dev.pando.compare.Peer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -92,7 +90,7 @@ public final class RatisPeer implements Peer {
         servers[i] = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf("n" + i))
                 .setGroup(group)
-                .setProperties(properties(config, i, config.port(i), 0))
+                .setProperties(properties(config, i))
                 .setStateMachine(new Machine(counters[i]))
                 .setOption(restart ? RaftStorage.StartupOption.RECOVER : RaftStorage.StartupOption.FORMAT)
                 .build();
@@ -103,15 +101,14 @@ public final class RatisPeer implements Peer {
         return config.dir(member).resolve("ratis");
     }
 
-    /** @param defaultElectionMs applies unless the configuration has a timeout; 0 keeps Ratis's own */
-    static RaftProperties properties(Config config, int member, int port, long defaultElectionMs) {
+    private static RaftProperties properties(Config config, int member) {
         RaftProperties p = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(p, List.of(storageDir(config, member).toFile()));
-        GrpcConfigKeys.Server.setPort(p, port);
+        GrpcConfigKeys.Server.setPort(p, config.port(member));
         GrpcConfigKeys.Server.setHost(p, "127.0.0.1");
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(p, !config.durable());
         tune(p);
-        long electionMs = config.electionMs() > 0 ? config.electionMs() : defaultElectionMs;
+        long electionMs = config.electionMs();
         if (electionMs > 0) {
             RaftServerConfigKeys.Rpc.setTimeoutMin(p, TimeDuration.valueOf(electionMs, TimeUnit.MILLISECONDS));
             RaftServerConfigKeys.Rpc.setTimeoutMax(p, TimeDuration.valueOf(electionMs * 2, TimeUnit.MILLISECONDS));
@@ -164,7 +161,7 @@ public final class RatisPeer implements Peer {
         return submit(servers[l], request, stream).thenAccept(this::check);
     }
 
-    static RaftClientRequest request(
+    private static RaftClientRequest request(
             ClientId client, long callId, RaftPeerId server, RaftGroupId group, byte[] payload) {
         ByteString bytes = UnsafeByteOperations.unsafeWrap(payload);
         return RaftClientRequest.newBuilder()
@@ -178,7 +175,8 @@ public final class RatisPeer implements Peer {
     }
 
     /** Queues a request for the stream's thread. */
-    static CompletableFuture<RaftClientReply> submit(RaftServer server, RaftClientRequest request, Executor stream) {
+    private static CompletableFuture<RaftClientReply> submit(
+            RaftServer server, RaftClientRequest request, Executor stream) {
         return CompletableFuture.completedFuture(request).thenComposeAsync(queued -> submit(server, queued), stream);
     }
 
@@ -199,7 +197,7 @@ public final class RatisPeer implements Peer {
         requireSuccess(reply);
     }
 
-    static void requireSuccess(RaftClientReply reply) {
+    private static void requireSuccess(RaftClientReply reply) {
         if (!reply.isSuccess()) {
             throw new IllegalStateException(String.valueOf(reply.getException()));
         }
@@ -220,12 +218,7 @@ public final class RatisPeer implements Peer {
         }
     }
 
-    @Override
-    public Optional<Hosts> hosts() {
-        return Optional.of(new RatisHosts());
-    }
-
-    static final class Machine extends BaseStateMachine {
+    private static final class Machine extends BaseStateMachine {
         private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
         private final Counter counter;
 

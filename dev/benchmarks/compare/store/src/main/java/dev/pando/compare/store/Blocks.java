@@ -30,11 +30,11 @@ final class Blocks extends RocksStateMachine<byte[], Long, Long, Long> {
 
     public static void main(String[] args) throws Exception {
         Child.exitOnFailure();
-        RaftOptions options = Raft.options()
-                .dataDir(Path.of(args[0]))
-                .peers(List.of(args[2].split(",", -1)))
-                .machineInDirectory(TYPE, Blocks::new);
-        try (Member member = options.run(args[1])) {
+        Path directory = Path.of(args[0]);
+        String address = args[1];
+        List<String> voters = List.of(args[2].split(",", -1));
+        RaftOptions options = Raft.options().dataDir(directory).peers(voters).machineInDirectory(TYPE, Blocks::new);
+        try (Member member = options.run(address)) {
             Child.serve((request, argument) -> switch (request) {
                 case "leads" -> member.isLeader();
                 case "received" -> member.status().vitals().storage().snapshotsReceived();

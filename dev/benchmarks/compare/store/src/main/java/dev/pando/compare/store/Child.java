@@ -41,10 +41,8 @@ final class Child implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.appendTo(
                         Path.of(directory + ".log").toFile()));
-        builder.environment()
-                .put(
-                        "ROCKSDB_SHAREDLIB_DIR",
-                        Files.createDirectories(Path.of(directory + ".lib")).toString());
+        Path nativeLibraries = Files.createDirectories(Path.of(directory + ".lib"));
+        builder.environment().put("ROCKSDB_SHAREDLIB_DIR", nativeLibraries.toString());
         process = builder.start();
         responses = process.inputReader(UTF_8);
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
@@ -62,7 +60,9 @@ final class Child implements AutoCloseable {
         BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         for (String line = requests.readLine(); line != null; line = requests.readLine()) {
             String[] words = line.split(" ", 2);
-            System.out.println(RESPONSE + handler.handle(words[0], words[words.length - 1]));
+            String argument = words.length > 1 ? words[1] : "";
+            Object response = handler.handle(words[0], argument);
+            System.out.println(RESPONSE + response);
         }
     }
 
@@ -116,8 +116,9 @@ final class Child implements AutoCloseable {
         try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
             for (Path thread : threads.toList()) {
                 if (threadName.test(Files.readString(thread.resolve("comm")))) {
-                    bytes += Long.parseLong(
-                            Files.readAllLines(thread.resolve("io")).get(1).replace("wchar: ", ""));
+                    String writtenLine =
+                            Files.readAllLines(thread.resolve("io")).get(1);
+                    bytes += Long.parseLong(writtenLine.replace("wchar: ", ""));
                 }
             }
         }

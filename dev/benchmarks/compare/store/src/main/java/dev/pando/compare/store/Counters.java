@@ -23,26 +23,39 @@ final class Counters extends RocksStateMachine<Long, Long, String, String> {
 
     private static final QueryType<String, String> VALUES = new QueryType<>(Codec.strings(), Codec.strings());
 
+    // Everything is small, so that kills often interrupt a flush, a compaction or a checkpoint.
+    private static final int WRITE_BUFFER_BYTES = 128 << 10;
+    private static final int TABLE_FILE_BYTES = 256 << 10;
+    private static final int SEGMENT_BYTES = 64 << 10;
+    private static final int ENTRIES_PER_CHECKPOINT = 200;
+    private static final int PADDING_BYTES = 1_000;
+    private static final int PADDING_KEYS = 4_000;
+
     private Counters(MachineContext context) {
         super(
                 context,
                 VALUES,
-                (family, options) -> options.setWriteBufferSize(128 << 10).setTargetFileSizeBase(256 << 10),
+                (family, options) ->
+                        options.setWriteBufferSize(WRITE_BUFFER_BYTES).setTargetFileSizeBase(TABLE_FILE_BYTES),
                 "copy",
                 "padding");
     }
 
     public static void main(String[] args) throws Exception {
         Child.exitOnFailure();
+        Path directory = Path.of(args[0]);
+        String address = args[1];
         List<String> voters = List.of(args[2].split(",", -1));
         RaftOptions options = Raft.options()
-                .dataDir(Path.of(args[0]))
+                .dataDir(directory)
                 .peers(voters)
-                .segmentBytes(64 << 10)
-                .compaction(situation -> situation.entries() >= 200)
+                .segmentBytes(SEGMENT_BYTES)
+                .compaction(situation -> situation.entries() >= ENTRIES_PER_CHECKPOINT)
                 .machineInDirectory(TYPE, Counters::new);
-        try (Member member =
-                (voters.contains(args[1]) ? options : options.readReplica().advertise(args[1])).run(args[1])) {
+        if (!voters.contains(address)) {
+            options = options.readReplica().advertise(address);
+        }
+        try (Member member = options.run(address)) {
             Child.serve(
                     (request, family) -> member.machine(TYPE).queries(VALUES).read(family, Duration.ofMinutes(1)));
         }
@@ -57,9 +70,9 @@ final class Counters extends RocksStateMachine<Long, Long, String, String> {
             count = old == null ? 1 : Codec.longs().decode(old) + 1;
             batch.family(family).put(key, Codec.longs().encode(count));
         }
-        byte[] padding = new byte[1000]; // causes flushes and compactions between checkpoints
+        byte[] padding = new byte[PADDING_BYTES]; // causes flushes and compactions between checkpoints
         new Random(context.index()).nextBytes(padding);
-        batch.family("padding").put(Codec.longs().encode(context.index() % 4000), padding);
+        batch.family("padding").put(Codec.longs().encode(context.index() % PADDING_KEYS), padding);
         return count;
     }
 

@@ -16,6 +16,9 @@ import java.util.List;
 
 /** Runs the same store on SOFAJRaft, with one write per batch and no snapshots. Takes {@link PandoMember}'s arguments. */
 final class JRaftMember extends StateMachineAdapter {
+    private static final int ELECTION_TIMEOUT_MS = 3_000;
+    private static final int APPLY_BATCH = Integer.getInteger("jraft.applyBatch", 256);
+
     private final KeyValues store;
 
     private JRaftMember(KeyValues store) {
@@ -24,18 +27,27 @@ final class JRaftMember extends StateMachineAdapter {
 
     public static void main(String[] args) throws Exception {
         Child.exitOnFailure();
+        Path directory = Path.of(args[0]);
+        String address = args[1];
+        String voters = args[2];
+        Path seed = Path.of(args[3]);
+        long keys = Long.parseLong(args[4]);
+        KeyValues store = KeyValues.open(directory.resolve("store"), seed);
         NodeOptions options = new NodeOptions();
-        options.setFsm(new JRaftMember(KeyValues.open(Path.of(args[0], "store"), Path.of(args[3]))));
-        options.setInitialConf(JRaftUtils.getConfiguration(args[2]));
-        options.setLogUri(args[0] + "/log");
-        options.setRaftMetaUri(args[0] + "/meta");
-        options.setElectionTimeoutMs(3000);
+        options.setFsm(new JRaftMember(store));
+        options.setInitialConf(JRaftUtils.getConfiguration(voters));
+        options.setLogUri(directory + "/log");
+        options.setRaftMetaUri(directory + "/meta");
+        options.setElectionTimeoutMs(ELECTION_TIMEOUT_MS);
         options.getRaftOptions().setSyncMeta(true);
-        options.getRaftOptions().setApplyBatch(Integer.getInteger("jraft.applyBatch", 256));
-        PeerId self = JRaftUtils.getPeerId(args[1]);
+        options.getRaftOptions().setApplyBatch(APPLY_BATCH);
+        PeerId self = JRaftUtils.getPeerId(address);
         Node node = new RaftGroupService("store", self, options, JRaftPeer.server(self.getPort(), options)).start();
-        Puts puts = new Puts(Long.parseLong(args[4]), command -> JRaftPeer.apply(node, command));
-        Child.serve((request, argument) -> request.equals("leads") ? node.isLeader() : puts.handle(request, argument));
+        Puts puts = new Puts(keys, command -> JRaftPeer.apply(node, command));
+        Child.serve((request, argument) -> switch (request) {
+            case "leads" -> node.isLeader();
+            default -> puts.handle(request, argument);
+        });
         Runtime.getRuntime().halt(0);
     }
 

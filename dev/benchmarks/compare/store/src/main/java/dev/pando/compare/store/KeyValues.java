@@ -14,31 +14,33 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.rocksdb.Options;
 
-/** The benchmark's store. A command is a key and its value. A query scans for that many milliseconds. */
-final class KeyValues extends RocksStateMachine<byte[], byte[], Long, Long> {
+/** The benchmark's store. A command is a key and its value. A query returns the value of a key. */
+final class KeyValues extends RocksStateMachine<byte[], byte[], Long, byte[]> {
     static final MachineType<byte[], byte[]> TYPE = new MachineType<>("store", Codec.bytes(), Codec.bytes());
-    static final QueryType<Long, Long> SCAN = new QueryType<>(Codec.longs(), Codec.longs());
+    static final QueryType<Long, byte[]> GET = new QueryType<>(Codec.longs(), Codec.bytes());
     static final int ENTRY_BYTES = 256;
 
     private static final byte[] DONE = {};
+    private static final int SEED_BUFFER_BYTES = 64 << 20;
 
     private record Context(Path directory, Optional<String> group) implements MachineContext {}
 
     private KeyValues(Path directory, BiConsumer<String, Options> tuning) {
-        super(new Context(directory, Optional.empty()), SCAN, tuning);
+        super(new Context(directory, Optional.empty()), GET, tuning);
     }
 
     /** Writes the initial state once, in key order, so that its files move to the last level without a rewrite. */
     static void createSeed(Path seed, Path scratch, long keys) throws Exception {
         try (KeyValues store = new KeyValues(
-                Files.createDirectories(scratch),
-                (family, options) -> options.setWriteBufferSize(64 << 20).setLevel0FileNumCompactionTrigger(1))) {
+                Files.createDirectories(scratch), (family, options) -> options.setWriteBufferSize(SEED_BUFFER_BYTES)
+                        .setLevel0FileNumCompactionTrigger(1))) {
             for (long key = 0; key < keys; key++) {
                 store.put(command(key));
             }
@@ -49,7 +51,8 @@ final class KeyValues extends RocksStateMachine<byte[], byte[], Long, Long> {
     /** Opens a store. An empty one starts from links to the seed's files. */
     static KeyValues open(Path directory, Path seed) {
         try (Stream<Path> files = Files.list(seed)) {
-            if (!Files.exists(Files.createDirectories(directory).resolve("CURRENT"))) {
+            Files.createDirectories(directory);
+            if (!Files.exists(directory.resolve("CURRENT"))) {
                 for (Path file : files.toList()) {
                     Path target = directory.resolve(file.getFileName());
                     if (file.toString().endsWith(".sst")) {
@@ -87,14 +90,8 @@ final class KeyValues extends RocksStateMachine<byte[], byte[], Long, Long> {
     }
 
     @Override
-    protected Long read(Long durationMs, RocksReader reader) {
-        long endNanos = System.nanoTime() + durationMs * 1_000_000;
-        long entries = 0;
-        do {
-            entries += reader.scan(null, null)
-                    .takeWhile(entry -> System.nanoTime() < endNanos)
-                    .count();
-        } while (System.nanoTime() < endNanos);
-        return entries;
+    protected byte[] read(Long key, RocksReader reader) {
+        byte[] encoded = ByteBuffer.allocate(Long.BYTES).putLong(key).array();
+        return Objects.requireNonNull(reader.get(encoded), "The seed has every key.");
     }
 }

@@ -23,6 +23,13 @@ final class KillRun {
     private static final int JOINER = 3;
     private static final int IN_FLIGHT = 256;
     private static final int KILLS_PER_CHECK = 5;
+    private static final int COUNTERS = 64;
+    private static final int ROUNDS_PER_KILL_OF_ALL = 8;
+    private static final int ROUNDS_PER_JOIN = 3;
+    private static final int MAX_WAIT_TO_KILL_MS = 2_500;
+    private static final int MAX_WAIT_TO_KILL_ALL_MS = 1_000;
+    private static final int MIN_JOINER_LIFE_MS = 500;
+    private static final long INCREMENT_INTERVAL_NANOS = 1_000_000;
 
     private final Path root;
     private final List<String> addresses = Child.freeAddresses(JOINER + 1);
@@ -32,7 +39,7 @@ final class KillRun {
     /** The load holds a permit for each increment, and a check holds all of them. They also guard {@link #expected}. */
     private final Semaphore permits = new Semaphore(IN_FLIGHT, true);
 
-    private final long[] expected = new long[64];
+    private final long[] expected = new long[COUNTERS];
     private final AtomicLong lostResults = new AtomicLong();
     private volatile @Nullable Throwable failure;
     private int kills;
@@ -56,19 +63,19 @@ final class KillRun {
         PandoClient client = PandoClient.connect(addresses.subList(0, JOINER), Duration.ofMinutes(2));
         new Thread(() -> load(client.machine(Counters.TYPE)), "load").start();
         for (int round = 1; kills < totalKills; round++) {
-            if (round % 8 == 0) {
-                Thread.sleep(random.nextInt(1000));
+            if (round % ROUNDS_PER_KILL_OF_ALL == 0) {
+                Thread.sleep(random.nextInt(MAX_WAIT_TO_KILL_ALL_MS));
                 killAndRestart(0, 1, 2, JOINER);
-            } else if (round % 3 == 0) {
+            } else if (round % ROUNDS_PER_JOIN == 0) {
                 members.get(JOINER).close();
                 Directories.delete(directory(JOINER));
                 members.set(JOINER, start(JOINER));
                 joins++;
-                Thread.sleep(500 + random.nextInt(2000));
+                Thread.sleep(random.nextInt(MIN_JOINER_LIFE_MS, MAX_WAIT_TO_KILL_MS));
                 killAndRestart(JOINER);
             }
             while (kills < Math.min(totalKills, round * KILLS_PER_CHECK)) {
-                Thread.sleep(random.nextInt(2500));
+                Thread.sleep(random.nextInt(MAX_WAIT_TO_KILL_MS));
                 killAndRestart(random.nextInt(members.size()));
             }
             check();
@@ -90,10 +97,11 @@ final class KillRun {
 
     private void load(Machine<Long, Long> counters) {
         while (true) {
-            LockSupport.parkNanos(1_000_000);
+            LockSupport.parkNanos(INCREMENT_INTERVAL_NANOS);
             permits.acquireUninterruptibly();
             int counter = random.nextInt(expected.length);
-            long count = ++expected[counter];
+            expected[counter]++;
+            long count = expected[counter];
             counters.submitAsync((long) counter).whenComplete((result, thrown) -> {
                 if (thrown instanceof OutcomeUnknownException) {
                     lostResults.incrementAndGet(); // the next check still requires its effect

@@ -18,21 +18,35 @@ final class PandoMember {
 
     public static void main(String[] args) throws Exception {
         Child.exitOnFailure();
+        Path directory = Path.of(args[0]);
+        String address = args[1];
         List<String> voters = List.of(args[2].split(",", -1));
+        Path seed = Path.of(args[3]);
+        long keys = Long.parseLong(args[4]);
         // compactAsync() would also start a new log segment, which a regular snapshot does not.
         AtomicBoolean isRequested = new AtomicBoolean();
         CompactionPolicy usual = Raft.options().compaction();
+        CompactionPolicy alsoOnRequest = situation -> {
+            boolean wasRequested = isRequested.getAndSet(false);
+            return wasRequested || usual.isDue(situation);
+        };
         RaftOptions options = Raft.options()
-                .dataDir(Path.of(args[0]))
+                .dataDir(directory)
                 .peers(voters)
-                .compaction(situation -> isRequested.getAndSet(false) || usual.isDue(situation))
-                .machineInDirectory(KeyValues.TYPE, context -> KeyValues.open(context.directory(), Path.of(args[3])));
-        try (Member member =
-                (voters.contains(args[1]) ? options : options.readReplica().advertise(args[1])).run(args[1])) {
+                .compaction(alsoOnRequest)
+                .machineInDirectory(KeyValues.TYPE, context -> KeyValues.open(context.directory(), seed));
+        if (!voters.contains(address)) {
+            options = options.readReplica().advertise(address);
+        }
+        try (Member member = options.run(address)) {
             Machine<byte[], byte[]> store = member.machine(KeyValues.TYPE);
-            Puts puts = new Puts(Long.parseLong(args[4]), store::submitAsync);
+            Puts puts = new Puts(keys, store::submitAsync);
             Semaphore taken = new Semaphore(0);
-            member.onEvent(event -> taken.release(event.kind() == MemberEvent.Kind.SNAPSHOT_TAKEN ? 1 : 0));
+            member.onEvent(event -> {
+                if (event.kind() == MemberEvent.Kind.SNAPSHOT_TAKEN) {
+                    taken.release();
+                }
+            });
             Child.serve((request, argument) -> switch (request) {
                 case "leads" -> member.isLeader();
                 case "snapshot" -> {
@@ -42,7 +56,7 @@ final class PandoMember {
                     taken.acquire();
                     yield "done";
                 }
-                case "scan" -> store.queries(KeyValues.SCAN).read(Long.valueOf(argument), Duration.ofMinutes(5));
+                case "read" -> store.queries(KeyValues.GET).read(0L, Duration.ofMinutes(5)).length;
                 default -> puts.handle(request, argument);
             });
         }

@@ -13,9 +13,14 @@ final class StoreBenchmark implements AutoCloseable {
     private static final int WARM_UP_SECONDS = 2 * SECONDS;
     private static final int ROUNDS = Integer.getInteger("rounds", 2);
     private static final int VOTERS = 3;
+    private static final int DISK_SAMPLE_MS = 200;
+    private static final int LEADER_POLL_MS = 100;
+    private static final int LEADER_POLLS = 600;
+    private static final int IDLE_WINDOW_MS = 400;
+    private static final int MAX_IDLE_CPU_MS = 60;
 
-    /** What each snapshot of the latency measurement flushes: 30 MB. */
-    private static final int UNFLUSHED_PUTS = 30_000_000 / KeyValues.ENTRY_BYTES;
+    /** The puts that precede a restart: 7.5 MB. */
+    private static final int PUTS_BEFORE_RESTART = 7_500_000 / KeyValues.ENTRY_BYTES;
 
     private final Path root;
     private final Class<?> library;
@@ -41,11 +46,10 @@ final class StoreBenchmark implements AutoCloseable {
         if (only.contains("pando")) {
             try (StoreBenchmark pando = new StoreBenchmark(root, PandoMember.class, keys)) {
                 pando.leader().call("put 1");
-                pando.callAll("scan 0");
+                pando.callAll("read");
                 pando.callAll("snapshot");
                 pando.snapshotSize();
                 pando.throughputAndDiskUse();
-                pando.latency();
                 pando.restartAndJoin();
             }
         }
@@ -59,7 +63,8 @@ final class StoreBenchmark implements AutoCloseable {
 
     private void snapshotSize() throws Exception {
         Child leader = leader();
-        leader.call("put " + keys / 100);
+        long onePercent = keys / 100;
+        leader.call("put " + onePercent);
         awaitIdle();
         Predicate<String> rocks = name -> name.startsWith("rocksdb");
         long byPando = leader.writtenBytes(rocks.negate());
@@ -79,7 +84,7 @@ final class StoreBenchmark implements AutoCloseable {
         DoubleSummaryStatistics ratios = new DoubleSummaryStatistics();
         while (!leader.hasResponded()) {
             ratios.accept(Directories.diskRatio(directory(0)));
-            Thread.sleep(200);
+            Thread.sleep(DISK_SAMPLE_MS);
         }
         System.out.println("Pando, puts/s: " + leader.receive());
         awaitIdle();
@@ -88,44 +93,10 @@ final class StoreBenchmark implements AutoCloseable {
                 ratios.getAverage(), ratios.getMax(), Directories.diskRatio(directory(0)));
     }
 
-    private void latency() throws Exception {
-        Child leader = leader();
-        leader.call("pace warm-up");
-        leader.call("scan " + SECONDS * 200);
-        leader.call("stop");
-        for (int round = 0; round < 2 * ROUNDS; round++) {
-            callAll("snapshot");
-            leader.call("put " + UNFLUSHED_PUTS);
-            awaitIdle();
-            pace(leader, "warm-up", 300);
-            pace(leader, "undisturbed", 1500);
-            leader.call("pace scan");
-            leader.call("scan 1000");
-            pace(leader, "warm-up", 200);
-            if (round % 2 == 0) {
-                leader.call("pace snapshot on the leader");
-                leader.call("snapshot");
-            } else {
-                leader.call("pace snapshot on all");
-                callAll("snapshot");
-            }
-            leader.call("stop");
-        }
-        awaitIdle();
-        for (String phase : List.of("undisturbed", "scan", "snapshot on the leader", "snapshot on all")) {
-            System.out.println("p99 in ms, " + phase + ": " + leader.call("p99 " + phase));
-        }
-    }
-
-    private static void pace(Child leader, String phase, long durationMs) throws Exception {
-        leader.call("pace " + phase);
-        Thread.sleep(durationMs);
-    }
-
     private void restartAndJoin() throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
             int follower = (members.indexOf(leader()) + 1) % VOTERS;
-            leader().call("put " + UNFLUSHED_PUTS / 4);
+            leader().call("put " + PUTS_BEFORE_RESTART);
             awaitIdle();
             members.get(follower).close();
             members.set(follower, startAndRead("Restart", follower));
@@ -136,7 +107,7 @@ final class StoreBenchmark implements AutoCloseable {
     private Child startAndRead(String label, int number) throws IOException {
         long startNanos = System.nanoTime();
         Child member = start(number);
-        member.call("scan 0");
+        member.call("read");
         System.out.printf("%s until a linearizable read: %.2f s%n", label, (System.nanoTime() - startNanos) / 1e9);
         return member;
     }
@@ -156,12 +127,12 @@ final class StoreBenchmark implements AutoCloseable {
     }
 
     private Child leader() throws Exception {
-        for (int attempt = 0; attempt < 600; attempt++) {
+        for (int attempt = 0; attempt < LEADER_POLLS; attempt++) {
             int leader = callAll("leads").indexOf("true");
             if (leader >= 0) {
                 return members.get(leader);
             }
-            Thread.sleep(100);
+            Thread.sleep(LEADER_POLL_MS);
         }
         throw new IllegalStateException("No leader was elected within a minute.");
     }
@@ -182,8 +153,8 @@ final class StoreBenchmark implements AutoCloseable {
         long beforeMs;
         do {
             beforeMs = cpuMs();
-            Thread.sleep(400);
-        } while (cpuMs() - beforeMs > 60);
+            Thread.sleep(IDLE_WINDOW_MS);
+        } while (cpuMs() - beforeMs > MAX_IDLE_CPU_MS);
     }
 
     private long cpuMs() {

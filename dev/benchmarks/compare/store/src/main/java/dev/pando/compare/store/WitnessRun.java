@@ -18,6 +18,8 @@ import java.util.concurrent.CompletableFuture;
 final class WitnessRun {
     private static final int WITNESS = 2;
     private static final int BATCH = 256;
+    private static final int JOIN_POLL_MS = 100;
+    private static final int JOIN_POLLS = 3_000;
 
     private final Path root;
     private final List<String> addresses = Child.freeAddresses(WITNESS + 1);
@@ -49,20 +51,23 @@ final class WitnessRun {
             witness = startWitness();
             awaitWitness(client);
 
-            killed = full.get(0).call("leads").equals("true") ? 0 : 1;
+            boolean isFirstLeader = Boolean.parseBoolean(full.get(0).call("leads"));
+            killed = isFirstLeader ? 0 : 1;
             full.get(killed).kill();
             report("Killed the leader, so every write needs the witness");
             write(client, blocks / 2, blocks);
             compact(client, WITNESS);
         }
-        full.get(1 - killed).kill();
+        int survivor = 1 - killed;
+        full.get(survivor).kill();
         witness.kill();
         witness = startWitness();
         report("Killed the other full member, and restarted the witness");
 
         Child rebuilt = start(killed);
         verify(rebuilt, blocks);
-        if (rebuilt.call("received").equals("0")) {
+        long snapshotsReceived = Long.parseLong(rebuilt.call("received"));
+        if (snapshotsReceived == 0) {
             throw new AssertionError("The former leader has caught up without the witness's checkpoint.");
         }
         report("Rebuilt the former leader from the witness's checkpoint: all " + blocks + " blocks are intact");
@@ -98,12 +103,12 @@ final class WitnessRun {
     }
 
     private void awaitWitness(PandoClient client) throws InterruptedException {
-        for (int attempt = 0; attempt < 3_000; attempt++) {
+        for (int attempt = 0; attempt < JOIN_POLLS; attempt++) {
             if (client.members().roster().voters().size() == addresses.size()) {
                 report("The witness has joined");
                 return;
             }
-            Thread.sleep(100);
+            Thread.sleep(JOIN_POLL_MS);
         }
         throw new IllegalStateException("The witness has not joined within five minutes. See witness.log.");
     }
