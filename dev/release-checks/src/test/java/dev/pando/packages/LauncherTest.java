@@ -117,6 +117,43 @@ final class LauncherTest {
     }
 
     @Test
+    void collectorThatTheUserChoseIndirectlyIsNeitherReplacedNorTuned() throws Exception {
+        Files.writeString(dir.resolve("collector"), "-Xmx64m\r\n\"-XX:+UseParallelGC\"");
+        Files.writeString(dir.resolve("nested"), "-XX:VMOptionsFile=collector\r\n");
+
+        for (String choice : List.of("@collector", "-XX:VMOptionsFile=collector", "@nested")) {
+            Map<String, String> variables = Map.of("PANDO_JVM", choice + " -XX:+PrintCommandLineFlags -version");
+            for (String command : List.of("status", "run")) {
+                assertThat(installed.output(List.of("pando", command), variables))
+                        .as("%s with %s", command, choice)
+                        .contains("-XX:+UseParallelGC")
+                        .doesNotContain("Tenuring");
+            }
+        }
+        fakeJava("25");
+        assertThat(tuning("PANDO_JVM=-XX:+AggressiveHeap pando status")).doesNotContain("Serial");
+    }
+
+    @Test
+    void flagsThatChooseNoCollectorKeepTheTuning() throws Exception {
+        fakeJava("25");
+        Files.writeString(dir.resolve("comment"), "# -XX:+UseZGC\n");
+
+        for (String flags : List.of("-XX:+UseContainerSupport -XX:MaxGCPauseMillis=20", "@comment", "@missing")) {
+            assertThat(tuning("PANDO_JVM='" + flags + "' pando run")).contains("MaxTenuringThreshold");
+            assertThat(tuning("PANDO_JVM='" + flags + "' pando status")).startsWith(QUICK);
+        }
+    }
+
+    @Test
+    void memberKeepsTheJvmLogThatAFileConfigures() throws Exception {
+        Files.writeString(dir.resolve("logging"), "-Xlog:gc\n");
+        Map<String, String> variables = Map.of("JDK_JAVA_OPTIONS", "@logging", "PANDO_JVM", "-version");
+
+        assertThat(installed.output(List.of("pando", "run"), variables)).contains("[gc] Using");
+    }
+
+    @Test
     void rejectsAnOldJavaByItsOutputOrItsReleaseFile() throws Exception {
         Path java = fakeJava("1.8.0_402");
         Map<String, String> variables = Map.of("JAVA_HOME", javaHome.toString());
