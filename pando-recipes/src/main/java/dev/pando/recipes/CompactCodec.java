@@ -1,7 +1,6 @@
 package dev.pando.recipes;
 
 import dev.pando.Codec;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -9,7 +8,9 @@ import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /** The base class of the recipes' hand-written binary codecs. */
 abstract class CompactCodec<T> implements Codec<T> {
@@ -27,7 +28,7 @@ abstract class CompactCodec<T> implements Codec<T> {
     /** @throws IllegalArgumentException if the value cannot be encoded */
     @Override
     public byte[] encode(T value) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        ArrayOutput bytes = new ArrayOutput();
         try {
             write(value, new DataOutputStream(bytes));
         } catch (IOException e) {
@@ -57,6 +58,40 @@ abstract class CompactCodec<T> implements Codec<T> {
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     "Cannot decode " + length + " bytes as a recipe's command or result: " + e, e);
+        }
+    }
+
+    /** Collects bytes without the lock that {@code ByteArrayOutputStream} takes for each of them. */
+    private static final class ArrayOutput extends OutputStream {
+        /** Holds the small fields that precede or follow a value. */
+        private static final int SPARE_BYTES = 32;
+
+        private byte[] bytes = new byte[SPARE_BYTES];
+        private int size;
+
+        @Override
+        public void write(int value) {
+            reserve(1);
+            bytes[size] = (byte) value;
+            size++;
+        }
+
+        @Override
+        public void write(byte[] source, int offset, int length) {
+            reserve(length);
+            System.arraycopy(source, offset, bytes, size, length);
+            size += length;
+        }
+
+        private void reserve(int length) {
+            int needed = Math.addExact(size, length);
+            if (needed > bytes.length) {
+                bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, Math.addExact(needed, SPARE_BYTES)));
+            }
+        }
+
+        byte[] toByteArray() {
+            return Arrays.copyOf(bytes, size);
         }
     }
 
