@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real-clock")
 final class LauncherTest {
     private static final String MEMBER = "-XX:+ExitOnOutOfMemoryError -XX:InitialRAMPercentage=0.2";
-    private static final String INLINING = "-XX:MaxInlineLevel=4";
+    private static final String INLINING = "-XX:MaxInlineLevel=12";
     private static final String QUICK = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
     @TempDir
@@ -107,6 +107,20 @@ final class LauncherTest {
                 .containsPattern(" FreqInlineSize += 60 ")
                 .containsPattern(" G1ExpandByPercentOfAvailable += 1 ")
                 .doesNotContain("warning");
+    }
+
+    @Test
+    void memberOnJava25UsesHugePagesWhereLinuxOffersThem() throws Exception {
+        Path modes = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+        boolean isOffered = Files.isReadable(modes) && !Files.readString(modes).contains("[never]");
+        String flag = "-XX:+UseTransparentHugePages";
+
+        fakeJava("25");
+        assertThat(tuning("pando run").contains(flag)).isEqualTo(isOffered);
+        assertThat(tuning("PANDO_JVM=-XX:+UseLargePages pando run")).doesNotContain(flag);
+        assertThat(tuning("PANDO_JVM=-XX:+UseZGC pando run")).doesNotContain(flag);
+        fakeJava("17.0.15");
+        assertThat(tuning("pando run")).doesNotContain(flag);
     }
 
     @Test
