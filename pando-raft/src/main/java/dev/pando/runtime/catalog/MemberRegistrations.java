@@ -53,9 +53,9 @@ public final class MemberRegistrations {
     /** Returns each versioned state machine as the member with its highest version has stated it. */
     Collection<Packet.MachineRef> newest() {
         Map<String, Packet.MachineRef> byName = new HashMap<>();
-        for (Server server : node.configuration().fullMembers()) {
+        for (Server server : node.configuration().servers()) { // runs on each tick, so it builds no filtered list
             for (Packet.MachineRef machine : of(server)) {
-                if (machine.version() > 0) {
+                if (machine.version() > 0 && !server.isWitness()) {
                     byName.merge(
                             machine.name(), machine, (one, other) -> one.version() > other.version() ? one : other);
                 }

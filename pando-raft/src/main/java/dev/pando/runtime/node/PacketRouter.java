@@ -76,6 +76,10 @@ final class PacketRouter {
         clients.put(caller.connection(), new Client(caller, share));
     }
 
+    boolean hasClients() {
+        return !clients.isEmpty();
+    }
+
     /** Pushes the new membership to all clients, because every member that a client knows may eventually leave. */
     void rosterChanged(Packet.StatusReply status) {
         clients.forEach((connection, client) -> {

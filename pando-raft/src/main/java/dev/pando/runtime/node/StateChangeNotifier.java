@@ -72,7 +72,9 @@ final class StateChangeNotifier {
             configurationIndex = core.configuration().index();
             configuration = node.configuration();
             components.statusPublisher.rosterChanged();
-            components.packetRouter.rosterChanged(components.statusPublisher.statusReply(UNSOLICITED));
+            if (components.packetRouter.hasClients()) {
+                components.packetRouter.rosterChanged(components.statusPublisher.statusReply(UNSOLICITED));
+            }
         }
         if (hasConfigurationChanged || hasCommittedAnother) {
             committedConfigurationIndex = core.committedConfiguration().index();
@@ -94,6 +96,9 @@ final class StateChangeNotifier {
         }
         knownServers = now;
         components.peers.connectTo(both);
+        if (both.size() == now.size()) {
+            return;
+        }
         node.loop().schedule(3 * node.config().electionTimeoutNanos(), () -> {
             if (!node.isStopped()) {
                 components.peers.connectTo(knownServers);

@@ -18,13 +18,16 @@ final class DescriptorLimit {
 
     private final int limit;
 
-    /** The descriptors of each file that has any. Guarded by this. */
-    private final Map<ReplicaFile, Integer> descriptors = new LinkedHashMap<>();
+    /** The descriptors of each file that has any, in the order of opening. Guarded by this. */
+    private final Map<ReplicaFile, Held> descriptors = new LinkedHashMap<>();
 
     private volatile int total;
 
     /** Advances whenever a file is opened, so that using an open file writes to no shared memory. */
     private volatile long clock;
+
+    /** @param since the {@link #clock} when the file was opened */
+    private record Held(int count, long since) {}
 
     DescriptorLimit(int limit) {
         this.limit = limit;
@@ -37,10 +40,15 @@ final class DescriptorLimit {
     /** Records how many descriptors a file holds. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // written only under the monitor
     synchronized void set(ReplicaFile file, int count) {
-        Integer before = count == 0 ? descriptors.remove(file) : descriptors.put(file, count);
-        total += count - (before == null ? 0 : before);
-        if (before == null && count > 0) {
+        Held before = descriptors.get(file);
+        total += count - (before == null ? 0 : before.count());
+        if (count == 0) {
+            descriptors.remove(file);
+        } else if (before == null) {
             clock++;
+            descriptors.put(file, new Held(count, clock));
+        } else {
+            descriptors.put(file, new Held(count, before.since()));
         }
     }
 
@@ -66,7 +74,11 @@ final class DescriptorLimit {
         }
         ReplicaFile victim = null;
         long oldest = Long.MAX_VALUE;
-        for (ReplicaFile file : descriptors.keySet()) {
+        for (Map.Entry<ReplicaFile, Held> entry : descriptors.entrySet()) {
+            if (entry.getValue().since() >= oldest) {
+                break; // the remaining files were opened after the victim was last used
+            }
+            ReplicaFile file = entry.getKey();
             boolean isUnsynced = file.hasUnsyncedWrites();
             long usedAt = file.lastUsed() + (isUnsynced ? (long) UNSYNCED_GRACE * limit : 0);
             if (usedAt < oldest && !file.isInUse() && (maySync || !isUnsynced)) {
