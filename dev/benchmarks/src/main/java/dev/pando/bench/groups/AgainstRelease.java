@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 /**
  * Compares a fleet of three hosts with three hosts of a release. Each build has its own JVM. They take turns under load,
  * and are idle at the same time. Arguments: an empty directory, the directory of the release's jars, the number of
- * groups, the seconds per measurement, and the number of rounds.
+ * groups, the seconds per measurement, the number of rounds, and the JVM flags of the release and of this build.
+ * With 0 rounds, it measures only the creation.
  */
 public final class AgainstRelease {
     private static final int WARM_UP_ROUNDS = 4;
@@ -35,25 +36,34 @@ public final class AgainstRelease {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         String classPath = Children.classPathOf(Path.of(arguments[1]));
-        Process release = Children.launch(classPath, Side.class, arguments[0] + "/release");
-        Process current = Children.launch(Children.CLASS_PATH, Side.class, arguments[0] + "/current");
+        Process release = Children.launch(flags(arguments[5]), classPath, Side.class, arguments[0] + "/release");
+        Process current =
+                Children.launch(flags(arguments[6]), Children.CLASS_PATH, Side.class, arguments[0] + "/current");
         try {
             int groups = Integer.parseInt(arguments[2]);
             System.out.println("current: " + Children.ask(current, "create " + groups));
             System.out.println("release: " + Children.ask(release, "create " + groups));
             System.out.println("current: fleet " + Children.ask(current, "fleet"));
+            int rounds = Integer.parseInt(arguments[4]);
+            if (rounds == 0) {
+                return;
+            }
             AgainstRelease both = new AgainstRelease(release, current);
             both.compareActive(
                     Arrays.stream(ActiveGroups.GROUPS)
                             .filter(active -> active <= groups)
                             .toArray(),
                     arguments[3],
-                    Integer.parseInt(arguments[4]));
+                    rounds);
             both.compareIdle();
         } finally {
             release.destroyForcibly().waitFor();
             current.destroyForcibly().waitFor();
         }
+    }
+
+    private static List<String> flags(String lines) {
+        return lines.lines().toList();
     }
 
     private void compareActive(int[] settings, String seconds, int rounds) throws IOException {
