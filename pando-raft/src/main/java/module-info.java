@@ -27,13 +27,13 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.client.tail to
             dev.pando.testkit;
-    exports dev.pando.fleet.metadata to
+    exports dev.pando.host.fleet.metadata to
             dev.pando.testkit;
-    exports dev.pando.fleet.placement to
+    exports dev.pando.host.fleet.placement to
             dev.pando.testkit;
-    exports dev.pando.fleet.protocol to
+    exports dev.pando.host.fleet.protocol to
             dev.pando.testkit;
-    exports dev.pando.fleet.survey to
+    exports dev.pando.host.fleet.survey to
             dev.pando.testkit;
     exports dev.pando.internal to
             dev.pando.testkit;
@@ -54,13 +54,13 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.internal.loop to
             dev.pando.testkit;
-    exports dev.pando.mux to
+    exports dev.pando.host.mux to
             dev.pando.testkit;
     exports dev.pando.runtime.bootstrap to
             dev.pando.testkit;
     exports dev.pando.runtime.env to
             dev.pando.testkit;
-    exports dev.pando.runtime.host to
+    exports dev.pando.host.runtime to
             dev.pando.testkit;
     exports dev.pando.runtime.repair to
             dev.pando.testkit;

@@ -31,6 +31,7 @@ final class ArchitectureTest {
                         "dev.pando.storage..",
                         "dev.pando.transport..",
                         "dev.pando.runtime..",
+                        "dev.pando.host..",
                         "dev.pando.client..")
                 .check(PANDO);
         noClasses()
@@ -38,7 +39,12 @@ final class ArchitectureTest {
                 .resideInAnyPackage("dev.pando.storage..", "dev.pando.transport..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("dev.pando", "dev.pando.internal..", "dev.pando.runtime..", "dev.pando.client..")
+                .resideInAnyPackage(
+                        "dev.pando",
+                        "dev.pando.internal..",
+                        "dev.pando.runtime..",
+                        "dev.pando.host..",
+                        "dev.pando.client..")
                 .check(PANDO);
         noClasses()
                 .that()
@@ -50,16 +56,37 @@ final class ArchitectureTest {
     }
 
     @Test
+    void hostsBuildOnMembersAndNotTheReverse() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("dev.pando.runtime..", "dev.pando.internal..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("dev.pando.host..")
+                .check(PANDO);
+        SlicesRuleDefinition.slices()
+                .matching("dev.pando.host.(*)..")
+                .should()
+                .beFreeOfCycles()
+                .check(PANDO);
+    }
+
+    @Test
     void controllerUsesMembersOnlyThroughThePublicApi() {
         noClasses()
                 .that()
-                .resideInAPackage("dev.pando.fleet..")
+                .resideInAPackage("dev.pando.host.fleet..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("dev.pando.runtime..", "dev.pando.client..", "dev.pando.mux")
+                .resideInAnyPackage(
+                        "dev.pando.runtime..",
+                        "dev.pando.client..",
+                        "dev.pando.host.mux",
+                        "dev.pando.host.runtime",
+                        "dev.pando.host.agent")
                 .check(PANDO);
         SlicesRuleDefinition.slices()
-                .matching("dev.pando.fleet.(*)")
+                .matching("dev.pando.host.fleet.(*)")
                 .should()
                 .beFreeOfCycles()
                 .check(PANDO);
@@ -112,11 +139,11 @@ final class ArchitectureTest {
     void theMultiplexerKnowsNeitherMembersNorClients() {
         classes()
                 .that()
-                .resideInAPackage("dev.pando.mux")
+                .resideInAPackage("dev.pando.host.mux")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
-                        "dev.pando.mux",
+                        "dev.pando.host.mux",
                         "dev.pando.internal..",
                         "dev.pando.core.membership",
                         "dev.pando.transport",
@@ -180,7 +207,12 @@ final class ArchitectureTest {
         noClasses()
                 .that()
                 .resideInAnyPackage(
-                        "dev.pando.internal..", "dev.pando.mux", "dev.pando.runtime..", "dev.pando.client..")
+                        "dev.pando.internal..",
+                        "dev.pando.host.mux",
+                        "dev.pando.runtime..",
+                        "dev.pando.host.runtime",
+                        "dev.pando.host.agent",
+                        "dev.pando.client..")
                 .and()
                 .doNotHaveSimpleName("BuildFingerprint") // reads the application's code, not a member's data
                 .should()
@@ -202,7 +234,7 @@ final class ArchitectureTest {
     void eventLoopCodeNeitherSleepsNorReadsTheSystemClock() {
         noClasses()
                 .that()
-                .resideInAnyPackage("dev.pando.internal..", "dev.pando.mux", "dev.pando.fleet..", "dev.pando.runtime..")
+                .resideInAnyPackage("dev.pando.internal..", "dev.pando.host..", "dev.pando.runtime..")
                 .and()
                 .doNotHaveSimpleName("ThreadEventLoop") // supplies real time to its loop
                 .and()

@@ -3,9 +3,9 @@ package dev.pando;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.host.mux.Multiplexer;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.ThreadEventLoop;
-import dev.pando.mux.Multiplexer;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.client.hosts.HostRequests;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.fleet.metadata.Command;
-import dev.pando.fleet.metadata.Goal;
-import dev.pando.fleet.metadata.GroupRecord;
-import dev.pando.fleet.protocol.Request;
-import dev.pando.mux.Multiplexer;
+import dev.pando.host.fleet.metadata.Command;
+import dev.pando.host.fleet.metadata.Goal;
+import dev.pando.host.fleet.metadata.GroupRecord;
+import dev.pando.host.fleet.protocol.Request;
+import dev.pando.host.mux.Multiplexer;
 import dev.pando.transport.Hello;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Operate;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.Event;
 import dev.pando.core.RaftCore;
+import dev.pando.host.runtime.HostRuntime;
 import dev.pando.internal.limit.HeapLimit;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.FakeReplica;
@@ -13,7 +14,6 @@ import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.env.MemoryBudgets;
-import dev.pando.runtime.host.HostRuntime;
 import dev.pando.testsupport.RealClock;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.membership.MemberId;
+import dev.pando.host.mux.Multiplexer;
 import dev.pando.internal.loop.ThreadEventLoop;
-import dev.pando.mux.Multiplexer;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Transport;

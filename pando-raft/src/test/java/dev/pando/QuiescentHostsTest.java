@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.RaftCore;
 import dev.pando.core.membership.MemberId;
+import dev.pando.host.runtime.HostRuntime;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.WakeCause;
-import dev.pando.runtime.host.HostRuntime;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testsupport.RealClock;
 import java.lang.reflect.Proxy;

@@ -7,7 +7,6 @@ import dev.pando.QueryType;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.BlockingGuard;
-import dev.pando.mux.Channel;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

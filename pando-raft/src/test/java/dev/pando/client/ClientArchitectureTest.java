@@ -58,7 +58,8 @@ final class ClientArchitectureTest {
         noClasses()
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("dev.pando.runtime..", "dev.pando.storage..")
+                .resideInAnyPackage(
+                        "dev.pando.runtime..", "dev.pando.host.runtime", "dev.pando.host.agent", "dev.pando.storage..")
                 .check(CLIENT);
     }
 }

@@ -52,8 +52,6 @@ final class RuntimeArchitectureTest {
         usesAllAbove("node");
         usesAllAbove("local");
         usesAllAbove("bootstrap");
-        usesAllAbove("fleet");
-        usesAllAbove("host");
     }
 
     private static void usesAllAbove(String layer) {

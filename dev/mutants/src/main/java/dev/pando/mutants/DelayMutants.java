@@ -15,38 +15,40 @@ final class DelayMutants {
             Mutant.of(
                     "delay-outage-gives-hosts-no-new-time",
                     "A host that returns late from an outage is replaced at once.",
-                    RAFT.edit("fleet/controller/HostMonitor", "now - outageNanos < afterNanos", "isOutage()")),
+                    RAFT.edit("host/fleet/controller/HostMonitor", "now - outageNanos < afterNanos", "isOutage()")),
             Mutant.of(
                     "delay-host-is-replaced-early",
                     "A host is replaced after half of the configured time.",
                     RAFT.edit(
-                            "fleet/controller/HostMonitor",
+                            "host/fleet/controller/HostMonitor",
                             "now - down.getValue() >= afterNanos",
                             "now - down.getValue() >= afterNanos / 2")),
             Mutant.of(
                     "delay-downtime-outlasts-a-return",
                     "A host's downtime counts from an earlier failure.",
-                    RAFT.edit("fleet/controller/HostMonitor", "downNanos.keySet().retainAll(suspects);", ""),
-                    RAFT.edit("fleet/controller/HostMonitor", "downNanos.remove(address);", "")),
+                    RAFT.edit("host/fleet/controller/HostMonitor", "downNanos.keySet().retainAll(suspects);", ""),
+                    RAFT.edit("host/fleet/controller/HostMonitor", "downNanos.remove(address);", "")),
             Mutant.of(
                     "delay-replacement-is-retried-early",
                     "A replacement that cannot succeed is retried too often.",
                     RAFT.edit(
-                            "fleet/controller/HostMonitor",
+                            "host/fleet/controller/HostMonitor",
                             "REPLACE_RETRY_ELECTIONS = 60",
                             "REPLACE_RETRY_ELECTIONS = 30")),
             Mutant.of(
                     "delay-metadata-voter-is-demoted-early",
                     "A voter of the metadata group loses its vote during a restart.",
-                    RAFT.edit("fleet/controller/MetadataVoters", "GRACE_ELECTIONS = 10", "GRACE_ELECTIONS = 5")),
+                    RAFT.edit("host/fleet/controller/MetadataVoters", "GRACE_ELECTIONS = 10", "GRACE_ELECTIONS = 5")),
             Mutant.of(
                     "delay-rebalance-passes-over-a-host-early",
                     "A rebalance goes on without a host that is only restarting.",
-                    RAFT.edit("fleet/controller/OperationRun", "RESTART_ELECTIONS = 20", "RESTART_ELECTIONS = 10")),
+                    RAFT.edit(
+                            "host/fleet/controller/OperationRun", "RESTART_ELECTIONS = 20", "RESTART_ELECTIONS = 10")),
             Mutant.of(
                     "delay-drain-gives-up-its-target-early",
                     "A drain fails although its only target may still return.",
-                    RAFT.edit("fleet/controller/OperationRun", "OUTAGE_ELECTIONS = 600", "OUTAGE_ELECTIONS = 300")),
+                    RAFT.edit(
+                            "host/fleet/controller/OperationRun", "OUTAGE_ELECTIONS = 600", "OUTAGE_ELECTIONS = 300")),
             Mutant.of(
                     "delay-removal-has-no-minimum",
                     "A short setting removes a member that has only missed a few heartbeats.",

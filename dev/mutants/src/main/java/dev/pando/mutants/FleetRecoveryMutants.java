@@ -12,60 +12,60 @@ final class FleetRecoveryMutants {
             mutant(
                     "disaster-lost-hosts-split-a-name",
                     "Lost hosts that return ignore the rebuilt fleet, and serve their old clusters.",
-                    RAFT.edit("runtime/fleet/Screening", "if (!isTrusted || !hasNews(other)) {", "if (true) {"),
+                    RAFT.edit("host/agent/Screening", "if (!isTrusted || !hasNews(other)) {", "if (true) {"),
                     RAFT.edit(
-                            "runtime/fleet/Enrolment",
+                            "host/agent/Enrolment",
                             "if (!hasFleet() || other.succeeds(fleet())) {",
                             "if (!hasFleet()) {")),
             mutant(
                     "disaster-orphan-keeps-serving",
                     "A cluster that has lost its name keeps running.",
                     RAFT.edit(
-                            "runtime/fleet/Objections",
+                            "host/agent/Objections",
                             "if (state.superseded(name).contains(cluster)) {",
                             "if (false) {")),
             mutant(
                     "disaster-stale-recovery-takes-a-name",
                     "A recovery displaces a group that has a quorum.",
-                    RAFT.edit("runtime/fleet/Claims", "return wasMember && 2 * remaining <= voters;", "return true;"),
-                    RAFT.edit("runtime/fleet/Claims", "reportsLeader(owner, survey)", "false")),
+                    RAFT.edit("host/agent/Claims", "return wasMember && 2 * remaining <= voters;", "return true;"),
+                    RAFT.edit("host/agent/Claims", "reportsLeader(owner, survey)", "false")),
             mutant(
                     "disaster-rebuild-forgets-names",
                     "After a rebuild, ensure creates an empty group in place of a lost one.",
-                    RAFT.edit("fleet/metadata/LedgerChanges", "names.inherit(predecessor);", ""),
+                    RAFT.edit("host/fleet/metadata/LedgerChanges", "names.inherit(predecessor);", ""),
                     RAFT.edit(
-                            "runtime/fleet/Claims",
+                            "host/agent/Claims",
                             "if (former.ledger().isEmpty() || state.ledger().isEmpty()) {",
                             "if (true) {")),
             mutant(
                     "disaster-old-metadata-deletes-groups",
                     "A host deletes the groups that are newer than the fleet's metadata.",
-                    RAFT.edit("fleet/metadata/Metadata", "ledger.filter(Ledger::isComplete).isEmpty();", "true;"),
-                    RAFT.edit("runtime/fleet/Reconciler", "if (isBeingDeleted || isAbandoned) {", "if (true) {")),
+                    RAFT.edit("host/fleet/metadata/Metadata", "ledger.filter(Ledger::isComplete).isEmpty();", "true;"),
+                    RAFT.edit("host/agent/Reconciler", "if (isBeingDeleted || isAbandoned) {", "if (true) {")),
             mutant(
                     "disaster-wiped-host-forms-a-fleet",
                     "A host that has lost its disk forms a second fleet before its own can claim it.",
                     RAFT.edit(
-                            "runtime/fleet/FleetServer",
+                            "host/agent/FleetServer",
                             "if (!agent.isStandalone() || !host.views().isEmpty()) {",
                             "if (true) {")),
             mutant(
                     "disaster-reused-address-merges-fleets",
                     "An ensure that reaches an unrelated host merges two established fleets.",
-                    RAFT.edit("fleet/metadata/Metadata", "return !groups.isEmpty()", "return false"),
+                    RAFT.edit("host/fleet/metadata/Metadata", "return !groups.isEmpty()", "return false"),
                     RAFT.edit("client/groups/FleetClient", "fleets > 1", "false")),
             mutant(
                     "disaster-rebuilt-copy-takes-the-fleet",
                     "Healthy hosts follow a fleet that was rebuilt from a copy of one of them.",
-                    RAFT.edit("runtime/fleet/Rebuilder", "if (host.details().hasMoved()) {", "if (false) {")),
+                    RAFT.edit("host/agent/Rebuilder", "if (host.details().hasMoved()) {", "if (false) {")),
             mutant(
                     "disaster-copy-runs-beside-its-original",
                     "A copy of a host cannot ask its original, and serves.",
-                    RAFT.edit("runtime/fleet/HostCalls", "cause.isIncompatible()", "false")),
+                    RAFT.edit("host/agent/HostCalls", "cause.isIncompatible()", "false")),
             mutant(
                     "disaster-listing-omits-a-remedy",
                     "The listing does not say how to take a lost host out of the fleet.",
-                    RAFT.edit("fleet/survey/HostTroubles", "address), retiring(address));", "address));")));
+                    RAFT.edit("host/fleet/survey/HostTroubles", "address), retiring(address));", "address));")));
 
     private static Mutant mutant(String name, String breaks, Edit... edits) {
         return Mutant.of(name, breaks, edits).simulatedIn(SimulationMode.FLEET_OPERATOR);

@@ -30,7 +30,7 @@ final class GroupClientMutants {
                             "group-client-places-a-batch-on-the-same-hosts",
                             "Groups that are created together all go to the same hosts.",
                             RAFT.edit(
-                                    "fleet/placement/NewReplicas",
+                                    "host/fleet/placement/NewReplicas",
                                     "all.add(host);\nreplicas.add(map, host, 1);",
                                     "all.add(host);"))
                     .ruleTestsAlone(NOT_SIMULATED),
@@ -38,13 +38,13 @@ final class GroupClientMutants {
                             "group-client-transfers-a-troubled-group",
                             "A rebalance transfers the leadership of a group that must stay where it is.",
                             RAFT.edit(
-                                    "fleet/placement/LeaderPlanner",
+                                    "host/fleet/placement/LeaderPlanner",
                                     "placement.mobility() == Placement.Mobility.FREE",
                                     "true"))
                     .ruleTestsAlone(NOT_SIMULATED),
             Mutant.of(
                             "group-client-lists-only-the-first-page",
                             "A listing omits the replicas after a host's first page.",
-                            RAFT.edit("fleet/survey/Surveyor", "return page.isLast() ?", "return true ?"))
+                            RAFT.edit("host/fleet/survey/Surveyor", "return page.isLast() ?", "return true ?"))
                     .ruleTestsAlone(NOT_SIMULATED));
 }

@@ -14,7 +14,7 @@ final class HostAccessMutants {
             Mutant.of(
                             "access-older-client-gets-a-filtered-listing",
                             "A client that cannot recognize a filtered listing receives one.",
-                            RAFT.edit("runtime/host/AdminChannel", "if (!knowsDenials)", "if (false)"))
+                            RAFT.edit("host/runtime/AdminChannel", "if (!knowsDenials)", "if (false)"))
                     .ruleTestsAlone(NOT_SIMULATED),
             Mutant.of(
                             "access-retried-operation-counts-as-not-done",
@@ -32,16 +32,16 @@ final class HostAccessMutants {
             Mutant.of(
                             "access-team-drains-a-host-with-its-goal",
                             "A team names hosts in a creation, and the controller drains them.",
-                            RAFT.edit("runtime/host/HostRules", " || !goal.hosts().isEmpty()", ""))
+                            RAFT.edit("host/runtime/HostRules", " || !goal.hosts().isEmpty()", ""))
                     .ruleTestsAlone(NOT_SIMULATED),
             Mutant.of(
                             "access-directory-lists-other-teams",
                             "A listing shows the groups of other teams.",
-                            RAFT.edit("runtime/fleet/CallerView", "caller.sees(name.getKey())", "true"))
+                            RAFT.edit("host/agent/CallerView", "caller.sees(name.getKey())", "true"))
                     .ruleTestsAlone(NOT_SIMULATED),
             Mutant.of(
                             "access-hidden-replica-counts-as-missing",
                             "A replica that one host's policy hides is listed as lost.",
-                            RAFT.edit("fleet/survey/Surveyor", "if (absent.isEmpty())", "if (true)"))
+                            RAFT.edit("host/fleet/survey/Surveyor", "if (absent.isEmpty())", "if (true)"))
                     .ruleTestsAlone(NOT_SIMULATED));
 }

@@ -13,15 +13,15 @@ final class HostMutants {
                     "host-reuses-channel-numbers",
                     "Late packets of a closed channel reach its successor.",
                     RAFT.edit(
-                            "mux/Link",
+                            "host/mux/Link",
                             "if (add(channel, nextNumber)) {",
                             "nextNumber = 2 - nextNumber % 2;\nwhile (channels.get(nextNumber) != null) nextNumber += 2;\nif (add(channel, nextNumber)) {"),
-                    RAFT.edit("mux/LinkReader", "nextPeerNumber = number + 2;", "")),
+                    RAFT.edit("host/mux/LinkReader", "nextPeerNumber = number + 2;", "")),
             Mutant.of(
                     "host-mixes-clusters",
                     "A channel for an unknown group reaches a replica of another group.",
                     RAFT.edit(
-                            "mux/GroupAcceptors",
+                            "host/mux/GroupAcceptors",
                             "return byName.get(group);",
                             "return byName.getOrDefault(group, new java.util.TreeMap<>(byName).lastEntry().getValue());")),
             Mutant.of(
@@ -32,19 +32,19 @@ final class HostMutants {
                     "host-recreates-a-lost-replica",
                     "A replica whose files are missing starts as a new cluster.",
                     RAFT.edit(
-                            "runtime/host/Replica",
+                            "host/runtime/Replica",
                             "Identity identity = files.checkedIdentity();",
                             "if (host.directory.identityOf(files.current()).isEmpty()) {\nrunner.launch(table.optionsOf(group), Intent.START, List.of(), result, waitsForOthers);\nreturn;\n}\nIdentity identity = files.checkedIdentity();")),
             Mutant.of(
                     "host-discards-a-running-voter",
                     "A replica's files are deleted before its removal is committed.",
-                    RAFT.edit("runtime/host/Replica", "runner.checkNotRunning(\"discarded\");", "")),
+                    RAFT.edit("host/runtime/Replica", "runner.checkNotRunning(\"discarded\");", "")),
             Mutant.of(
                     "host-ignores-a-tombstone",
                     "A host that has left a group starts a second cluster with its name.",
-                    RAFT.edit("runtime/host/Replica", "files.is(State.REMOVED) && !evenIfLeft", "false")),
+                    RAFT.edit("host/runtime/Replica", "files.is(State.REMOVED) && !evenIfLeft", "false")),
             Mutant.of(
                     "host-gets-two-voters-of-a-group",
                     "A rebalance moves a voter to a host that already has one of its group.",
-                    RAFT.edit("fleet/placement/ReplicaPlanner", "!voters.contains(host) &&", "")));
+                    RAFT.edit("host/fleet/placement/ReplicaPlanner", "!voters.contains(host) &&", "")));
 }

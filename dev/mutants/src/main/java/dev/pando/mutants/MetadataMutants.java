@@ -13,36 +13,36 @@ final class MetadataMutants {
                     "metadata-accepts-an-older-roster",
                     "A late report replaces the members of a group with earlier ones.",
                     RAFT.edit(
-                            "fleet/metadata/GroupChanges",
+                            "host/fleet/metadata/GroupChanges",
                             "seen.rosterIndex() <= known",
                             "seen.rosterIndex() == known")),
             Mutant.of(
                     "metadata-merge-forgets-imported-clusters",
                     "After a merge, a late report brings back an imported group that was deleted.",
-                    RAFT.edit("fleet/metadata/MetadataMachine", "state.imported().addAll(other.imported());", "")),
+                    RAFT.edit("host/fleet/metadata/MetadataMachine", "state.imported().addAll(other.imported());", "")),
             Mutant.of(
                     "metadata-absorbs-a-fleet-twice",
                     "A repeated merge restarts operations that have ended.",
-                    RAFT.edit("fleet/metadata/MetadataMachine", "own.predecessors().contains(its.id())", "false")),
+                    RAFT.edit("host/fleet/metadata/MetadataMachine", "own.predecessors().contains(its.id())", "false")),
             Mutant.of(
                     "metadata-late-drain-takes-effect",
                     "A drain that was cancelled still marks its hosts as drained.",
                     RAFT.edit(
-                            "fleet/metadata/MetadataMachine",
+                            "host/fleet/metadata/MetadataMachine",
                             "state.running()",
                             "state.operations().values().stream()")),
             Mutant.of(
                     "metadata-late-cancellation-changes-an-operation",
                     "An operation that has ended accepts further progress, or a cancellation.",
                     RAFT.edit(
-                            "fleet/metadata/OperationChanges",
+                            "host/fleet/metadata/OperationChanges",
                             "if (!state.isRunning(token)) {\nreturn;",
                             "if (!state.operations().containsKey(token)) {\nreturn;")),
             Mutant.of(
                     "metadata-ended-operation-keeps-its-clusters",
                     "A late activation creates a group for an operation that was cancelled.",
                     RAFT.edit(
-                            "fleet/metadata/OperationChanges",
+                            "host/fleet/metadata/OperationChanges",
                             "groups.abandon(binding -> binding.token() == token);",
                             "")));
 }

@@ -27,7 +27,7 @@ final class QuiescenceMutants {
             Mutant.of(
                     "quiescence-ignores-a-stalled-disk",
                     "A host with a hung disk counts as healthy.",
-                    RAFT.edit("mux/LinkReader", "heartbeat.isDiskStalled()", "false")),
+                    RAFT.edit("host/mux/LinkReader", "heartbeat.isDiskStalled()", "false")),
             Mutant.of(
                     "quiescence-stops-replicated-time",
                     "A quiescent leader does not count the time towards its next deadline.",

@@ -8,7 +8,7 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.fleet.survey.LossPlan;
+import dev.pando.host.fleet.survey.LossPlan;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

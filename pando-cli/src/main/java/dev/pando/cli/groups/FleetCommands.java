@@ -9,7 +9,7 @@ import dev.pando.cli.options.ViaConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.client.groups.HostAliases;
-import dev.pando.fleet.survey.LossPlan;
+import dev.pando.host.fleet.survey.LossPlan;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -12,7 +12,7 @@ import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Failures;
 import dev.pando.cli.support.TerminalText;
-import dev.pando.fleet.metadata.Remedy;
+import dev.pando.host.fleet.metadata.Remedy;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

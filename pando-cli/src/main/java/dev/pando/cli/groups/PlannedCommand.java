@@ -4,7 +4,7 @@ import dev.pando.Groups;
 import dev.pando.PandoClient;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
-import dev.pando.fleet.survey.LossPlan;
+import dev.pando.host.fleet.survey.LossPlan;
 import picocli.CommandLine.Option;
 
 /** A destructive command, which says what it gives up before it acts. */

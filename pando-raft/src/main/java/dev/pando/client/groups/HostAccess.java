@@ -1,6 +1,6 @@
 package dev.pando.client.groups;
 
-import dev.pando.fleet.protocol.Hosts;
+import dev.pando.host.fleet.protocol.Hosts;
 import dev.pando.transport.HostPacket;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package dev.pando.client.hosts;
 
 import dev.pando.core.membership.ClusterId;
-import dev.pando.fleet.protocol.Ownership;
+import dev.pando.host.fleet.protocol.Ownership;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

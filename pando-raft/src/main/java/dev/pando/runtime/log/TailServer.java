@@ -2,8 +2,8 @@ package dev.pando.runtime.log;
 
 import dev.pando.CompactedException;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.mux.ClientShare;
-import dev.pando.mux.ClientShare.Resource;
+import dev.pando.internal.channel.ClientShare;
+import dev.pando.internal.channel.ClientShare.Resource;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;

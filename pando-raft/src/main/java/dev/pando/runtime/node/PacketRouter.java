@@ -8,7 +8,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.CallTracker;
-import dev.pando.mux.ClientShare;
+import dev.pando.internal.channel.ClientShare;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.Rejections;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.node;
 
 import dev.pando.core.membership.MemberId;
-import dev.pando.mux.Channel;
+import dev.pando.internal.channel.Channel;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.WakeCause;
 import dev.pando.runtime.health.ClusterHealth;

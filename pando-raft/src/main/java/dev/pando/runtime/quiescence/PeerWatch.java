@@ -1,8 +1,8 @@
 package dev.pando.runtime.quiescence;
 
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.channel.Channel;
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.mux.Channel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.quiescence;
 
 import dev.pando.core.membership.MemberId;
-import dev.pando.mux.Channel;
+import dev.pando.internal.channel.Channel;
 import dev.pando.runtime.env.WakeCause;
 import dev.pando.transport.Packet;
 import java.util.Collection;

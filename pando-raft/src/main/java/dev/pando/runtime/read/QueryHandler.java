@@ -1,7 +1,7 @@
 package dev.pando.runtime.read;
 
+import dev.pando.internal.channel.ClientShare;
 import dev.pando.internal.command.QueryOutcome;
-import dev.pando.mux.ClientShare;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;

@@ -1,9 +1,9 @@
 package dev.pando.runtime.read;
 
+import dev.pando.internal.channel.ClientShare;
+import dev.pando.internal.channel.ClientShare.Resource;
 import dev.pando.internal.command.QueryOutcome;
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.mux.ClientShare;
-import dev.pando.mux.ClientShare.Resource;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.env.BudgetShare;
 import dev.pando.transport.Connection;

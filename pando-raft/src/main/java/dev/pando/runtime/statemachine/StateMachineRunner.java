@@ -7,7 +7,6 @@ import dev.pando.StateMachine;
 import dev.pando.StoreMetrics;
 import dev.pando.Usage;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.fleet.metadata.Progress;
 import dev.pando.internal.Failures;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.append.CommandResultSource;

@@ -8,7 +8,7 @@ import dev.pando.NoLeaderException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.fleet.protocol.Request;
+import dev.pando.host.fleet.protocol.Request;
 import dev.pando.runtime.ManualLoop;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;

@@ -2,8 +2,8 @@ package dev.pando.runtime.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.internal.channel.ClientShare;
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.mux.ClientShare;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.BudgetShare;

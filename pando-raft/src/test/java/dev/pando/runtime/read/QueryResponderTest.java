@@ -3,9 +3,9 @@ package dev.pando.runtime.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.client.VirtualLoop;
+import dev.pando.host.mux.ClientShares;
+import dev.pando.internal.channel.ClientShare;
 import dev.pando.internal.limit.SharedBudget;
-import dev.pando.mux.ClientShare;
-import dev.pando.mux.ClientShares;
 import dev.pando.runtime.env.BudgetShare;
 import dev.pando.runtime.read.QueryResponder.Slot;
 import dev.pando.transport.Connection;

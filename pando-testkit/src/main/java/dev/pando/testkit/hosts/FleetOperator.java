@@ -4,10 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.QueryFailedException;
 import dev.pando.RaftException;
-import dev.pando.fleet.metadata.Command;
-import dev.pando.fleet.metadata.Goal;
-import dev.pando.fleet.metadata.HostRecord;
-import dev.pando.fleet.metadata.OperationRecord;
+import dev.pando.host.fleet.metadata.Command;
+import dev.pando.host.fleet.metadata.Goal;
+import dev.pando.host.fleet.metadata.HostRecord;
+import dev.pando.host.fleet.metadata.OperationRecord;
 import dev.pando.internal.Failures;
 import dev.pando.internal.loop.Async;
 import dev.pando.testkit.Violation;

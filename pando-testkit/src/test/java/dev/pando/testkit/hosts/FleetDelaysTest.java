@@ -4,9 +4,9 @@ import static dev.pando.testkit.hosts.FleetScenario.METADATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Fleet;
-import dev.pando.fleet.metadata.Command;
-import dev.pando.fleet.metadata.Goal;
-import dev.pando.fleet.protocol.Request;
+import dev.pando.host.fleet.metadata.Command;
+import dev.pando.host.fleet.metadata.Goal;
+import dev.pando.host.fleet.protocol.Request;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -7,8 +7,8 @@ import static dev.pando.testkit.hosts.FleetScenario.drain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.GroupListing;
-import dev.pando.fleet.metadata.Goal;
-import dev.pando.fleet.metadata.Progress;
+import dev.pando.host.fleet.metadata.Goal;
+import dev.pando.host.fleet.metadata.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,10 +6,10 @@ import static dev.pando.testkit.hosts.FleetScenario.rebalance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.Configuration;
-import dev.pando.fleet.metadata.Command;
-import dev.pando.fleet.metadata.Goal;
-import dev.pando.fleet.metadata.OperationRecord;
-import dev.pando.fleet.protocol.Request;
+import dev.pando.host.fleet.metadata.Command;
+import dev.pando.host.fleet.metadata.Goal;
+import dev.pando.host.fleet.metadata.OperationRecord;
+import dev.pando.host.fleet.protocol.Request;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -3,9 +3,9 @@ package dev.pando.testkit.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Fleet;
-import dev.pando.fleet.metadata.Command;
-import dev.pando.fleet.metadata.GroupRecord;
-import dev.pando.fleet.metadata.MetadataMachine;
+import dev.pando.host.fleet.metadata.Command;
+import dev.pando.host.fleet.metadata.GroupRecord;
+import dev.pando.host.fleet.metadata.MetadataMachine;
 import dev.pando.runtime.local.LocalMember;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -7,8 +7,8 @@ import static dev.pando.testkit.hosts.FleetScenario.rebalance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
-import dev.pando.fleet.metadata.Goal;
-import dev.pando.fleet.metadata.HostRecord;
+import dev.pando.host.fleet.metadata.Goal;
+import dev.pando.host.fleet.metadata.HostRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

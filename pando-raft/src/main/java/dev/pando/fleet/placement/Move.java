@@ -1,4 +1,0 @@
-package dev.pando.fleet.placement;
-
-/** Moves a group's voter, or its leadership, from one host to another. */
-public record Move(String group, String from, String to) {}

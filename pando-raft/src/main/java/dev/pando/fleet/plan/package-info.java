@@ -1,5 +1,0 @@
-/** Turns a goal and a survey into the next steps. Pure and deterministic. */
-@NullMarked
-package dev.pando.fleet.plan;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The requests that clients, hosts and the controller send to the hosts of a fleet. */
-@NullMarked
-package dev.pando.fleet.protocol;
-
-import org.jspecify.annotations.NullMarked;

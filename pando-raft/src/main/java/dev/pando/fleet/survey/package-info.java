@@ -1,5 +1,0 @@
-/** What the hosts report about their replicas, merged with what the fleet has recorded. */
-@NullMarked
-package dev.pando.fleet.survey;
-
-import org.jspecify.annotations.NullMarked;

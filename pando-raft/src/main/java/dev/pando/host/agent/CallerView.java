@@ -1,0 +1,112 @@
+package dev.pando.host.agent;
+
+import static dev.pando.access.HostCaller.FLEET_ADMIN;
+import static dev.pando.access.HostCaller.FLEET_MONITOR;
+
+import dev.pando.Fleet;
+import dev.pando.access.HostCaller;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.host.fleet.metadata.Command;
+import dev.pando.host.fleet.metadata.GroupRecord;
+import dev.pando.host.fleet.metadata.Ledger;
+import dev.pando.host.fleet.metadata.Metadata;
+import dev.pando.host.fleet.metadata.OperationRecord;
+import dev.pando.host.fleet.metadata.Succession;
+import dev.pando.host.fleet.protocol.CallerScope;
+import dev.pando.host.fleet.protocol.Request;
+import dev.pando.storage.host.TrashEntry;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Limits the fleet's responses to the groups on which a caller has a role. Runs on the fleet's loop. */
+record CallerView(HostCaller caller) {
+    CallerScope scope() {
+        if (caller.may(FLEET_ADMIN)) {
+            return CallerScope.ADMINISTERS_FLEET;
+        }
+        return caller.may(FLEET_MONITOR) ? CallerScope.SEES_ALL_GROUPS : CallerScope.SEES_SOME_GROUPS;
+    }
+
+    Request.TrashListing trash(List<TrashEntry> entries) {
+        return new Request.TrashListing(
+                entries.stream().filter(entry -> caller.sees(entry.group())).toList());
+    }
+
+    /** Filters before it applies the limit, because a client takes a short page as the last one. */
+    Request.Directory directory(Request.Read request, Fleet fleet, Metadata state, boolean isCurrent) {
+        List<GroupRecord> groups = state.groups().entrySet().stream()
+                .dropWhile(name -> name.getKey().compareTo(request.after()) <= 0)
+                .filter(name -> caller.sees(name.getKey()))
+                .limit(request.limit())
+                .flatMap(name -> name.getValue().stream())
+                .toList();
+        Optional<Ledger> ledger = state.ledger().map(Ledger::withoutTombstones);
+        if (caller.may(FLEET_MONITOR)) {
+            return new Request.Directory(fleet, isCurrent, groups, ledger);
+        }
+        return new Request.Directory(filter(fleet, state), isCurrent, groups, ledger.map(all -> filter(all, state)));
+    }
+
+    private Fleet filter(Fleet fleet, Metadata state) {
+        Set<Long> visible = state.operations().values().stream()
+                .filter(operation -> isLimitedTo(operation, caller::sees))
+                .map(OperationRecord::id)
+                .collect(Collectors.toSet());
+        List<Fleet.Operation> operations = fleet.operations().stream()
+                .filter(operation -> visible.contains(operation.id()))
+                .toList();
+        return new Fleet(fleet.id(), fleet.controller(), fleet.problem(), fleet.hosts(), operations);
+    }
+
+    private Ledger filter(Ledger ledger, Metadata state) {
+        Map<ClusterId, Succession> successions = new LinkedHashMap<>();
+        state.allGroups()
+                .filter(group -> ledger.successions().containsKey(group.cluster()) && caller.sees(group.name()))
+                .forEach(group -> successions.put(group.cluster(), state.successionOf(group.cluster())));
+        return new Ledger(Set.of(), true, successions, ledger.lostHosts(), ledger.invitations(), ledger.origin());
+    }
+
+    /** Returns an operation that the caller may see. A denial does not name the operation's groups. */
+    OperationRecord followed(Metadata state, long reference) {
+        OperationRecord operation = state.operation(reference);
+        // Deletions can take all names from a creation. Only its own caller knows its token.
+        boolean isOwnAndEmptied = reference < 0
+                && operation.goal().creates()
+                && groupsOf(operation).isEmpty();
+        if (!isOwnAndEmptied && !caller.isGranted(FLEET_MONITOR) && !isLimitedTo(operation, this::hasRoleOn)) {
+            caller.require("follow operation " + operation.id(), FLEET_MONITOR);
+        }
+        return operation;
+    }
+
+    /** Checks a cancellation. The result names the operation by its token, because a merge can change its id. */
+    Command.Cancel cancellation(Metadata state, long reference) {
+        OperationRecord operation = state.operation(reference);
+        Set<String> groups = isLimitedTo(operation, this::hasRoleOn) ? groupsOf(operation) : Set.of();
+        caller.requireAdminOf("cancel operation " + operation.id(), groups);
+        return new Command.Cancel(caller.may(FLEET_ADMIN) ? reference : operation.token());
+    }
+
+    private boolean hasRoleOn(String group) {
+        return caller.isGranted(HostCaller.toSee(group));
+    }
+
+    private static boolean isLimitedTo(OperationRecord operation, Predicate<String> groups) {
+        Set<String> names = groupsOf(operation);
+        return !operation.goal().movesReplicas()
+                && !names.isEmpty()
+                && names.stream().allMatch(groups);
+    }
+
+    private static Set<String> groupsOf(OperationRecord operation) {
+        Set<String> names = new LinkedHashSet<>(operation.goal().names());
+        names.addAll(operation.progress().groups());
+        return names;
+    }
+}

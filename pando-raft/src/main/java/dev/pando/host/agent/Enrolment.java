@@ -1,0 +1,467 @@
+package dev.pando.host.agent;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import dev.pando.HostedGroup;
+import dev.pando.NoLeaderException;
+import dev.pando.Readiness;
+import dev.pando.StorageFailedException;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.host.fleet.metadata.Command;
+import dev.pando.host.fleet.metadata.HostRecord;
+import dev.pando.host.fleet.metadata.Lineage;
+import dev.pando.host.fleet.metadata.MetadataGroup;
+import dev.pando.host.fleet.protocol.HostInfo;
+import dev.pando.host.fleet.protocol.Hosts;
+import dev.pando.host.fleet.protocol.Request;
+import dev.pando.host.fleet.survey.Census;
+import dev.pando.internal.Failures;
+import dev.pando.internal.argument.GroupNames;
+import dev.pando.internal.loop.Async;
+import dev.pando.runtime.bootstrap.Discovered;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.bootstrap.PeerDiscovery;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.local.ReplicaView;
+import dev.pando.storage.host.FleetMembership;
+import dev.pando.storage.host.HostFence;
+import dev.pando.transport.HostPacket.Operate;
+import dev.pando.transport.HostPacket.Operation;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which fleet a host belongs to, and keeps a replica of that fleet's metadata group running. Runs on the fleet's loop. */
+final class Enrolment {
+    private static final int RETRY_ELECTIONS = 10;
+
+    private final FleetHost host;
+    private final FleetHost.Resources resources;
+    private final Hosts hosts;
+    private final Async async;
+    private final Screening screening;
+    private final CopyDetector copies;
+
+    /** Saves the {@link FormerMetadata}. It must succeed before the host gives up its replica. */
+    private final Supplier<CompletableFuture<?>> saveMetadata;
+
+    /** The other peers, or the hosts to join. */
+    private final List<String> seeds;
+
+    private @Nullable CompletableFuture<Discovered> discovery;
+    private CompletableFuture<?> untrashing = completedFuture(true);
+    private boolean isBootstrapping;
+    private boolean isLaunching;
+
+    /** Whether the replica was resumed after a failure, and has not enrolled the host since. */
+    private boolean hasRetriedReplica;
+
+    /** A host of this fleet that had a quorum when last asked, preferably the controller; or null. Read by any thread. */
+    private volatile @Nullable HostInfo hostWithQuorum;
+
+    private long nextRepairNanos;
+
+    /** For how many steps in a row the replica has been {@linkplain #isForgotten forgotten}. */
+    private int forgottenSteps;
+
+    /** Read by any thread. */
+    private volatile String problem = HostInfo.ENTERING;
+
+    Enrolment(
+            FleetHost host,
+            FleetHost.Resources resources,
+            Hosts hosts,
+            Async async,
+            Screening screening,
+            CopyDetector copies,
+            Supplier<CompletableFuture<?>> saveMetadata) {
+        this.saveMetadata = saveMetadata;
+        this.screening = screening;
+        this.copies = copies;
+        this.host = host;
+        this.resources = resources;
+        this.hosts = hosts;
+        this.async = async;
+        this.nextRepairNanos = async.loop().nanoTime();
+        this.seeds = Stream.concat(
+                        resources.options().peers().stream(), resources.hostOptions().joinAddresses().stream())
+                .filter(seed -> !seed.equalsIgnoreCase(resources.address()))
+                .toList();
+    }
+
+    /** Returns the host's fleet, or {@link ClusterId#UNKNOWN}. Called by any thread. */
+    ClusterId fleet() {
+        return resources.directory().fleet().id();
+    }
+
+    /** Returns whether the host has no fleet, and is not looking for one. Called by any thread. */
+    boolean isStandalone() {
+        return !hasFleet() && seeds.isEmpty() && !hasPeers();
+    }
+
+    boolean hasFleet() {
+        return !fleet().equals(ClusterId.UNKNOWN);
+    }
+
+    private boolean hasPeers() {
+        return !resources.options().peers().isEmpty();
+    }
+
+    /** Returns why no replica of the metadata group is running. */
+    String problem() {
+        return isUnknown() && !problem.equals(HostInfo.ENTERING) ? whyIsolated() + " " + problem : problem;
+    }
+
+    /** Returns whether the metadata group has a quorum elsewhere, and does not list this host. Called by any thread. */
+    boolean isUnknown() {
+        HostInfo other = hostWithQuorum;
+        return other != null && !other.neighbours().contains(resources.address());
+    }
+
+    /** Returns why this host's replica of the metadata group is not in contact with a quorum. Called by any thread. */
+    String whyIsolated() {
+        HostInfo other = hostWithQuorum;
+        if (other == null) {
+            return MetadataGroup.NO_QUORUM;
+        }
+        String subject = "The fleet's metadata group has a quorum at " + other.address() + ", but ";
+        return isUnknown()
+                ? subject + "does not know host " + resources.address()
+                        + ". The host was removed, or the metadata is older than the host."
+                        + " It keeps its groups, and rejoins the fleet by itself."
+                : subject + "host " + resources.address()
+                        + " is not in contact with its leader. If that lasts, check the network and the host's log.";
+    }
+
+    /** Called while the host is enrolled and in contact with a quorum. */
+    void onInService() {
+        forgottenSteps = 0;
+        hasRetriedReplica = false;
+        hostWithQuorum = null;
+    }
+
+    List<String> seeds() {
+        return seeds;
+    }
+
+    List<String> contacts() {
+        return resources.directory().fleet().contacts();
+    }
+
+    /** Returns the host's address when it was last in contact with its fleet, if that differs. Called by any thread. */
+    String formerAddress() {
+        String saved = resources.directory().fleet().address();
+        return saved.equals(resources.address()) ? "" : saved;
+    }
+
+    /** Returns the addresses at which other hosts may know of this host's fleet, or of its successor. */
+    List<String> otherHosts() {
+        Stream<String> disputing = copies.fence().map(HostFence::otherHost).stream();
+        Stream<String> current = Stream.ofNullable(hostWithQuorum).flatMap(other -> other.neighbours().stream());
+        return Stream.of(seeds.stream(), contacts().stream(), Stream.of(formerAddress()), disputing, current)
+                .flatMap(addresses -> addresses)
+                .filter(address -> !address.isEmpty() && !address.equals(resources.address()))
+                .distinct()
+                .toList();
+    }
+
+    /** Takes one step towards a replica that is in contact with its fleet. */
+    CompletableFuture<?> advance() {
+        ReplicaView replica = host.view(GroupNames.METADATA);
+        if (isBootstrapping || copies.stopsMetadata()) {
+            return completedFuture(true);
+        }
+        if (replica != null
+                && (!hasFleet()
+                        || !(replica.cluster().equals(fleet())
+                                || replica.cluster().equals(ClusterId.UNKNOWN)))) {
+            return async.onLoop(host.purge(replica))
+                    .thenCompose(purged ->
+                            host.view(GroupNames.METADATA) == null ? Async.succeeds(advance()) : completedFuture(true));
+        }
+        if (replica == null && untrashing.isDone() && isReplicaSetAside()) {
+            untrashing = async.onLoop(host.untrash(GroupNames.METADATA, fleet()));
+        }
+        forgottenSteps = isForgotten(replica) ? forgottenSteps + 1 : 0;
+        if (replica != null && forgottenSteps > RETRY_ELECTIONS) {
+            return saveMetadata.get().thenCompose(saved -> async.onLoop(host.purge(replica)));
+        }
+        List<String> others = otherHosts();
+        if (hasFleet()) {
+            return Async.forAll(
+                            others,
+                            address -> Async.succeeds(hosts.call(address, new Request.Describe())
+                                    .whenComplete((other, failure) -> noteQuorum(address, other))
+                                    .thenCompose(this::meet)))
+                    .thenRun(() -> launch(List.of()));
+        }
+        return isStandalone()
+                ? completedFuture(true)
+                : Census.take(hosts, others, other -> !other.hasFleet())
+                        .thenCompose(this::seek)
+                        .whenComplete((done, failure) -> {
+                            if (failure != null) {
+                                stopDiscovery();
+                                report(failure);
+                            }
+                        });
+    }
+
+    /** A metadata group that went back to before a member joined never contacts it, so the host must join again. */
+    private boolean isForgotten(@Nullable ReplicaView replica) {
+        LocalMember member = replica == null ? null : replica.member();
+        HostInfo other = hostWithQuorum;
+        boolean reachesLeader = other != null && other.details().isController();
+        // A read replica never campaigns, so it remembers a leader that it has lost.
+        boolean isIsolated = member != null
+                && (member.term().leader().isEmpty() || member.readiness().state() == Readiness.State.NO_QUORUM);
+        return isIsolated && reachesLeader && formerAddress().isEmpty();
+    }
+
+    /** @param other null if the host did not respond */
+    private void noteQuorum(String address, @Nullable HostInfo other) {
+        HostInfo before = hostWithQuorum;
+        if (other != null
+                && other.hasQuorum()
+                && other.fleet().equals(fleet())
+                && other.address().equals(address)) {
+            boolean keepsController = before != null
+                    && before.details().isController()
+                    && !before.address().equals(address);
+            hostWithQuorum = keepsController ? before : other;
+        } else if (before != null && before.address().equals(address)) {
+            hostWithQuorum = null;
+        }
+    }
+
+    /** Like {@link #follow}, once the replicas that the other host knows to be outdated have stopped. */
+    CompletableFuture<Boolean> meet(HostInfo other) {
+        ClusterId before = fleet();
+        CompletableFuture<Boolean> prepared = screening.meet(other).thenCompose(mayFollow -> {
+            boolean leavesFleet = mayFollow && hasFleet() && other.succeeds(fleet());
+            return leavesFleet ? saveMetadata.get().thenApply(saved -> true) : completedFuture(mayFollow);
+        });
+        return prepared.thenApply(mayFollow -> {
+            if (!mayFollow || !before.equals(fleet())) {
+                return false;
+            }
+            return follow(other);
+        });
+    }
+
+    /** Enters another host's fleet, if this host has none or one that was succeeded. Returns whether both now share it. */
+    private boolean follow(HostInfo other) {
+        if (isBootstrapping
+                || other.details().isCopy()
+                || !other.hasFleet()
+                || other.lineage().isDissolved()) {
+            return false;
+        }
+        List<String> via = Stream.concat(Stream.of(other.address()), other.neighbours().stream())
+                .filter(address -> !address.equals(resources.address()))
+                .distinct()
+                .toList();
+        if (!hasFleet() || other.succeeds(fleet())) {
+            stopDiscovery();
+            save(other.fleet(), via);
+            copies.onFleetChanged();
+            problem = HostInfo.ENTERING;
+            resources.log().info("This host enters fleet {} through {}.", other.fleet(), other.address());
+        }
+        if (other.fleet().equals(fleet()) && other.hasQuorum()) {
+            launch(List.of(other.address()));
+        }
+        return other.fleet().equals(fleet());
+    }
+
+    /** @param via a host that is in contact with a quorum, if one is known */
+    private void launch(List<String> via) {
+        ReplicaView replica = host.view(GroupNames.METADATA);
+        if (isLaunching
+                || isBootstrapping
+                || (replica == null
+                        ? via.isEmpty()
+                        : replica.member() != null
+                                || replica.state() == HostedGroup.State.STARTING
+                                || async.loop().nanoTime() - nextRepairNanos < 0)) {
+            return;
+        }
+        if (replica != null && !formerAddress().isEmpty()) {
+            // This may be a copy of another host's directory, which must not take the place of the original.
+            problem = replica.problem();
+            if (replica.state() == HostedGroup.State.FAILED && !via.isEmpty()) {
+                copies.fenceAsCopyOf(formerAddress());
+            }
+            return;
+        }
+        isLaunching = true;
+        nextRepairNanos = async.loop().nanoTime() + RETRY_ELECTIONS * resources.electionNanos();
+        CompletableFuture<Boolean> launched =
+                replica == null ? run(Operation.JOIN_AS_READ_REPLICA, fleet(), via) : repair(via);
+        launched.whenComplete((done, failure) -> {
+            isLaunching = false;
+            if (failure != null) {
+                report(failure);
+            }
+        });
+    }
+
+    /** A replica that starts and then fails again conflicts with the leader's log, which may have gone back in time. */
+    private CompletableFuture<Boolean> repair(List<String> via) {
+        if (hasRetriedReplica && !via.isEmpty()) {
+            hasRetriedReplica = false;
+            return replace(via);
+        }
+        hasRetriedReplica = true;
+        return run(Operation.RESUME, fleet(), via)
+                .exceptionallyCompose(failure -> via.isEmpty() ? failedFuture(failure) : replace(via));
+    }
+
+    private CompletableFuture<Boolean> replace(List<String> via) {
+        return saveMetadata.get().thenCompose(saved -> run(Operation.REPLACE, fleet(), via));
+    }
+
+    private CompletableFuture<Boolean> seek(Census census) {
+        if (hasFleet() || census.found().stream().anyMatch(this::follow)) {
+            return completedFuture(true);
+        }
+        census.requireCompatible();
+        if (!census.failures().isEmpty() && (hasPeers() || census.found().isEmpty())) {
+            throw new NoLeaderException(String.join(" ", census.failures().values()));
+        }
+        if (!hasPeers()) {
+            return census.bootstrap(ClusterId.UNKNOWN);
+        }
+        if (discovery == null) {
+            problem = "The host waits for its peers to form a fleet. All of them need the same list of peers;"
+                    + " see their logs.";
+            discovery = PeerDiscovery.forHost(
+                    async.loop(),
+                    resources.environment(),
+                    resources.mux().channels(GroupNames.METADATA),
+                    resources.options(),
+                    resources.address());
+            async.onLoop(discovery)
+                    .thenCompose(found -> found.intent() == MemberBootstrap.Intent.START && !hasFleet()
+                            ? bootstrap(
+                                    true,
+                                    resources.options().peers().stream()
+                                            .map(HostRecord::expected)
+                                            .toList(),
+                                    List.of(),
+                                    List.of())
+                            : hosts.call(found.via().get(0), new Request.Describe())
+                                    .thenCompose(this::meet))
+                    .whenComplete((done, failure) -> discovery = null);
+        }
+        return completedFuture(true);
+    }
+
+    private void stopDiscovery() {
+        if (discovery != null) {
+            discovery.cancel(false);
+        }
+    }
+
+    /**
+     * Starts a new fleet. No other host learns of it until this host has recorded it, so a crash leaves nothing in use.
+     *
+     * @param inheritance the commands that carry over a predecessor's records
+     */
+    CompletableFuture<Boolean> bootstrap(
+            boolean isDeclared, List<HostRecord> expected, List<ClusterId> predecessors, List<Command> inheritance) {
+        if (isBootstrapping) {
+            return completedFuture(false);
+        }
+        isBootstrapping = true;
+        ClusterId id = new ClusterId(
+                resources.environment().random(), resources.environment().random());
+        ReplicaView old = host.view(GroupNames.METADATA);
+        return (old == null ? completedFuture(true) : async.onLoop(setAside(old)))
+                .thenCompose(purged -> run(Operation.START, id, List.of()))
+                .thenCompose(started -> {
+                    LocalMember member = Objects.requireNonNull(Objects.requireNonNull(host.view(GroupNames.METADATA))
+                            .member());
+                    MetadataGroup group =
+                            new MetadataGroup(member, async, resources.electionNanos(), this::whyIsolated);
+                    return group.submit(new Command.Init(Lineage.of(id, isDeclared, predecessors), expected))
+                            .thenCompose(done -> Async.inOrder(inheritance, group::submit));
+                })
+                .thenApply(done -> {
+                    save(id, expected.stream().map(HostRecord::address).toList());
+                    resources.log().info("This host has formed fleet {}.", id);
+                    return true;
+                })
+                .whenComplete((done, failure) -> isBootstrapping = false);
+    }
+
+    /** The replica may hold the last record of the fleet's names, which must outlast an interrupted rebuild. */
+    private CompletableFuture<?> setAside(ReplicaView replica) {
+        return hasFleet() && replica.cluster().equals(fleet())
+                ? host.trash(replica, "The fleet was rebuilt.")
+                : host.purge(replica);
+    }
+
+    /** Returns whether the replica that an unfinished rebuild has set aside has yet to resume. */
+    boolean isUndoingRebuild() {
+        return isReplicaSetAside() || !untrashing.isDone();
+    }
+
+    private boolean isReplicaSetAside() {
+        return hasFleet()
+                && resources
+                        .directory()
+                        .trash()
+                        .find(GroupNames.METADATA, fleet())
+                        .isPresent();
+    }
+
+    private CompletableFuture<Boolean> run(Operation operation, ClusterId cluster, List<String> via) {
+        return async.onLoop(host.run(new Operate(0, operation, GroupNames.METADATA, cluster, null, via)))
+                .thenApply(done -> true);
+    }
+
+    /** Lists a new address among the contacts, so that a copy of this directory finds this host before it is enrolled. */
+    void recordNewAddress() {
+        FleetMembership saved = resources.directory().fleet();
+        if (formerAddress().isEmpty() || saved.contacts().contains(resources.address())) {
+            return;
+        }
+        List<String> contacts = Stream.concat(saved.contacts().stream(), Stream.of(resources.address()))
+                .toList();
+        try {
+            resources
+                    .directory()
+                    .saveFleet(new FleetMembership(saved.id(), saved.address(), contacts, saved.movedFrom()));
+        } catch (IOException e) {
+            report(e);
+        }
+    }
+
+    /** Durably records the fleet, and the hosts through which to find it. */
+    void save(ClusterId fleet, Collection<String> contacts) {
+        try {
+            String movedFrom = resources.directory().fleet().addressBefore(resources.address());
+            resources
+                    .directory()
+                    .saveFleet(new FleetMembership(fleet, resources.address(), List.copyOf(contacts), movedFrom));
+        } catch (IOException e) {
+            throw new StorageFailedException(
+                    "Host " + resources.address() + " cannot record its fleet: " + Failures.messageOf(e), e);
+        }
+    }
+
+    private void report(Throwable failure) {
+        String latest = "The host is waiting for its fleet. " + Failures.messageOf(Failures.unchecked(failure));
+        if (!latest.equals(problem)) {
+            resources.log().warn("{}", latest);
+        }
+        problem = latest;
+    }
+}

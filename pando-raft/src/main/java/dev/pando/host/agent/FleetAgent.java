@@ -1,0 +1,498 @@
+package dev.pando.host.agent;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.pando.Fleet;
+import dev.pando.Member;
+import dev.pando.NoLeaderException;
+import dev.pando.RaftOptions;
+import dev.pando.access.HostCaller;
+import dev.pando.client.hosts.HostRequests;
+import dev.pando.core.feature.FeatureLevel;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.host.fleet.controller.Controller;
+import dev.pando.host.fleet.controller.Mandate;
+import dev.pando.host.fleet.metadata.Command;
+import dev.pando.host.fleet.metadata.Lineage;
+import dev.pando.host.fleet.metadata.Metadata;
+import dev.pando.host.fleet.metadata.MetadataGroup;
+import dev.pando.host.fleet.protocol.HostInfo;
+import dev.pando.host.fleet.protocol.Hosts;
+import dev.pando.host.fleet.protocol.Request;
+import dev.pando.host.mux.Multiplexer;
+import dev.pando.internal.Failures;
+import dev.pando.internal.argument.GroupNames;
+import dev.pando.internal.loop.Async;
+import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.loop.SingleFlight;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.local.ReplicaView;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a host's part in its fleet on one loop, which may block. Any thread may call the public methods. A standalone
+ * host has no timer here unless it has recovered a group, and its calls pass straight through.
+ */
+public final class FleetAgent implements Hosts {
+    private static final int ENROL_ELECTIONS = 10;
+
+    final FleetHost host;
+    final FleetHost.Resources resources;
+    final Async async;
+    final Enrolment enrolment;
+    final CopyDetector copies;
+    final EmptyHosts emptyHosts;
+    final StandaloneRecoveries standaloneRecoveries;
+    private final LostPeerDialler lostPeers;
+    final StandaloneScreening standaloneScreening;
+    final Activations activations = new Activations();
+
+    private final HostRequests requests;
+    private final HostCalls calls;
+    private final DirectCalls direct;
+    private final Screening screening;
+    private final FormerMetadata former;
+    private final SingleFlight reviewFence = new SingleFlight(this::reviewFence);
+    private final FleetServer server;
+    private final StartChecks startChecks;
+    final SingleFlight enrol;
+    private final SingleFlight lookForOriginal;
+    private final SingleFlight refresh = new SingleFlight(this::refresh);
+    private final SingleFlight reconcile = new SingleFlight(this::reconcile);
+    private final SingleFlight askLeaders = new SingleFlight(() -> activations.releaseIfLeaderRuns(this));
+    private final AtomicBoolean isWakeQueued = new AtomicBoolean();
+    private final NavigableSet<String> changed = new ConcurrentSkipListSet<>();
+
+    /** The starts that began while the host was standalone. The host is enrolled only after them. */
+    private final AtomicInteger standaloneStarts = new AtomicInteger();
+
+    /** Null unless the replica of the metadata group is running. Read by any thread. */
+    private volatile @Nullable Attachment attachment;
+
+    private volatile boolean hasResumed;
+    private @Nullable Controller controller;
+    private boolean isTicking;
+
+    /** True from a start without data until the host's former fleet, if it had one, has had time to claim it. */
+    private volatile boolean mayBeWiped;
+
+    private String reconcileProblem = HostInfo.ENTERING;
+
+    private record Attachment(MetadataGroup group, Reconciler reconciler) {}
+
+    public FleetAgent(FleetHost host, FleetHost.Resources resources, EventLoop loop) {
+        this.host = host;
+        this.resources = resources;
+        this.async = new Async(loop);
+        this.requests = new HostRequests(resources.mux().channels(Multiplexer.ADMIN), loop);
+        this.calls = new HostCalls(host, resources, requests, async);
+        this.standaloneRecoveries = new StandaloneRecoveries(host, resources, calls, async);
+        this.copies = new CopyDetector(host, resources, this, async, this::self);
+        this.lookForOriginal = new SingleFlight(copies::lookForOriginal);
+        this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
+        this.screening = new Screening(host, resources, this, async, copies, this::state);
+
+        this.standaloneScreening = new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
+        this.former = new FormerMetadata(resources.directory().formerMetadata());
+        this.mayBeWiped =
+                resources.hasFixedPort() && resources.directory().records().isEmpty();
+        this.enrolment = new Enrolment(host, resources, this, async, screening, copies, this::saveMetadata);
+        this.lostPeers = new LostPeerDialler(calls, emptyHosts.intervalNanos(), enrolment::hasFleet);
+        this.startChecks = new StartChecks(this, requests, screening, lookForOriginal);
+        this.enrol = new SingleFlight(() -> enrolment.advance().thenRun(this::wake));
+        this.direct = new DirectCalls(host, resources, async, activations);
+        this.server = new FleetServer(this);
+    }
+
+    public boolean isStandalone() {
+        return enrolment.isStandalone();
+    }
+
+    /** Returns the options of the metadata group's replica. */
+    public RaftOptions metadataOptions() {
+        RaftOptions options = MetadataGroup.options(this::wake)
+                .joinTimeout(Duration.ofNanos(Math.max(10_000_000_000L, 20 * resources.electionNanos())));
+        return supportsLedger() ? options : options.maxProtocolLevel(FeatureLevel.FLEET_LEDGER - 1);
+    }
+
+    /** Returns false if the host's options cap the protocol level, to keep a rollback possible. */
+    boolean supportsLedger() {
+        int cap = resources.options().maxProtocolLevel();
+        return cap == 0 || cap >= FeatureLevel.FLEET_LEDGER;
+    }
+
+    /** Returns false while a replica may still be placed on a host that lacks protocol level 4. Called by any thread. */
+    public boolean doAllHostsSupportVersions() {
+        Attachment current = attachment;
+        if (current == null) {
+            return supportsLedger() && isStandalone();
+        }
+        return current.group().member().committedProtocolLevel() >= FeatureLevel.MACHINE_VERSIONS;
+    }
+
+    /** Returns whether the host runs at another address than when it was last in contact with its fleet. */
+    public boolean hasMoved() {
+        return !enrolment.formerAddress().isEmpty();
+    }
+
+    public StartChecks startChecks() {
+        return startChecks;
+    }
+
+    /** Returns the other hosts that the options name. */
+    public List<String> seeds() {
+        return enrolment.seeds();
+    }
+
+    /** Called once the host has tried to resume each replica. */
+    public void onResumed() {
+        hasResumed = true;
+        startChecks.onResumed();
+        if (!enrolment.hasFleet()) {
+            async.loop().execute(standaloneRecoveries::announce);
+            async.loop().execute(lostPeers::run);
+        }
+        wake();
+    }
+
+    /** Has a replica compared with the metadata: at once, or within an election timeout. */
+    public void check(String group, boolean atOnce) {
+        if (enrolment.hasFleet() && !group.equals(GroupNames.METADATA)) {
+            changed.add(group);
+        }
+        if (atOnce) {
+            wake();
+        }
+    }
+
+    /** Creates a group. The function starts its first replica with a cluster id, or with {@link ClusterId#UNKNOWN} for any. */
+    public CompletableFuture<LocalMember> start(
+            String group, Function<ClusterId, CompletableFuture<LocalMember>> launch) {
+        if (mayBeWiped && isStandalone()) {
+            return requests.run(this::followClaimants).thenCompose(done -> start(group, launch));
+        }
+        standaloneStarts.incrementAndGet();
+        if (isStandalone()) {
+            CompletableFuture<LocalMember> started = Async.start(() -> launch.apply(ClusterId.UNKNOWN));
+            started.whenComplete((member, failure) -> standaloneStarts.decrementAndGet());
+            return started;
+        }
+        standaloneStarts.decrementAndGet();
+        return whenEnrolled(attached -> direct.start(attached.group, attached.reconciler, group, launch));
+    }
+
+    /** Runs a deletion, and passes it the action that records it. */
+    public CompletableFuture<Void> delete(
+            String group, Function<Function<ClusterId, CompletableFuture<?>>, CompletableFuture<Void>> deletion) {
+        return !enrolment.hasFleet()
+                ? deletion.apply(cluster -> completedFuture(true))
+                : whenEnrolled(attached -> deletion.apply(
+                        cluster -> requests.run(() -> attached.group.submit(new Command.Forget(group, cluster)))));
+    }
+
+    /** Runs the discarding of a replica, and frees the name if that was its owner's last one. */
+    public CompletableFuture<Boolean> discard(String group, Supplier<CompletableFuture<Void>> discarding) {
+        ReplicaView replica = host.view(group);
+        ClusterId cluster = replica == null ? ClusterId.UNKNOWN : replica.cluster();
+        return discarding.get().thenCompose(done -> onDiscarded(group, cluster));
+    }
+
+    private CompletableFuture<Boolean> onDiscarded(String group, ClusterId cluster) {
+        return !enrolment.hasFleet()
+                ? completedFuture(false)
+                : Async.succeeds(requests.run(() -> direct.forgetIfGone(metadata(), this, group, cluster)));
+    }
+
+    /** Completes when callers may use a new replica. The caller completes the future itself if the replica stops. */
+    public CompletableFuture<Boolean> admit(LocalMember member) {
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        if (enrolment.hasFleet()) {
+            async.loop().execute(() -> {
+                activations.hold(member, release);
+                activations.release(state(), lineage());
+            });
+        } else {
+            release.complete(true);
+        }
+        return release;
+    }
+
+    /** Serves a request other than one for replicas or uploads. */
+    public <T> CompletableFuture<T> serve(Request<T> request, HostCaller caller) {
+        return requests.run(() -> server.serve(request, caller).thenApply(request.responseType()::cast));
+    }
+
+    @Override
+    public <T> CompletableFuture<T> call(String address, Request<T> request) {
+        return calls.call(address, request);
+    }
+
+    public Optional<Fleet> describe() {
+        Attachment attached = attachment;
+        if (isStandalone()) {
+            return Optional.empty();
+        }
+        if (attached != null) {
+            return Optional.of(attached.group.describe());
+        }
+        Optional<ClusterId> id = Optional.of(enrolment.fleet()).filter(known -> enrolment.hasFleet());
+        return Optional.of(new Fleet(id, Optional.empty(), enrolment.problem(), List.of(), List.of()));
+    }
+
+    /** Returns the addresses of the fleet's hosts. */
+    public Collection<String> hosts() {
+        Set<String> known = state().hosts().keySet();
+        return known.isEmpty() ? enrolment.contacts() : known;
+    }
+
+    /** Fails the calls in flight, and ends all work. */
+    public void close() {
+        async.loop().close();
+        requests.close("The host is closed.");
+    }
+
+    // ---- on the loop ----
+
+    private HostInfo self() {
+        return server.describe();
+    }
+
+    /** Waits to be dialled, and enters the fleet that lists this host's address, if there is one. */
+    CompletableFuture<Boolean> followClaimants() {
+        return emptyHosts
+                .awaitClaims()
+                .thenCompose(claimants -> Async.inOrder(claimants, enrolment::meet))
+                .thenApply(done -> {
+                    mayBeWiped = false;
+                    wake();
+                    return true;
+                });
+    }
+
+    private CompletableFuture<?> saveMetadata() {
+        return Async.succeeds(awaitMetadata().thenCompose(MetadataGroup::refresh))
+                .thenRun(() -> former.save(state()));
+    }
+
+    Optional<MetadataGroup> group() {
+        return Optional.ofNullable(attachment).map(Attachment::group);
+    }
+
+    /** @throws NoLeaderException unless the replica of the metadata group is running */
+    MetadataGroup metadata() {
+        return group().orElseThrow(() -> new NoLeaderException(
+                resources.address() + ": " + (isStandalone() ? "The host belongs to no fleet." : enrolment.problem())));
+    }
+
+    /** Like {@link #metadata}, but waits some time for a replica that is about to start. */
+    CompletableFuture<MetadataGroup> awaitMetadata() {
+        long endNanos = async.loop().nanoTime() + ENROL_ELECTIONS * resources.electionNanos();
+        return async.retry(
+                () -> {
+                    attach();
+                    return completedFuture(metadata());
+                },
+                failure -> isLoadingMetadata() && async.loop().nanoTime() - endNanos < 0);
+    }
+
+    private boolean isLoadingMetadata() {
+        return !hasResumed || enrolment.isUndoingRebuild();
+    }
+
+    public Metadata state() {
+        return group().map(MetadataGroup::state).orElse(Metadata.EMPTY);
+    }
+
+    Lineage lineage() {
+        Lineage known = state().lineage();
+        return known.id().equals(enrolment.fleet()) ? known : Lineage.of(enrolment.fleet(), false, List.of());
+    }
+
+    /** Returns why the host is not enrolled; empty if it is, or is standalone. */
+    String whyNotEnrolled() {
+        if (copies.fence().isPresent()) {
+            return copies.fence().orElseThrow().explain(resources.address());
+        }
+        Attachment attached = attachment;
+        if (attached == null || !state().lineage().id().equals(enrolment.fleet())) {
+            return isStandalone()
+                    ? ""
+                    : attached != null && attached.group.controller().isEmpty()
+                            ? enrolment.whyIsolated()
+                            : enrolment.problem();
+        }
+        return attached.reconciler.isEnrolled()
+                ? ""
+                : attached.group.controller().isEmpty() ? enrolment.whyIsolated() : reconcileProblem;
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> whenEnrolled(
+            Function<Attachment, CompletableFuture<T>> action) {
+        long endNanos = async.loop().nanoTime() + ENROL_ELECTIONS * resources.electionNanos();
+        return requests.run(() -> async.retry(
+                        () -> metadata().read().thenApply(state -> {
+                            String problem = whyNotEnrolled();
+                            if (!problem.isEmpty()
+                                    || (!state.whyIncomplete().isEmpty()
+                                            && async.loop().nanoTime() - endNanos < -resources.electionNanos())) {
+                                throw new NoLeaderException(problem + state.whyIncomplete());
+                            }
+                            return Objects.requireNonNull(attachment);
+                        }),
+                        failure -> async.loop().nanoTime() - endNanos < 0)
+                .thenCompose(action));
+    }
+
+    /** Reacts to a change of the metadata, its leader, or a replica. Called by any thread. */
+    void wake() {
+        if (!isStandalone() && isWakeQueued.compareAndSet(false, true)) {
+            async.loop().execute(() -> {
+                isWakeQueued.set(false);
+                refresh.run();
+                if (!isTicking && hasResumed) {
+                    isTicking = true;
+                    tick();
+                    claimEmptyHosts();
+                }
+            });
+        }
+    }
+
+    private void tick() {
+        async.loop().schedule(resources.electionNanos(), this::tick);
+        attach();
+        if (group().flatMap(MetadataGroup::controller).isEmpty()
+                || lineage().isDissolved()
+                || !whyNotEnrolled().isEmpty()) {
+            enrol.run();
+            askLeaders.run();
+        } else {
+            enrolment.onInService();
+            lookForOriginal.run();
+        }
+        screening.stopRolledBackLeaders();
+        react();
+        if (controller != null) {
+            controller.tick();
+        }
+    }
+
+    /** The controller watches all hosts, and they watch the controller. Without one, each host watches all. */
+    private void claimEmptyHosts() {
+        async.loop().schedule(emptyHosts.intervalNanos(), this::claimEmptyHosts);
+        if (!enrolment.hasFleet() || hasMoved() || copies.fence().isPresent()) {
+            return;
+        }
+        Metadata state = state();
+        Collection<String> watched = group().flatMap(MetadataGroup::controller)
+                .filter(address -> !address.equals(resources.address()))
+                .<Collection<String>>map(List::of)
+                .orElseGet(this::hosts);
+        emptyHosts.claim(
+                watched.stream().filter(address -> !state.isDrained(address)).toList());
+    }
+
+    private CompletableFuture<?> reviewFence() {
+        return copies.reviewDispute()
+                .thenCompose(done -> group().map(copies::followMetadata).orElseGet(() -> completedFuture(true)));
+    }
+
+    private CompletableFuture<?> refresh() {
+        attach();
+        return group().map(MetadataGroup::refresh)
+                .orElseGet(() -> completedFuture(Metadata.EMPTY))
+                .thenRun(this::react);
+    }
+
+    private void attach() {
+        ReplicaView replica = host.view(GroupNames.METADATA);
+        LocalMember member = replica != null && replica.cluster().equals(enrolment.fleet()) ? replica.member() : null;
+        boolean isDetaching =
+                group().filter(group -> !group.member().equals(member)).isPresent();
+        if (isDetaching) {
+            former.remember(state());
+        }
+        if (member == null) {
+            attachment = null;
+            controller = null;
+        } else if (group().filter(group -> group.member().equals(member)).isEmpty()) {
+            MetadataGroup group = new MetadataGroup(member, async, resources.electionNanos(), enrolment::whyIsolated);
+            attachment = new Attachment(group, new Reconciler(host, resources, group, this, async, screening));
+            controller = null;
+            Member.Subscription unused = member.onTerm(term -> wake());
+        }
+    }
+
+    private void react() {
+        screening.onChange();
+        reviewFence.run();
+        activations.release(state(), lineage());
+        server.onChange();
+        reconcile.run();
+        if (controller != null && controller.isValid()) {
+            controller.onChange();
+        } else {
+            controller = group().map(group -> new Mandate(
+                            group.member().term().number(),
+                            group,
+                            this,
+                            calls::probe,
+                            server::describe,
+                            async,
+                            resources.electionNanos(),
+                            resources.environment()::random,
+                            resources.log()))
+                    .filter(Mandate::isValid)
+                    .map(mandate ->
+                            new Controller(mandate, resources.hostOptions().replaceAfter()))
+                    .orElse(null);
+        }
+    }
+
+    private CompletableFuture<?> reconcile() {
+        Attachment attached = attachment;
+        if (attached == null
+                || !hasResumed
+                || copies.fence().isPresent()
+                || standaloneStarts.get() > 0
+                || attached.group.controller().isEmpty()
+                || lineage().isDissolved()) {
+            return completedFuture(true);
+        }
+        List<String> names =
+                Stream.generate(changed::pollFirst).takeWhile(Objects::nonNull).toList();
+        Metadata submitted = attached.reconciler.isEnrolled() ? Metadata.EMPTY : former.state();
+        return attached.reconciler
+                .run(names, submitted)
+                .thenCompose(done -> direct.abandonInterrupted(attached.group))
+                .thenRun(() -> {
+                    Metadata state = attached.group.state();
+                    host.releaseUploads(state);
+                    if (state.lineage().id().equals(enrolment.fleet())) {
+                        enrolment.save(enrolment.fleet(), state.hosts().keySet());
+                        if (attached.equals(attachment)) {
+                            former.onSubmitted(submitted);
+                        }
+                    }
+                })
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        reconcileProblem = Failures.messageOf(Failures.unchecked(failure));
+                    }
+                });
+    }
+}

@@ -1,0 +1,41 @@
+package dev.pando.host.agent;
+
+import dev.pando.HostStatus;
+import dev.pando.HostedGroup;
+import dev.pando.host.fleet.metadata.Metadata;
+import dev.pando.runtime.local.ReplicaView;
+import dev.pando.storage.host.Standing;
+import dev.pando.storage.host.TrashEntry;
+import java.util.Collections;
+import java.util.List;
+
+/** Counts what a host and its fleet keep stopped or have lost. Runs on the caller's thread, and does no I/O. */
+public final class RecoveryCounts {
+    private RecoveryCounts() {}
+
+    /** @param replicas the host's replicas, without that of the metadata group */
+    public static HostStatus.RecoveryState of(FleetAgent agent, List<ReplicaView> replicas) {
+        boolean isFenced = agent.resources.directory().fences().ofHost().isPresent();
+        List<Standing.Kind> fenced = replicas.stream()
+                .filter(replica -> replica.state() == HostedGroup.State.STOPPED
+                        && !replica.problem().isEmpty())
+                .map(replica -> agent.host.standingOf(replica.group()).kind())
+                .toList();
+        int pending = Collections.frequency(fenced, Standing.Kind.RECOVERED)
+                + Collections.frequency(fenced, Standing.Kind.UNREADABLE);
+        int orphaned = Collections.frequency(fenced, Standing.Kind.ORPHAN);
+
+        Metadata state = agent.state();
+        long lost = state.allGroups()
+                .filter(group -> !group.isOrphan() && state.isLost(group))
+                .count();
+        long conflicts = state.groups().keySet().stream()
+                .filter(name -> state.active(name).size() > 1)
+                .count();
+
+        List<TrashEntry> trash = agent.host.trashEntries();
+        long trashBytes = trash.stream().mapToLong(TrashEntry::bytes).sum();
+        return new HostStatus.RecoveryState(
+                isFenced, fenced.size(), pending, orphaned, (int) lost, (int) conflicts, trash.size(), trashBytes);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.pando.host.agent;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.pando.client.hosts.HostRequests;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.argument.GroupNames;
+import dev.pando.internal.loop.Async;
+import dev.pando.internal.loop.SingleFlight;
+import dev.pando.runtime.env.RollbackCheck;
+import dev.pando.storage.host.Standing;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Gives starting replicas the evidence that other hosts have against their data. Thread-safe. */
+public final class StartChecks {
+    private final FleetAgent agent;
+    private final HostRequests requests;
+    private final Screening screening;
+    private final SingleFlight lookForOriginal;
+
+    private volatile CompletableFuture<?> hostScreened = completedFuture(true);
+
+    /** True while a host that has started without a fleet resumes its replicas. */
+    private volatile boolean asksPeers;
+
+    StartChecks(FleetAgent agent, HostRequests requests, Screening screening, SingleFlight lookForOriginal) {
+        this.agent = agent;
+        this.requests = requests;
+        this.screening = screening;
+        this.lookForOriginal = lookForOriginal;
+    }
+
+    /** Asks the fleet's other hosts whether this host's replicas may run. It waits only briefly, and needs no quorum. */
+    public CompletableFuture<?> screenHost() {
+        agent.enrolment.recordNewAddress();
+        if (agent.enrolment.hasFleet()) {
+            hostScreened = Async.succeeds(requests.run(() ->
+                    CompletableFuture.allOf(hostsToAsk().thenCompose(screening::meetAll), lookForOriginal.run())));
+        } else {
+            asksPeers = true;
+        }
+        return hostScreened;
+    }
+
+    /** A disk from before the second host joined names no other host, but the fleet dials this one. */
+    private CompletableFuture<List<String>> hostsToAsk() {
+        List<String> known = agent.enrolment.otherHosts();
+        boolean mayBeDialled = known.isEmpty() && agent.resources.hasFixedPort();
+        return mayBeDialled ? agent.emptyHosts.awaitCallers() : completedFuture(known);
+    }
+
+    /** Completes normally once the evidence about a resuming replica has been collected. */
+    public CompletableFuture<?> screenReplica(String group, List<String> peers) {
+        if (group.equals(GroupNames.METADATA)) {
+            return completedFuture(true); // hosts that start together need each other's metadata
+        }
+        if (!asksPeers) {
+            return hostScreened;
+        }
+        return Async.succeeds(requests.run(() -> agent.standaloneScreening.screen(group, peers)));
+    }
+
+    void onResumed() {
+        asksPeers = false;
+    }
+
+    /** Returns why a cluster must not serve, if this host knows a reason. */
+    public Optional<Standing> objectionTo(String group, ClusterId cluster) {
+        return screening.objectionTo(group, cluster);
+    }
+
+    /** Returns what this host knows to be committed in a cluster. */
+    public RollbackCheck rollbackCheck(String group, ClusterId cluster) {
+        return new RollbackCheck(
+                screening.recordedRosterIndex(group, cluster), agent.standaloneScreening.commitIndexOf(cluster));
+    }
+}

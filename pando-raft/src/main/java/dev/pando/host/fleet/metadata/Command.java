@@ -1,0 +1,112 @@
+package dev.pando.host.fleet.metadata;
+
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A change to the {@link Metadata}. {@link RecordCodec} makes these declarations a stored format. */
+public sealed interface Command {
+
+    /** The commands that a client may send. */
+    sealed interface OfClient extends Command {}
+
+    /** The commands that need protocol level 4, because they use the {@link Ledger}. */
+    sealed interface OfLedger extends Command {}
+
+    /** Records an operation, unless its token is known. A deletion takes effect at once. */
+    record Submit(long token, Goal goal) implements OfClient {}
+
+    /** Cancels an operation, given by its id or token. */
+    record Cancel(long operation) implements OfClient {}
+
+    /** Lets a host receive replicas again, and cancels the operations that empty it. */
+    record Undrain(String host) implements OfClient {}
+
+    /** Makes the controller enrol a host, unless the host with this id is enrolled. */
+    record Expect(String host, @Nullable MemberId id) implements OfClient {}
+
+    /** Forgets a host. */
+    record RemoveHost(String host) implements OfClient {}
+
+    /** Makes an orphan an ordinary group, if its name is free. */
+    record Adopt(String name, ClusterId cluster) implements OfClient {}
+
+    /** The first command of a fleet. */
+    record Init(Lineage lineage, List<HostRecord> expected) implements Command {}
+
+    /** Enrols a host that has reported all its replicas, or updates its address or zone. */
+    record Register(String host, MemberId id, String zone) implements Command {}
+
+    /** Updates the members of groups. A fleet without a ledger also imports the clusters that it has never registered. */
+    record Report(String host, List<Sighting> replicas) implements Command {}
+
+    /** A group as one of its replicas sees it. */
+    record Sighting(GroupRecord group, @Nullable MemberId replica) {}
+
+    /**
+     * Allows a new cluster to start its replicas.
+     *
+     * @param token the operation that creates it; 0 if the founder does so for a caller of its own
+     */
+    record Bind(String name, ClusterId cluster, long token, String founder) implements Command {}
+
+    /** Gives a name to its bound cluster. Of several that are bound, the first to get here wins. */
+    record Activate(GroupRecord group) implements Command {}
+
+    /** Gives up a cluster, unless it was activated. */
+    record Abandon(ClusterId cluster) implements Command {}
+
+    /** Deletes a cluster without an operation, because a host is deleting its last replica. */
+    record Forget(String name, ClusterId cluster) implements Command {}
+
+    /** A command of the controller of a term, which is rejected once a later controller has sent one. */
+    record Fenced(long term, Command command) implements Command {}
+
+    /** A controller's first command. It abandons the clusters that earlier controllers were creating. */
+    record TakeOver() implements Command {}
+
+    /** Marks the hosts of a running operation as drained. */
+    record Drain(long token) implements Command {}
+
+    /** Adds to the progress of an operation, if that is still running. */
+    record Advance(long token, Progress progress) implements Command {}
+
+    /** Ends all changes, so that another fleet, which has these names, can absorb this one. */
+    record Dissolve(Lineage into, Set<String> names) implements Command {}
+
+    /** Takes over the hosts, groups and operations of a dissolved fleet. */
+    record Absorb(Metadata dissolved) implements Command {}
+
+    /** Starts the ledger. */
+    record Upgrade() implements OfLedger {}
+
+    /** The second command of a rebuilt fleet. It starts the ledger, and takes over the predecessor's names. */
+    record Rebuild(Origin origin, Metadata predecessor) implements OfLedger {}
+
+    /** Records clusters that a host has and the fleet does not know. */
+    record Import(List<Claim> claims) implements OfLedger {}
+
+    /**
+     * A cluster's claim to its name.
+     *
+     * @param mayHaveOwned whether clients may have used the cluster under this name
+     * @param succession {@link Succession#NONE} unless the cluster was recovered
+     * @param deposed the name's owner as the host saw it, if that is a predecessor and has lost its quorum
+     */
+    record Claim(GroupRecord group, boolean mayHaveOwned, Succession succession, Optional<GroupRecord> deposed) {}
+
+    /** Gives a name to a cluster and makes the others orphans, provided that the name still has the expected owners. */
+    record Assign(String name, ClusterId cluster, Set<ClusterId> expectedOwners) implements OfClient, OfLedger {}
+
+    /** Requests that a host's fleet be merged into this one. For a predecessor, it confirms the rebuild instead. */
+    record Invite(String host, ClusterId fleet) implements OfClient, OfLedger {}
+
+    /** Sets {@link Origin#isCopy}, if this is the named fleet and its rebuild was not confirmed. */
+    record MarkCopy(ClusterId fleet, boolean isCopy) implements OfClient, OfLedger {}
+
+    /** Like {@link Dissolve}, for a merge that an operator has requested. */
+    record Cede(Lineage into) implements OfLedger {}
+}

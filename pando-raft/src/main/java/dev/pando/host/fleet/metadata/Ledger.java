@@ -1,0 +1,102 @@
+package dev.pando.host.fleet.metadata;
+
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of the {@link Metadata} that exists from protocol level 4: the evidence that is needed after a disaster.
+ * Only {@link MetadataMachine} changes the collections.
+ *
+ * @param tombstones the most recently deleted or abandoned clusters, oldest first
+ * @param hasEarlierDeletions whether the fleet deleted clusters before it had a ledger
+ * @param successions by the cluster that was recovered or adopted
+ * @param lostHosts the hosts that were removed, or were missing at a rebuild, and have not returned; oldest first
+ * @param invitations the fleets that an operator wants to merge into this one, by the address of one of their hosts
+ */
+public record Ledger(
+        Set<ClusterId> tombstones,
+        boolean hasEarlierDeletions,
+        Map<ClusterId, Succession> successions,
+        List<HostRecord> lostHosts,
+        Map<String, ClusterId> invitations,
+        Origin origin) {
+    public static final String REQUIRED =
+            "This needs protocol level 4 in the fleet's metadata group. Run Pando 0.4 or later"
+                    + " on every host, without a cap on the protocol level, and remove the hosts that are lost."
+                    + " Nothing has changed.";
+
+    static final int MAX_TOMBSTONES = 16_384;
+    static final int MAX_LOST_HOSTS = 256;
+
+    static Ledger empty(boolean hasEarlierDeletions) {
+        return new Ledger(Set.of(), hasEarlierDeletions, Map.of(), List.of(), Map.of(), Origin.NONE).copy();
+    }
+
+    /** Returns whether every deleted cluster has a tombstone. */
+    boolean isComplete() {
+        return !hasEarlierDeletions && tombstones.size() < MAX_TOMBSTONES;
+    }
+
+    public boolean listsAsLost(String address) {
+        return lostHosts.stream().anyMatch(host -> host.address().equals(address));
+    }
+
+    /** Returns the part that a listing needs. */
+    public Ledger withoutTombstones() {
+        return new Ledger(Set.of(), true, successions, lostHosts, invitations, origin);
+    }
+
+    void addTombstone(ClusterId cluster) {
+        tombstones.add(cluster);
+        if (tombstones.size() > MAX_TOMBSTONES) {
+            tombstones.remove(tombstones.iterator().next());
+        }
+    }
+
+    void addLostHost(HostRecord host) {
+        lostHosts.removeIf(known -> known.address().equals(host.address()));
+        lostHosts.add(host.unenrolled());
+        if (lostHosts.size() > MAX_LOST_HOSTS) {
+            lostHosts.remove(0);
+        }
+    }
+
+    /** Notes that a host is enrolled. A host whose id was never known is recognized by its address. */
+    void removeLostHost(String address, @Nullable MemberId id) {
+        if (origin.relocations().stream()
+                .anyMatch(moved ->
+                        moved.host().equals(id) && !moved.formerAddress().equals(address))) {
+            return; // the controller keeps looking for an original at the former address
+        }
+        lostHosts.removeIf(lost ->
+                lost.id() == null ? lost.address().equals(address) : lost.id().equals(id));
+    }
+
+    /** Shares the collections with this ledger. */
+    Ledger withOrigin(Origin changed) {
+        return new Ledger(tombstones, hasEarlierDeletions, successions, lostHosts, invitations, changed);
+    }
+
+    /** Shares the collections with this ledger. */
+    Ledger withEarlierDeletions() {
+        return new Ledger(tombstones, true, successions, lostHosts, invitations, origin);
+    }
+
+    Ledger copy() {
+        return new Ledger(
+                new LinkedHashSet<>(tombstones),
+                hasEarlierDeletions,
+                new LinkedHashMap<>(successions),
+                new ArrayList<>(lostHosts),
+                new TreeMap<>(invitations),
+                origin);
+    }
+}

@@ -1,0 +1,118 @@
+package dev.pando.host.fleet.metadata;
+
+import dev.pando.NotDoneException;
+import dev.pando.core.membership.ClusterId;
+import java.util.List;
+import java.util.Set;
+
+/** Decides which cluster owns a name that several clusters claim. Runs in the state machine. */
+record NameChanges(Metadata state, Ledger ledger, GroupChanges groups) {
+    /** Records a cluster as its name's owner, as one of several owners in conflict, or as an orphan. */
+    void decide(Command.Claim claim) {
+        GroupRecord group = claim.group();
+        List<GroupRecord> deposed = claim.deposed().stream().toList();
+        if (state.hasMissedAdoption(claim)) {
+            contest(claim);
+            return;
+        }
+        if (!state.isUnknown(group.name(), group.cluster())) {
+            return;
+        }
+        if (!deposed.isEmpty() && !deposed.equals(state.active(group.name()))) {
+            return; // the owner has changed since the host examined it, so the host examines it again
+        }
+        boolean isOrphan = isRejected(claim);
+        state.imported().add(group.cluster());
+        groups.put(group.asOrphan(isOrphan));
+        Succession succession = claim.succession();
+        if (!succession.predecessors().isEmpty()) {
+            ledger.successions().put(group.cluster(), isOrphan ? succession : succession.replacing(List.of()));
+        }
+        if (!isOrphan) {
+            deposed.forEach(owner -> groups.put(owner.asOrphan(true)));
+            new HostChanges(state.hosts()).expectMembers(List.of(), group.members());
+        }
+    }
+
+    /** Records that an orphan has served, and puts it in conflict with the name's owner, if there is one. */
+    private void contest(Command.Claim claim) {
+        GroupRecord orphan =
+                state.find(claim.group().name(), claim.group().cluster()).orElseThrow();
+        Succession known = state.successionOf(orphan.cluster());
+        ledger.successions()
+                .put(orphan.cluster(), known.replacing(claim.succession().predecessors()));
+        if (!state.owners(orphan.name()).isEmpty()) {
+            groups.put(orphan.asOrphan(false));
+        }
+    }
+
+    private boolean isRejected(Command.Claim claim) {
+        GroupRecord group = claim.group();
+        if (group.isOrphan() || state.superseded(group.name()).contains(group.cluster())) {
+            return true;
+        }
+        if (claim.deposed().isPresent() || claim.mayHaveOwned()) {
+            return false;
+        }
+        boolean revivesDeletedGroup = claim.succession().predecessors().stream()
+                .anyMatch(predecessor -> state.isDeleted(group.name(), predecessor));
+        return revivesDeletedGroup || !state.named(group.name()).isEmpty();
+    }
+
+    /** Applies an operator's decision. A cluster that comes back from the trash has no record yet. */
+    void assign(Command.Assign decision) {
+        String name = decision.name();
+        ClusterId chosen = decision.cluster();
+        List<ClusterId> owners = state.owners(name);
+        if (owners.equals(List.of(chosen))) {
+            return;
+        }
+        if (!Set.copyOf(owners).equals(decision.expectedOwners())) {
+            throw new NotDoneException("Another caller has just changed which cluster owns the name '" + name
+                    + "'. Nothing has changed. List the groups again.");
+        }
+        if (state.isBeingDeleted(chosen)) {
+            throw new NotDoneException("Cluster " + chosen + " of group '" + name
+                    + "' is being deleted. Nothing has changed. When that operation has ended, list the groups again.");
+        }
+        new OperationChanges(state, groups).withdraw(Set.of(name));
+        List<ClusterId> replaced =
+                owners.stream().filter(owner -> !owner.equals(chosen)).toList();
+        state.active(name).forEach(owner -> groups.put(owner.asOrphan(true)));
+        GroupRecord record = state.find(name, chosen).orElse(GroupRecord.withoutMembers(name, chosen));
+        groups.put(record.asOrphan(false));
+        state.imported().add(chosen);
+        ledger.successions().put(chosen, state.successionOf(chosen).replacing(replaced));
+    }
+
+    /**
+     * Takes over the names of a predecessor, or of a fleet that is merged on request. A cluster that only one fleet has
+     * deleted is kept, because the other may have gone on writing to it.
+     */
+    void inherit(Metadata other) {
+        for (String name : other.groups().keySet()) {
+            List<ClusterId> owners = Progress.concat(state.owners(name), other.owners(name));
+            List<ClusterId> superseded = Progress.concat(state.superseded(name), other.superseded(name));
+            boolean haveDecidedDifferently = superseded.containsAll(owners);
+            for (GroupRecord theirs : other.named(name)) {
+                groups.put(state.find(name, theirs.cluster())
+                        .filter(ours -> ours.rosterIndex() >= theirs.rosterIndex())
+                        .orElse(theirs));
+                state.imported().add(theirs.cluster());
+            }
+            for (GroupRecord group : state.named(name)) {
+                boolean isOwner = owners.contains(group.cluster())
+                        && (haveDecidedDifferently || !superseded.contains(group.cluster()));
+                groups.put(group.asOrphan(!isOwner));
+            }
+        }
+    }
+
+    /** Keeps the names that a predecessor was creating, because its lost majority may have activated them. */
+    void inheritBindings(Metadata predecessor) {
+        for (Command.Bind binding : predecessor.bindings().values()) {
+            groups.put(GroupRecord.withoutMembers(binding.name(), binding.cluster()));
+            state.imported().add(binding.cluster());
+        }
+    }
+}

@@ -1,0 +1,251 @@
+package dev.pando.host.fleet.placement;
+
+import dev.pando.NotDoneException;
+import dev.pando.host.fleet.placement.Placement.Mobility;
+import dev.pando.internal.argument.GroupNames;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Plans the moves that empty the drained hosts and spread the voters over the others. In order of priority, it evens
+ * out each group's voters over the zones, each sharded map's voters over the hosts, and all voters over the hosts.
+ *
+ * <p>Each shift of a voter improves one of these and harms no earlier one, so planning ends. The plan is the difference
+ * between each group's first and last placement, so no replica moves twice.
+ */
+public final class ReplicaPlanner {
+    private final List<Group> groups;
+    private final Topology topology;
+    private final List<String> hosts;
+    private final boolean onlyDrains;
+    private final Loads loads = new Loads();
+
+    /** Excludes the slots that this plan frees, so that different groups can move in any order. */
+    private final Map<String, Integer> freeSlots;
+
+    private boolean hasShifted;
+
+    private static final class Group {
+        final Placement before;
+        final String map;
+        final List<String> voters;
+
+        Group(Placement before) {
+            this.before = before;
+            this.map = GroupNames.mapOf(before.group());
+            this.voters = new ArrayList<>(before.voters());
+        }
+
+        boolean fits(String host) {
+            return !voters.contains(host) && !before.barred().contains(host);
+        }
+
+        /** Returns 1 if a voter on this host needs its data copied, and otherwise 0. */
+        int copies(String host) {
+            return before.voters().contains(host) || before.prepared().contains(host) ? 0 : 1;
+        }
+
+        /** Ranks a voter that moves anyway first, and the leader last. */
+        int costOfLeaving(String host) {
+            return host.equals(before.leader()) ? 1 : -copies(host);
+        }
+    }
+
+    /** A host that gives voters away during one call of {@link #balance}, which tries each group and target once. */
+    private final class Source {
+        final String host;
+        final List<Group> held = new ArrayList<>();
+        final List<String> targets = new ArrayList<>(hosts);
+        final Map<String, Iterator<Group>> untried = new HashMap<>();
+
+        Source(String host) {
+            this.host = host;
+        }
+
+        /** Breaks ties randomly: if all hosts gave away the same groups, the old and the new hosts would share none. */
+        void sortCheapestFirst(Random random) {
+            Collections.shuffle(held, random);
+            held.sort(Comparator.comparingInt(group -> group.costOfLeaving(host)));
+        }
+
+        void shiftOneTo(String to) {
+            targets.remove(to);
+            Iterator<Group> candidates = untried.computeIfAbsent(to, unused -> held.iterator());
+            while (candidates.hasNext()) {
+                Group group = candidates.next();
+                if (isHarmless(group, host, to)) {
+                    shift(group, host, to);
+                    targets.add(to); // at the end, so that equal targets take turns
+                    return;
+                }
+            }
+        }
+    }
+
+    private ReplicaPlanner(List<Placement> placements, Topology topology, boolean onlyDrains) {
+        this.groups = placements.stream().map(Group::new).toList();
+        this.topology = topology;
+        this.hosts = topology.hosts();
+        this.freeSlots = new HashMap<>(topology.freeSlots());
+        this.onlyDrains = onlyDrains;
+        groups.forEach(group -> group.voters.forEach(host -> loads.add(group.map, host, 1)));
+    }
+
+    /**
+     * Returns the moves, in the order of the groups. Planning on their result gives no moves, unless they have freed
+     * slots on a full host.
+     *
+     * @param topology has no entry in its free slots for a drained host
+     * @param onlyDrains whether only the voters on drained hosts move
+     * @throws NotDoneException if a voter on a drained host has nowhere to go
+     */
+    public static List<Move> plan(
+            List<Placement> placements, Topology topology, Collection<String> drained, boolean onlyDrains) {
+        ReplicaPlanner planner = new ReplicaPlanner(placements, topology, onlyDrains);
+        Map<String, List<Group>> maps = planner.groups.stream()
+                .filter(group -> !group.map.isEmpty())
+                .collect(Collectors.groupingBy(group -> group.map, TreeMap::new, Collectors.toList()));
+        planner.groups.forEach(group -> planner.evacuate(group, drained));
+        do {
+            planner.hasShifted = false;
+            planner.groups.forEach(planner::spreadOverZones);
+            planner.groups.forEach(planner::usePreparedHosts);
+            maps.forEach(planner::balance);
+            planner.balance(Loads.TOTAL, planner.groups);
+        } while (planner.hasShifted);
+        return planner.moves();
+    }
+
+    private void evacuate(Group group, Collection<String> drained) {
+        for (String from : group.before.voters()) {
+            if (drained.contains(from) && group.before.mobility() != Mobility.FIXED) {
+                shift(group, from, bestTarget(group, from).orElseThrow(() -> tooFewHosts(group, from)));
+            }
+        }
+    }
+
+    private NotDoneException tooFewHosts(Group group, String drained) {
+        return new NotDoneException("Too few hosts would remain to drain " + drained + ": group '"
+                + group.before.group() + "' has " + group.voters.size() + " voter(s), each on a host of its own, and"
+                + " no further host is healthy and has capacity for one. Add a host with 'pando host --join "
+                + (hosts.isEmpty() ? drained : hosts.get(0)) + "', and drain again.");
+    }
+
+    private void spreadOverZones(Group group) {
+        for (String from :
+                group.voters.stream().sorted(loads.order(group.map).reversed()).toList()) {
+            if (mayLeave(group, from) && zoneMates(group, from, from) > 0) {
+                bestTarget(group, from)
+                        .filter(to -> zoneMates(group, from, to) < zoneMates(group, from, from))
+                        .ifPresent(to -> shift(group, from, to));
+            }
+        }
+    }
+
+    private Optional<String> bestTarget(Group group, String from) {
+        return hosts.stream()
+                .filter(to -> mayEnter(group, to))
+                .min(Comparator.<String>comparingInt(to -> zoneMates(group, from, to))
+                        .thenComparingInt(group::copies)
+                        .thenComparing(loads.order(group.map)));
+    }
+
+    /** Completes the moves that an earlier run began, where they still help. */
+    private void usePreparedHosts(Group group) {
+        for (String to : group.before.prepared()) {
+            group.voters.stream()
+                    .filter(from -> loads.improves(group.map, from, to) && isHarmless(group, from, to))
+                    .max(loads.order(group.map))
+                    .ifPresent(from -> shift(group, from, to));
+        }
+    }
+
+    /** Shifts one voter at a time from the fullest host to the emptiest that can take one. */
+    private void balance(String map, List<Group> members) {
+        Map<String, Source> sources = new TreeMap<>();
+        for (Group group : members) {
+            group.voters.stream()
+                    .filter(host -> mayLeave(group, host))
+                    .forEach(host ->
+                            sources.computeIfAbsent(host, Source::new).held.add(group));
+        }
+        Random random = new Random(0);
+        sources.values().forEach(source -> source.sortCheapestFirst(random));
+        Comparator<String> order = loads.order(map);
+        while (!sources.isEmpty()) {
+            Source from = Collections.max(sources.values(), Comparator.comparing(source -> source.host, order));
+            String to = Collections.min(from.targets, order);
+            if (loads.improves(map, from.host, to)) {
+                from.shiftOneTo(to);
+            } else {
+                sources.remove(from.host);
+            }
+        }
+    }
+
+    private boolean isHarmless(Group group, String from, String to) {
+        return mayLeave(group, from)
+                && mayEnter(group, to)
+                && !loads.skews(group.map, from, to)
+                && zoneMates(group, from, to) <= zoneMates(group, from, from);
+    }
+
+    /** Returns how many other voters would share a zone with the voter on one host, if it were on another. */
+    private int zoneMates(Group group, String from, String to) {
+        return topology.countInZoneOf(to, group.voters) - (topology.sharesZone(from, to) ? 1 : 0);
+    }
+
+    /** A voter that moves anyway may always go elsewhere instead. */
+    private boolean mayLeave(Group group, String host) {
+        boolean isFree = !onlyDrains && group.before.mobility() == Mobility.FREE;
+        return group.voters.contains(host)
+                && freeSlots.containsKey(host)
+                && (isFree || !group.before.voters().contains(host));
+    }
+
+    private boolean mayEnter(Group group, String host) {
+        return group.fits(host) && freeSlots.getOrDefault(host, -1) >= group.copies(host);
+    }
+
+    private void shift(Group group, String from, String to) {
+        group.voters.set(group.voters.indexOf(from), to);
+        loads.add(group.map, from, -1);
+        loads.add(group.map, to, 1);
+        freeSlots.computeIfPresent(from, (host, slots) -> slots + group.copies(host));
+        freeSlots.computeIfPresent(to, (host, slots) -> slots - group.copies(host));
+        hasShifted = true;
+    }
+
+    private List<Move> moves() {
+        List<Move> moves = new ArrayList<>();
+        for (Group group : groups) {
+            // Voters on drained hosts go first: they may be dead, and moving a live one first would risk the quorum.
+            List<String> sources = group.before.voters().stream()
+                    .filter(host -> !group.voters.contains(host))
+                    .sorted(Comparator.comparing(freeSlots::containsKey))
+                    .toList();
+            List<String> current = new ArrayList<>(group.before.voters());
+            for (String from : sources) {
+                // The group stays spread over the zones between its moves.
+                current.remove(from);
+                String to = group.voters.stream()
+                        .filter(host -> !current.contains(host))
+                        .min(Comparator.comparingInt(host -> topology.countInZoneOf(host, current)))
+                        .orElseThrow();
+                current.add(to);
+                moves.add(new Move(group.before.group(), from, to));
+            }
+        }
+        return moves;
+    }
+}

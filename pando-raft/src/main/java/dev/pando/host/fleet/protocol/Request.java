@@ -1,0 +1,151 @@
+package dev.pando.host.fleet.protocol;
+
+import dev.pando.Fleet;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.host.fleet.metadata.Command;
+import dev.pando.host.fleet.metadata.GroupRecord;
+import dev.pando.host.fleet.metadata.Ledger;
+import dev.pando.host.fleet.metadata.Lineage;
+import dev.pando.host.fleet.metadata.Metadata;
+import dev.pando.host.fleet.metadata.Progress;
+import dev.pando.host.fleet.metadata.RecordCodec;
+import dev.pando.host.fleet.metadata.Trailing;
+import dev.pando.storage.host.TrashEntry;
+import dev.pando.transport.HostPacket;
+import dev.pando.transport.HostPacket.Operate;
+import java.lang.reflect.ParameterizedType;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A request to a host. {@link RecordCodec} makes these declarations a wire format.
+ *
+ * @param <T> the response
+ */
+public sealed interface Request<T> {
+
+    /** A request that changes nothing and is answered promptly. Any other has no timeout, and is sent only once. */
+    sealed interface Query<T> extends Request<T> {}
+
+    /** Asks a host about itself. */
+    record Describe() implements Query<HostInfo> {}
+
+    /** Requests the replicas of these groups or, if there are none, of those that sort after a name. */
+    record Inspect(List<String> groups, String after) implements Query<HostPacket.ReplicaPage> {}
+
+    /** Asks where a group is. */
+    record Find(String group) implements Query<Location> {}
+
+    /** Requests the fleet's state, with at most {@code limit} of the names that sort after one. */
+    record Read(String after, int limit) implements Query<Directory> {}
+
+    /** Wakes an idle group, so that its leader dials the members that it has lost. */
+    record Wake(String group) implements Query<Boolean> {}
+
+    /** Requests the host's metadata, however old, with all names or only the contested ones. */
+    record Export(boolean hasAllNames) implements Query<Metadata> {}
+
+    /** Requests the replicas in the host's trash. */
+    record ListTrash() implements Query<TrashListing> {}
+
+    /** Takes a replica out of the trash, provided that its cluster owns the name. */
+    record Untrash(String group, ClusterId cluster) implements Request<Boolean> {}
+
+    /** Lifts the fence of the host with this id. The response tells whether it had one. */
+    record Unfence(MemberId host) implements Request<Boolean> {}
+
+    /** Makes a standalone host fence its replicas of clusters that another host has recovered. */
+    record Supersede(List<Successor> successors) implements Request<Boolean> {}
+
+    /** Requests what a standalone host must know before it resumes its replicas. */
+    record Screen() implements Query<Evidence> {}
+
+    /** A host's recovered clusters, and the commit index of each of its running replicas. */
+    record Evidence(List<Successor> successors, Map<ClusterId, Long> commitIndexes) {}
+
+    /** A recovered cluster. */
+    record Successor(String group, ClusterId cluster, List<ClusterId> predecessors) {}
+
+    /** Like {@link Merge}, on an operator's request. */
+    record Cede(ClusterId fleet, Lineage into) implements Request<Metadata> {}
+
+    /** Commits a command. */
+    record Commit(Command.OfClient command) implements Request<Boolean> {}
+
+    /** Requests an operation, by id or token. Waits briefly while it equals the one that the caller has seen. */
+    record Follow(long operation, Optional<Fleet.Operation> seen, int knownSteps) implements Request<Update> {}
+
+    /** Makes a complete upload durable, until the operation that restores it has ended. */
+    record Keep(long upload) implements Request<Boolean> {}
+
+    /** Forms a fleet that awaits other hosts, if the host's present fleet, which may be none, is {@code replaced}. */
+    record Bootstrap(ClusterId replaced, List<String> expected) implements Request<Boolean> {}
+
+    /** Makes a host enter another host's fleet, unless it has one that the other does not succeed. */
+    record Enrol(HostInfo with) implements Request<Boolean> {}
+
+    /** Dissolves the host's fleet, and returns its final state. */
+    record Merge(ClusterId fleet, Command.Dissolve command) implements Request<Metadata> {}
+
+    /** Runs one step for the controller of a fleet and term. The response has the members after a start or join. */
+    record Step(ClusterId fleet, long term, Operate operation) implements Request<GroupRecord> {}
+
+    /**
+     * Where a group is.
+     *
+     * @param clusters the name's clusters, if the metadata group has confirmed them
+     */
+    record Location(
+            HostPacket.Located replica,
+            boolean isInFleet,
+            Optional<List<ClusterId>> clusters,
+            @Trailing Optional<Ownership> ownership) {
+        public Location(HostPacket.Located replica, boolean isInFleet, Optional<List<ClusterId>> clusters) {
+            this(replica, isInFleet, clusters, Optional.empty());
+        }
+    }
+
+    /** The replicas in a host's trash. */
+    record TrashListing(List<TrashEntry> entries) {
+        public boolean has(String group, ClusterId cluster) {
+            return entries.stream()
+                    .anyMatch(entry ->
+                            entry.group().equals(group) && entry.cluster().equals(cluster));
+        }
+    }
+
+    /**
+     * A fleet and some of its groups.
+     *
+     * @param isCurrent whether the read was linearizable
+     * @param ledger without its tombstones; empty below protocol level 4
+     */
+    record Directory(
+            Fleet fleet,
+            boolean isCurrent,
+            List<GroupRecord> groups,
+            @Trailing Optional<Ledger> ledger) {
+        public Directory(Fleet fleet, boolean isCurrent, List<GroupRecord> groups) {
+            this(fleet, isCurrent, groups, Optional.empty());
+        }
+    }
+
+    /** An operation, with the steps that the caller does not know yet. */
+    record Update(Fleet.Operation operation, Progress progress) {}
+
+    default ByteBuffer encode() {
+        return ByteBuffer.wrap(new RecordCodec<>(Request.class).encode(this));
+    }
+
+    static Request<?> decode(ByteBuffer bytes) {
+        return new RecordCodec<>(Request.class).decode(bytes);
+    }
+
+    @SuppressWarnings("unchecked") // each request implements one interface, whose type argument is T
+    default Class<T> responseType() {
+        return (Class<T>) ((ParameterizedType) getClass().getGenericInterfaces()[0]).getActualTypeArguments()[0];
+    }
+}

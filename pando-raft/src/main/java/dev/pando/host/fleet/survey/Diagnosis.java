@@ -1,0 +1,141 @@
+package dev.pando.host.fleet.survey;
+
+import dev.pando.Fleet;
+import dev.pando.Trouble;
+import dev.pando.Trouble.Action;
+import dev.pando.Trouble.Remedy;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.host.fleet.protocol.HostInfo;
+import dev.pando.internal.UnknownAddress;
+import dev.pando.internal.argument.GroupNames;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Derives the {@linkplain Trouble troubles} from a survey, and holds the facts that several of them need. Pure.
+ *
+ * <p>A remedy is offered only if it can succeed once the earlier troubles are resolved. No remedy deletes a replica that
+ * may hold the newest data.
+ */
+final class Diagnosis {
+    private final Survey survey;
+
+    /** The hosts that responded and have entered the listed fleet. */
+    private final List<HostInfo> members;
+
+    /** The hosts that can take a replica. */
+    private final List<String> targets;
+
+    private final boolean hasDeadHosts;
+
+    /** The hosts with a voter that has no other host to move to. */
+    private final Set<String> undrainable = new HashSet<>();
+
+    private Diagnosis(Survey survey) {
+        this.survey = survey;
+        Optional<ClusterId> id = survey.fleet().flatMap(Fleet::id);
+        this.members = survey.census().found().stream()
+                .filter(host -> id.equals(Optional.of(host.fleet())))
+                .toList();
+        this.targets = survey.topology(List.of()).freeSlots().entrySet().stream()
+                .filter(slots -> slots.getValue() > 0)
+                .map(Map.Entry::getKey)
+                .toList();
+        this.hasDeadHosts = !survey.deadHosts().isEmpty();
+        for (GroupView group : survey.groups()) {
+            List<String> voters = group.hosts(ReplicaState::isVoter);
+            if (spareHosts(group.name(), voters) == 0) {
+                undrainable.addAll(voters);
+            }
+        }
+    }
+
+    /** @param named further hosts to report if they did not respond */
+    static List<Trouble> of(Survey survey, Collection<String> named) {
+        Diagnosis diagnosis = new Diagnosis(survey);
+        List<Trouble> troubles = new ArrayList<>(new HostTroubles(survey, diagnosis).find(named));
+        survey.clustersByName()
+                .forEach((name, clusters) ->
+                        troubles.addAll(new NameTroubles(survey, diagnosis, name, clusters).find()));
+        troubles.sort(Comparator.comparing(Trouble::kind).thenComparing(Trouble::group, GroupNames.ORDER));
+        return troubles;
+    }
+
+    List<HostInfo> members() {
+        return members;
+    }
+
+    /** Returns whether a host belongs to another rebuild of the listed fleet. */
+    boolean isSibling(HostInfo host) {
+        return !isRelated(host)
+                && members.stream().anyMatch(member -> member.lineage().isSiblingOf(host.lineage()));
+    }
+
+    /** Returns whether a host is in the listed fleet, or in one that it replaces or is replaced by. */
+    boolean isRelated(HostInfo host) {
+        return members.stream().anyMatch(member -> member.sharesFleetWith(host));
+    }
+
+    /** Returns whether a host's replicas may be intact, but are out of use until an operator decides about the host. */
+    boolean awaitsDecision(String address) {
+        return survey.isFenced(address)
+                || survey.hostAt(address).filter(this::isSibling).isPresent();
+    }
+
+    /** Counts the hosts that can take a replica of a name. Any replica of that name occupies its host. */
+    long spareHosts(String name, List<String> excluded) {
+        Set<String> occupied = new HashSet<>(excluded);
+        survey.reports(name).forEach(report -> occupied.add(report.host()));
+        return targets.stream().filter(host -> !occupied.contains(host)).count();
+    }
+
+    /** Returns sentences, after a space, that name the hosts which a name's orphans occupy; empty if there are none. */
+    String describeOccupied(String name, Predicate<String> isRelevant) {
+        List<String> hosts = survey.clustersByName().getOrDefault(name, List.of()).stream()
+                .filter(GroupView::isOrphan)
+                .flatMap(orphan -> orphan.holders().stream())
+                .filter(isRelevant)
+                .sorted()
+                .toList();
+        if (hosts.isEmpty()) {
+            return "";
+        }
+        return " An orphan of this name occupies " + String.join(", ", hosts)
+                + ". See \"Orphans\" in docs/operations/fleet-recovery.md.";
+    }
+
+    boolean canDrain(String host) {
+        return !undrainable.contains(host);
+    }
+
+    boolean canRebalance() {
+        return !hasDeadHosts;
+    }
+
+    /** Returns whether a drained host has a voter that cannot move, which fails every rebalance. */
+    boolean hasStuckDrain() {
+        return survey.hosts().stream().anyMatch(host -> host.isDrained() && !canDrain(host.address()));
+    }
+
+    boolean hasRunningOperation() {
+        return survey.fleet().stream()
+                .flatMap(fleet -> fleet.operations().stream())
+                .anyMatch(operation -> operation.state() == Fleet.Operation.State.RUNNING);
+    }
+
+    /** Returns a remedy for each of these addresses at which nothing responds. */
+    List<Remedy> starting(List<String> hosts) {
+        return hosts.stream()
+                .filter(host -> !UnknownAddress.is(host) && survey.hostAt(host).isEmpty())
+                .distinct()
+                .map(host -> Remedies.onHost(Action.START_HOST, "", host))
+                .toList();
+    }
+}

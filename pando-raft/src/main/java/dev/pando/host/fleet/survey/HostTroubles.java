@@ -1,0 +1,218 @@
+package dev.pando.host.fleet.survey;
+
+import dev.pando.Fleet;
+import dev.pando.Trouble;
+import dev.pando.Trouble.Action;
+import dev.pando.Trouble.Kind;
+import dev.pando.Trouble.Remedy;
+import dev.pando.host.fleet.metadata.Origin;
+import dev.pando.host.fleet.protocol.HostInfo;
+import dev.pando.storage.host.HostFence;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds the troubles of the fleet as a whole, and at most one for each host. Pure. */
+record HostTroubles(Survey survey, Diagnosis diagnosis) {
+    List<Trouble> find(Collection<String> named) {
+        Set<String> addresses = new TreeSet<>(survey.addresses());
+        addresses.addAll(named);
+        addresses.addAll(survey.census().excluded().keySet());
+        List<Trouble> troubles = new ArrayList<>();
+        if (lacksQuorum()) {
+            troubles.add(noQuorum());
+        }
+        for (String address : addresses) {
+            HostInfo host = survey.hostAt(address).orElse(null);
+            if (host == null) {
+                troubles.add(unreachable(address));
+            } else {
+                ofResponding(address, host).ifPresent(troubles::add);
+            }
+        }
+        return troubles;
+    }
+
+    /** A fenced or unknown host is out of contact for a reason of its own, which a rebuild would not end. */
+    private boolean lacksQuorum() {
+        List<HostInfo> members = diagnosis.members();
+        boolean hasOtherReason = members.stream()
+                        .anyMatch(host -> host.details().isUnknown())
+                || members.stream().allMatch(host -> host.details().fence().isPresent());
+        if (survey.isCurrent() || hasOtherReason) {
+            return false;
+        }
+        return members.stream().noneMatch(HostInfo::hasQuorum) || areMostVotersDown();
+    }
+
+    /** The hosts take an election timeout to notice that. */
+    private boolean areMostVotersDown() {
+        List<Fleet.HostState> voters =
+                survey.hosts().stream().filter(Fleet.HostState::isVoter).toList();
+        long down = voters.stream()
+                .filter(voter -> !survey.responds(voter.address()))
+                .count();
+        return down > 0 && 2 * down >= voters.size();
+    }
+
+    private Trouble noQuorum() {
+        List<String> down = survey.addresses().stream()
+                .filter(host -> !survey.responds(host))
+                .toList();
+        List<Remedy> remedies = new ArrayList<>(diagnosis.starting(down));
+        diagnosis.members().stream()
+                .filter(host -> host.condition().equals("full"))
+                .forEach(host -> remedies.add(Remedies.onHost(Action.FREE_SPACE, "", host.address())));
+        remedies.add(
+                down.isEmpty()
+                        ? Remedies.of(Action.REBUILD_FLEET, "if a majority of its voters have lost their disks")
+                        : Remedies.givingUp(down, Action.REBUILD_FLEET, ""));
+        return trouble(
+                Kind.NO_METADATA_QUORUM,
+                "",
+                "The fleet's metadata group has no quorum, so groups cannot be changed.",
+                remedies);
+    }
+
+    private Trouble unreachable(String address) {
+        List<Remedy> remedies = List.of(Remedies.onHost(Action.START_HOST, "", address), retiring(address));
+        if (survey.isGivenUp(address)) {
+            boolean isRemoved =
+                    survey.hosts().stream().noneMatch(host -> host.address().equals(address));
+            String state = isRemoved && survey.deadHosts().contains(address)
+                    ? " was removed, but groups still have replicas on it."
+                    : " was given up, but is not yet drained and removed.";
+            return trouble(Kind.HOST_LOST, address, "Host " + address + state, remedies);
+        }
+        String why = survey.census().failures().getOrDefault(address, "Host " + address + " was not reached.");
+        return trouble(Kind.HOST_UNREACHABLE, address, why, remedies);
+    }
+
+    /** Returns the next of the steps that take a lost host out of the fleet. */
+    private Remedy retiring(String address) {
+        boolean mayHaveHiddenReplicas = survey.census().isFiltered();
+        if (!mayHaveHiddenReplicas && !survey.deadHosts().contains(address)) {
+            return Remedies.removing(address);
+        }
+        List<String> lost = List.of(address);
+        return diagnosis.canDrain(address)
+                ? Remedies.givingUp(lost, Action.DRAIN, address)
+                : Remedies.givingUp(lost, Action.ADD_HOST, "");
+    }
+
+    private Optional<Trouble> ofResponding(String address, HostInfo host) {
+        HostFence fence = host.details().fence().orElse(null);
+        if (fence != null) {
+            Kind kind = fence.kind() == HostFence.Kind.REBUILT_COPY ? Kind.FLEET_IS_COPY : Kind.HOST_FENCED;
+            return Optional.of(trouble(kind, address, fence.explain(address), liftingFence(address, fence)));
+        }
+        if (survey.isTwin(host)) {
+            String description = "Host " + address + " runs on a copy of another host's data directory.";
+            return Optional.of(trouble(Kind.HOST_FENCED, address, description, List.of(stopping(address))));
+        }
+        if (diagnosis.isSibling(host)) {
+            String description =
+                    "Host " + address + " belongs to fleet " + host.fleet() + ", another rebuild of this fleet.";
+            return Optional.of(trouble(Kind.SECOND_REBUILD, address, description, List.of(merging("", address))));
+        }
+        if (!survey.responds(address) || (host.hasFleet() && !diagnosis.isRelated(host))) {
+            return Optional.of(unrelated(address, host));
+        }
+        if (host.condition().equals("full")) {
+            String description = "Host " + address + " has too little disk space, or as many replicas as it accepts.";
+            return Optional.of(unhealthy(address, description, Action.FREE_SPACE));
+        }
+        boolean isShutOut = host.details().isUnknown() && !host.hasQuorum();
+        if (isShutOut || (survey.fleet().isPresent() && !host.isEnrolled() && !lacksQuorum())) {
+            return Optional.of(unknown(host));
+        }
+        if (host.condition().equals("unhealthy")) {
+            String description = "Host " + address + " is unhealthy. Its log gives the cause.";
+            return Optional.of(unhealthy(address, description, Action.RESTART_HOST));
+        }
+        return Optional.empty();
+    }
+
+    private List<Remedy> liftingFence(String address, HostFence fence) {
+        String other = fence.otherHost();
+        return switch (fence.kind()) {
+            case COPY ->
+                survey.responds(other)
+                        ? List.of(stopping(address))
+                        : List.of(stopping(address), unfencing(Remedies.ifLost(List.of(other)), address));
+            case REBUILT_COPY ->
+                List.of(stopping(address), unfencing("if the original fleet is permanently lost", address));
+            case DISPUTED -> endingDispute(address, other);
+            case UNREADABLE -> List.of(unfencing("if its data directory is no copy", address), stopping(address));
+        };
+    }
+
+    private List<Remedy> endingDispute(String address, String rebuilder) {
+        List<Remedy> remedies = new ArrayList<>();
+        survey.hostAt(rebuilder).stream()
+                .flatMap(host -> host.details().origin().relocations().stream())
+                .map(Origin.Relocation::formerAddress)
+                .filter(original -> survey.hostAt(original).isEmpty())
+                .forEach(original ->
+                        remedies.add(Remedies.onHost(Action.START_HOST, "if the rebuild was a rehearsal", original)));
+        remedies.add(Remedies.through(rebuilder, Action.MERGE, "if the rebuild was a real recovery", address));
+        remedies.add(unfencing("if the rebuilt fleet is permanently gone", address));
+        return remedies;
+    }
+
+    private Trouble unrelated(String address, HostInfo host) {
+        List<Remedy> remedies = new ArrayList<>();
+        remedies.add(Remedies.onHost(Action.STOP_HOST, "if it was started at this address by mistake", address));
+        if (!survey.responds(address)) {
+            remedies.add(retiring(address));
+        }
+        if (host.hasFleet()) {
+            remedies.add(merging("to make one fleet of both", address));
+        }
+        String description = "The host that now runs at " + address + " does not belong to this fleet.";
+        return trouble(Kind.HOST_UNRELATED, address, description, remedies);
+    }
+
+    /** A host that has a fleet, or is looking for one, keeps trying by itself. */
+    private Trouble unknown(HostInfo host) {
+        String address = host.address();
+        boolean isStandalone = !host.hasFleet() && host.problem().isEmpty();
+        Remedy restart = Remedies.onHost(Action.RESTART_HOST, "if it does not enter the fleet by itself", address);
+        String cause = isStandalone ? "It was started without --join." : host.problem();
+        return trouble(
+                Kind.HOST_UNKNOWN,
+                address,
+                ("The fleet's metadata does not know host " + address + ". " + cause).strip(),
+                isStandalone ? List.of(restart, merging("to enrol it without a restart", address)) : List.of(restart));
+    }
+
+    private Trouble unhealthy(String address, String description, Action repair) {
+        Remedy moving = diagnosis.canDrain(address)
+                ? Remedies.onHost(Action.DRAIN, "to move its replicas instead", address)
+                : Remedies.of(Action.ADD_HOST, "to move its replicas instead");
+        return trouble(
+                Kind.HOST_UNHEALTHY, address, description, List.of(Remedies.onHost(repair, "", address), moving));
+    }
+
+    /** Names a host of this fleet, because the caller's own addresses may lead to both fleets. */
+    private Remedy merging(String condition, String address) {
+        String via =
+                diagnosis.members().stream().map(HostInfo::address).findFirst().orElse("");
+        return Remedies.through(via, Action.MERGE, condition, address);
+    }
+
+    private static Remedy stopping(String address) {
+        return Remedies.onHost(Action.STOP_HOST, "if the original still exists", address);
+    }
+
+    private static Remedy unfencing(String condition, String address) {
+        return Remedies.through(address, Action.UNFENCE, condition, address);
+    }
+
+    private static Trouble trouble(Kind kind, String host, String description, List<Remedy> remedies) {
+        return new Trouble(kind, "", Optional.empty(), host, description, remedies);
+    }
+}

@@ -1,0 +1,160 @@
+package dev.pando.host.fleet.survey;
+
+import dev.pando.GroupListing;
+import dev.pando.GroupListing.Group;
+import dev.pando.GroupListing.HostLoad;
+import dev.pando.GroupListing.Replica;
+import dev.pando.Trouble;
+import dev.pando.core.membership.ClusterId;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a destructive command gives up, judging by a listing from just before it. Pure.
+ *
+ * @param hosts the hosts that the command declares lost
+ * @param groups the clusters that the command affects, in the listing's order
+ */
+public record LossPlan(List<String> hosts, List<Loss> groups) {
+    /** What happens to a cluster. */
+    public enum Effect {
+        /** The cluster's data is deleted permanently. */
+        DELETED,
+        /** No replica remains. */
+        LOST,
+        /** The remaining voters are no majority. */
+        NO_MAJORITY,
+        /** The remaining voters are a majority, but too few of them run. */
+        DOWN,
+        /** The cluster cannot serve, and a recovered replica waits to take its name. */
+        RECOVERY_PENDING,
+        /** The cluster loses a replica, and keeps its majority. */
+        DEGRADED,
+        /** The cluster loses its name, and keeps its data. */
+        ORPHANED,
+        /** The cluster stops, because another one has the same name. */
+        CONFLICT
+    }
+
+    /** One affected cluster. */
+    public record Loss(Group group, Effect effect) {}
+
+    /** A rebuild gives up every host that does not respond. */
+    public static LossPlan ofRebuild(GroupListing listing) {
+        List<String> unreachable = listing.hosts().stream()
+                .filter(host -> !host.isReachable())
+                .map(HostLoad::address)
+                .toList();
+        return givingUp(listing, unreachable);
+    }
+
+    /** Gives up nothing unless the listing has the host, in the same spelling. */
+    public static LossPlan ofHostRemoval(GroupListing listing, String host) {
+        return givingUp(
+                listing,
+                listing.hosts().stream()
+                        .map(HostLoad::address)
+                        .filter(host::equals)
+                        .toList());
+    }
+
+    public static LossPlan ofDeletion(GroupListing listing, Set<String> names) {
+        return of(
+                listing.groups().stream().filter(group -> !group.isOrphan() && names.contains(group.name())),
+                Effect.DELETED);
+    }
+
+    public static LossPlan ofDeletion(GroupListing listing, String name, ClusterId cluster) {
+        return of(named(listing, name).filter(group -> is(group, cluster)), Effect.DELETED);
+    }
+
+    public static LossPlan ofAdoption(GroupListing listing, String name, ClusterId cluster) {
+        return of(named(listing, name).filter(group -> !group.isOrphan() && !is(group, cluster)), Effect.ORPHANED);
+    }
+
+    /** A merge stops both clusters of each name that the two fleets give to different ones. */
+    public static LossPlan ofMerge(GroupListing own, GroupListing other) {
+        own.requireComplete();
+        other.requireComplete();
+        Map<String, Map<Optional<ClusterId>, Group>> byName = new LinkedHashMap<>();
+        Stream.concat(own.groups().stream(), other.groups().stream())
+                .filter(group -> !group.isOrphan())
+                .forEach(group -> byName.computeIfAbsent(group.name(), unused -> new LinkedHashMap<>())
+                        .putIfAbsent(group.cluster(), group));
+        return of(
+                byName.values().stream()
+                        .filter(clusters -> clusters.size() > 1)
+                        .flatMap(clusters -> clusters.values().stream()),
+                Effect.CONFLICT);
+    }
+
+    /** Returns whether clients can use one of the affected clusters now. */
+    public boolean affectsServingGroup() {
+        return groups.stream().map(Loss::group).anyMatch(Group::canServe);
+    }
+
+    private static LossPlan givingUp(GroupListing listing, List<String> hosts) {
+        listing.requireComplete();
+        Set<String> gone = new HashSet<>(hosts);
+        listing.troubles().stream()
+                .filter(trouble -> trouble.kind() == Trouble.Kind.HOST_LOST)
+                .forEach(trouble -> gone.add(trouble.host()));
+        Set<String> pending = listing.troubles().stream()
+                .filter(trouble -> trouble.kind() == Trouble.Kind.RECOVERY_PENDING)
+                .map(Trouble::group)
+                .collect(Collectors.toSet());
+        List<Loss> losses = listing.groups().stream()
+                .filter(group -> !group.isOrphan())
+                .filter(group -> group.replicas().stream().anyMatch(replica -> hosts.contains(replica.host())))
+                .map(group -> new Loss(group, effectWithout(gone, pending, group)))
+                .toList();
+        return new LossPlan(hosts, losses);
+    }
+
+    private static Effect effectWithout(Set<String> gone, Set<String> pending, Group group) {
+        if (!group.canServe() && pending.contains(group.name())) {
+            return Effect.RECOVERY_PENDING;
+        }
+        List<Replica> left = group.replicas().stream()
+                .filter(replica ->
+                        !gone.contains(replica.host()) && !replica.state().equals("missing"))
+                .toList();
+        if (left.isEmpty()) {
+            return Effect.LOST;
+        }
+        long majority = voters(group.replicas()) / 2 + 1;
+        if (voters(left) < majority) {
+            return Effect.NO_MAJORITY;
+        }
+        List<Replica> running = left.stream()
+                .filter(replica -> replica.state().equals(ReplicaState.State.RUNNING.label()))
+                .toList();
+        return voters(running) < majority ? Effect.DOWN : Effect.DEGRADED;
+    }
+
+    private static long voters(List<Replica> replicas) {
+        return replicas.stream()
+                .filter(replica ->
+                        replica.role().equals("leader") || replica.role().equals("voter"))
+                .count();
+    }
+
+    private static Stream<Group> named(GroupListing listing, String name) {
+        return listing.groups().stream().filter(group -> group.name().equals(name));
+    }
+
+    private static boolean is(Group group, ClusterId cluster) {
+        return group.cluster().equals(Optional.of(cluster));
+    }
+
+    private static LossPlan of(Stream<Group> groups, Effect effect) {
+        return new LossPlan(
+                List.of(), groups.map(group -> new Loss(group, effect)).toList());
+    }
+}

@@ -1,0 +1,49 @@
+package dev.pando.host.fleet.survey;
+
+import dev.pando.Trouble.Action;
+import dev.pando.Trouble.Remedy;
+import dev.pando.core.membership.ClusterId;
+import java.util.List;
+import java.util.Optional;
+
+/** Builds {@link Remedy} values from the arguments that each action needs. */
+final class Remedies {
+    private Remedies() {}
+
+    static Remedy of(Action action, String condition) {
+        return onHost(action, condition, "");
+    }
+
+    static Remedy onHost(Action action, String condition, String host) {
+        return through("", action, condition, host);
+    }
+
+    static Remedy through(String via, Action action, String condition, String host) {
+        return new Remedy(action, condition, "", Optional.empty(), host, List.of(), via);
+    }
+
+    static Remedy onGroup(Action action, String condition, String group) {
+        return onReplica(action, condition, group, "");
+    }
+
+    static Remedy onReplica(Action action, String condition, String group, String host) {
+        return new Remedy(action, condition, group, Optional.empty(), host, List.of(), "");
+    }
+
+    static Remedy onCluster(Action action, String condition, String group, ClusterId cluster) {
+        return new Remedy(action, condition, group, Optional.of(cluster), "", List.of(), "");
+    }
+
+    /** Returns a remedy that applies only if some hosts are permanently lost. */
+    static Remedy givingUp(List<String> lost, Action action, String host) {
+        return new Remedy(action, ifLost(lost), "", Optional.empty(), host, lost, "");
+    }
+
+    static Remedy removing(String host) {
+        return givingUp(List.of(host), Action.REMOVE_HOST, host);
+    }
+
+    static String ifLost(List<String> hosts) {
+        return "if " + String.join(", ", hosts) + (hosts.size() == 1 ? " is" : " are") + " permanently lost";
+    }
+}

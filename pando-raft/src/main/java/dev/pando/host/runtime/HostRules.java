@@ -1,0 +1,192 @@
+package dev.pando.host.runtime;
+
+import static dev.pando.access.HostCaller.FLEET_ADMIN;
+
+import dev.pando.AccessDeniedException;
+import dev.pando.AccessRole;
+import dev.pando.Authorizer;
+import dev.pando.access.HostCaller;
+import dev.pando.access.Permission;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.host.fleet.metadata.Command;
+import dev.pando.host.fleet.metadata.Goal;
+import dev.pando.host.fleet.metadata.Metadata;
+import dev.pando.host.fleet.protocol.Request;
+import dev.pando.transport.HostPacket;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * The table of what each request to a host needs. A request that has no rule is denied. Each check audits its request,
+ * and throws {@link AccessDeniedException} unless the request may proceed. Thread-safe.
+ *
+ * <p>A listing needs a role on any group, and its response is filtered. The groups of a recorded operation are known
+ * only after a read of the metadata, so the fleet's server checks them then.
+ *
+ * @param metadata returns the host's metadata, which may be outdated
+ * @param isKnownHost tells whether an address is that of this host or of one of its peers
+ */
+record HostRules(Supplier<Metadata> metadata, Predicate<String> isKnownHost) {
+    private static final Permission ANY_MONITOR = Permission.onAnything(AccessRole.MONITOR);
+    private static final Permission ANY_ADMIN = new Permission(AccessRole.ADMIN, Authorizer.ANY, Authorizer.ALL);
+
+    /** A message up to this size is decoded for any caller, so that its denial can name the missing role. */
+    private static final int MAX_UNCHECKED_BYTES = 4_096;
+
+    /** Checks a packet. A {@link HostPacket.FleetMessage} needs a second check when it is decoded. */
+    void check(HostCaller caller, HostPacket packet) {
+        if (packet instanceof HostPacket.Locate locate) {
+            check(caller, new Request.Find(locate.group()));
+        } else if (packet instanceof HostPacket.ListReplicas) {
+            caller.require("list groups", ANY_MONITOR);
+        } else if (packet instanceof HostPacket.FleetMessage message) {
+            if (message.bytes().remaining() > MAX_UNCHECKED_BYTES) {
+                caller.require("call host", ANY_MONITOR);
+            }
+        } else if (packet instanceof HostPacket.Operate operate) {
+            checkOperate(caller, operate);
+        } else if (packet instanceof HostPacket.Upload upload && upload.offset() == 0) {
+            caller.require("upload backup", ANY_ADMIN);
+        } else if (packet instanceof HostPacket.Upload) {
+            caller.requireQuietly("upload backup", ANY_ADMIN);
+        } else {
+            throw noRule(packet);
+        }
+    }
+
+    void check(HostCaller caller, Request<?> request) {
+        if (request instanceof Request.Describe
+                || request instanceof Request.Read
+                || request instanceof Request.ListTrash
+                || request instanceof Request.Follow) {
+            caller.require(nameOf(request), ANY_MONITOR);
+        } else if (request instanceof Request.Inspect inspect) {
+            // A caller would take a filtered response as evidence that the host lacks the replica.
+            caller.require("list groups", ANY_MONITOR);
+            inspect.groups().forEach(group -> caller.require("inspect group", HostCaller.toSee(group)));
+        } else if (request instanceof Request.Find find) {
+            caller.require("locate group", HostCaller.toSee(find.group()));
+        } else if (request instanceof Request.Wake wake) {
+            caller.require("wake group", HostCaller.toSee(wake.group()));
+        } else if (request instanceof Request.Keep) {
+            caller.requireQuietly("upload backup", ANY_ADMIN);
+        } else if (request instanceof Request.Untrash untrash) {
+            caller.requireAdminOf("untrash cluster " + untrash.cluster(), List.of(untrash.group()));
+        } else if (request instanceof Request.Unfence unfence) {
+            caller.require("unfence host " + unfence.host(), FLEET_ADMIN);
+        } else if (request instanceof Request.Bootstrap bootstrap) {
+            boolean isNew = bootstrap.replaced().equals(ClusterId.UNKNOWN);
+            caller.require(isNew ? "form fleet" : "rebuild fleet " + bootstrap.replaced(), FLEET_ADMIN);
+        } else if (request instanceof Request.Enrol enrol) {
+            caller.require("enrol in the fleet of " + enrol.with().address(), FLEET_ADMIN);
+        } else if (request instanceof Request.Commit commit) {
+            checkCommand(caller, commit.command());
+        } else if (request instanceof Request.Step
+                || request instanceof Request.Merge
+                || request instanceof Request.Cede
+                || request instanceof Request.Export
+                || request instanceof Request.Screen
+                || request instanceof Request.Supersede) {
+            caller.requireMember(nameOf(request));
+        } else {
+            throw noRule(request);
+        }
+    }
+
+    private void checkCommand(HostCaller caller, Command.OfClient command) {
+        if (command instanceof Command.Submit submit) {
+            checkSubmit(caller, submit);
+        } else if (command instanceof Command.Cancel) {
+            caller.requireQuietly("cancel operation", ANY_ADMIN);
+        } else if (command instanceof Command.Adopt adopt) {
+            checkAdoption(caller, adopt.name(), adopt.cluster());
+        } else if (command instanceof Command.Assign assign) {
+            checkAdoption(caller, assign.name(), assign.cluster());
+        } else if (command instanceof Command.Undrain undrain) {
+            caller.require("undrain host " + undrain.host(), FLEET_ADMIN);
+        } else if (command instanceof Command.Expect expect) {
+            caller.require("add host " + expect.host(), FLEET_ADMIN);
+        } else if (command instanceof Command.RemoveHost remove) {
+            caller.require("remove host " + remove.host(), FLEET_ADMIN);
+        } else if (command instanceof Command.Invite invite) {
+            caller.require("merge the fleet of " + invite.host(), FLEET_ADMIN);
+        } else if (command instanceof Command.MarkCopy) {
+            caller.requireMember("mark copy");
+        } else {
+            throw noRule(command);
+        }
+    }
+
+    private void checkOperate(HostCaller caller, HostPacket.Operate request) {
+        String target = request.member() == null ? "" : " member " + request.member();
+        String action = "replica " + labelOf(request.operation()) + target;
+        caller.requireQuietly(action, Permission.onWholeGroup(AccessRole.ADMIN, request.group()));
+        if (!request.via().stream().allMatch(isKnownHost)) {
+            caller.requireQuietly(action + " via " + String.join(",", request.via()), FLEET_ADMIN);
+        }
+        checkCluster(caller, action, request.group(), request.cluster());
+        caller.requireAdminOf(action, List.of(request.group()));
+    }
+
+    private void checkAdoption(HostCaller caller, String name, ClusterId cluster) {
+        String action = "adopt cluster " + cluster;
+        caller.requireQuietly(action, Permission.onWholeGroup(AccessRole.ADMIN, name));
+        checkCluster(caller, action, name, cluster);
+        caller.requireAdminOf(action, List.of(name));
+    }
+
+    /** The ledger records a cluster by its id alone, so the id of another group's cluster would affect that group. */
+    private void checkCluster(HostCaller caller, String action, String name, ClusterId cluster) {
+        if (caller.isGranted(FLEET_ADMIN)) {
+            return;
+        }
+        boolean hasOtherName = metadata.get()
+                .allGroups()
+                .anyMatch(group ->
+                        group.cluster().equals(cluster) && !group.name().equals(name));
+        if (hasOtherName) {
+            caller.requireQuietly(action, FLEET_ADMIN);
+        }
+    }
+
+    private void checkSubmit(HostCaller caller, Command.Submit submit) {
+        Goal goal = submit.goal();
+        String kind = labelOf(goal.kind());
+        if (goal.movesReplicas() || !goal.hosts().isEmpty()) { // the controller drains the hosts of any goal
+            caller.require((kind + " " + String.join(",", goal.hosts())).strip(), FLEET_ADMIN);
+            return;
+        }
+        String action = goal.kind() == Goal.Kind.DELETE_CLUSTER ? kind + " " + goal.clusters() : kind + " groups";
+        boolean mayEqualAnId = submit.token() >= 0;
+        if (mayEqualAnId || reusesUpload(submit)) {
+            caller.requireQuietly(action, FLEET_ADMIN);
+        }
+        caller.requireAdminOf(action, goal.names());
+    }
+
+    private boolean reusesUpload(Command.Submit submit) {
+        Set<Long> ids =
+                submit.goal().backups().values().stream().map(Goal.Upload::id).collect(Collectors.toSet());
+        return metadata.get().operations().values().stream()
+                .filter(other -> other.token() != submit.token())
+                .flatMap(other -> other.goal().backups().values().stream())
+                .anyMatch(upload -> ids.contains(upload.id()));
+    }
+
+    private static String nameOf(Request<?> request) {
+        return request.getClass().getSimpleName().toLowerCase(Locale.ROOT);
+    }
+
+    private static String labelOf(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private static AccessDeniedException noRule(Object request) {
+        return new AccessDeniedException("Access denied: no rule allows the request "
+                + request.getClass().getSimpleName() + ".");
+    }
+}

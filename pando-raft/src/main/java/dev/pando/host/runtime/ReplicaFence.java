@@ -1,0 +1,98 @@
+package dev.pando.host.runtime;
+
+import dev.pando.NotDoneException;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.Failures;
+import dev.pando.internal.argument.GroupNames;
+import dev.pando.storage.ancestry.Ancestry;
+import dev.pando.storage.directory.Identity;
+import dev.pando.storage.host.HostFence;
+import dev.pando.storage.host.Standing;
+import java.io.IOException;
+import org.slf4j.event.Level;
+
+/**
+ * Decides whether a replica may run. A fenced replica has no member, so no lookup, connection or caller can reach its
+ * data. Runs on the replica's loop; any thread may read the standing and the ancestry.
+ */
+final class ReplicaFence {
+    private final HostResources host;
+    private final String group;
+    private final ReplicaFiles files;
+
+    private volatile Standing standing = Standing.UNCONTESTED;
+    private volatile Ancestry ancestry = Ancestry.NONE;
+
+    ReplicaFence(HostResources host, String group, ReplicaFiles files) {
+        this.host = host;
+        this.group = group;
+        this.files = files;
+    }
+
+    Standing standing() {
+        return standing;
+    }
+
+    Ancestry ancestry() {
+        return ancestry;
+    }
+
+    /** Determines the standing of a replica that is about to start from its files. */
+    void load(Identity identity) {
+        ClusterId cluster = identity.cluster();
+        Standing stored = host.directory.fences().standingOf(files.current()).orElse(Standing.UNCONTESTED);
+        ancestry = identity.ancestry();
+        if (stored.kind() == Standing.Kind.UNREADABLE) {
+            standing = Standing.of(Standing.Kind.UNREADABLE, cluster);
+        } else if (stored.cluster().equals(cluster)) {
+            standing = stored;
+        } else if (!ancestry.isRecovered()) {
+            standing = Standing.UNCONTESTED;
+        } else if (host.directory.fleet().id().equals(ClusterId.UNKNOWN)) {
+            record(Standing.of(Standing.Kind.OWNER, cluster)); // there is no fleet to decide
+        } else {
+            standing = Standing.of(Standing.Kind.RECOVERED, cluster);
+        }
+        host.fleet
+                .startChecks()
+                .objectionTo(group, cluster)
+                .filter(standing::yieldsTo)
+                .ifPresent(this::record);
+    }
+
+    /** Forgets the previous replica of this name. */
+    void reset() {
+        standing = Standing.UNCONTESTED;
+        ancestry = Ancestry.NONE;
+    }
+
+    void record(Standing changed) {
+        standing = changed;
+        try {
+            host.directory.fences().save(files.current(), changed);
+        } catch (IOException e) {
+            host.log.logLimited(
+                    Level.ERROR,
+                    "The host cannot record whether group '{}' is fenced: {}",
+                    group,
+                    Failures.messageOf(e));
+        }
+    }
+
+    /** Returns why the replica must not run; empty if it may. */
+    String reason() {
+        HostFence ofHost = host.directory.fences().ofHost().orElse(null);
+        if (ofHost != null && (ofHost.stopsMetadata() || !group.equals(GroupNames.METADATA))) {
+            return ofHost.explain(host.address);
+        }
+        return files.hasReplica() ? standing.explain(group) : "";
+    }
+
+    /** @throws NotDoneException if the replica is fenced */
+    void checkMayRun() {
+        String reason = reason();
+        if (!reason.isEmpty()) {
+            throw new NotDoneException(reason);
+        }
+    }
+}

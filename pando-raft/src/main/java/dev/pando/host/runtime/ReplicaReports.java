@@ -1,0 +1,172 @@
+package dev.pando.host.runtime;
+
+import dev.pando.AccessRole;
+import dev.pando.HostedGroup;
+import dev.pando.Peer;
+import dev.pando.Readiness;
+import dev.pando.Roster;
+import dev.pando.Status;
+import dev.pando.access.HostCaller;
+import dev.pando.access.Permission;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.host.fleet.metadata.GroupRecord;
+import dev.pando.host.fleet.metadata.Metadata;
+import dev.pando.host.fleet.protocol.Ownership;
+import dev.pando.host.fleet.protocol.Request;
+import dev.pando.internal.Failures;
+import dev.pando.internal.argument.GroupNames;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.local.ReplicaView;
+import dev.pando.transport.HostPacket;
+import dev.pando.transport.HostPacket.ReplicaPage;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Describes a host's replicas to clients. It reads only what the members have published, so idle groups stay idle.
+ * Thread-safe.
+ */
+record ReplicaReports(HostResources host, ReplicaTable replicas) {
+    /** Ends a page early, so that large rosters do not make it exceed a frame. */
+    private static final int MAX_PAGE_ROSTER_ENTRIES = 2_048;
+
+    HostPacket.Located locate(String group) {
+        ReplicaView view = GroupNames.isValid(group) ? replicas.view(group) : null;
+        LocalMember member = view == null ? null : view.member();
+        Stream<String> inRoster = member == null
+                ? Stream.empty()
+                : GroupRecord.membersOf(member.roster()).stream()
+                        .map(entry -> entry.server().address());
+        return new HostPacket.Located(
+                view == null || member == null ? ClusterId.UNKNOWN : view.cluster(),
+                view != null,
+                otherHosts(inRoster));
+    }
+
+    /** Adds the predecessors of a recovered group, which a fleet's host would take from its metadata. */
+    Request.Location locateWithoutFleet(String group) {
+        Optional<Ownership> ownership = replicas.fenceOf(group)
+                .map(fence -> new Ownership(
+                        Metadata.EMPTY.lineage(),
+                        0,
+                        fence.ancestry().predecessors(),
+                        fence.standing().explain(group)));
+        return new Request.Location(locate(group), false, Optional.empty(), ownership);
+    }
+
+    /** @param names sorted, and known to be visible to the caller; none for all visible ones */
+    ReplicaPage pageAfter(String group, List<String> names, HostCaller caller) {
+        host.diskBudget.measureFreeSpace();
+        List<HostPacket.Replica> page = new ArrayList<>();
+        int rosterEntries = 0;
+        Iterator<ReplicaView> views = (names.isEmpty()
+                        ? replicas.viewsAfter(group)
+                        : names.stream()
+                                .filter(name -> name.compareTo(group) > 0)
+                                .map(replicas::view)
+                                .filter(Objects::nonNull))
+                .filter(view -> !names.isEmpty() || caller.sees(view.group()))
+                .iterator();
+        while (views.hasNext() && page.size() < ReplicaPage.MAX_REPLICAS && rosterEntries < MAX_PAGE_ROSTER_ENTRIES) {
+            HostPacket.Replica report = report(views.next(), caller);
+            page.add(report);
+            rosterEntries += report.roster().size();
+        }
+        return new ReplicaPage(host.address, otherHosts(Stream.empty()), page, !views.hasNext());
+    }
+
+    boolean isKnownHost(String address) {
+        return address.equals(host.address) || otherHosts(Stream.empty()).contains(address);
+    }
+
+    private List<String> otherHosts(Stream<String> first) {
+        // A host of another fleet may be connected, because it remembers this address.
+        Collection<String> fleet = host.fleet.hosts();
+        return Stream.of(first, (fleet.isEmpty() ? host.mux.connectedHosts() : fleet).stream())
+                .flatMap(addresses -> addresses)
+                .filter(address -> !address.equals(host.address))
+                .distinct()
+                .limit(HostPacket.MAX_HOSTS)
+                .toList();
+    }
+
+    private HostPacket.Replica report(ReplicaView view, HostCaller caller) {
+        HostPacket.State state = HostPacket.State.valueOf(view.state().name());
+        LocalMember member = view.member();
+        if (member == null) {
+            boolean wantsNoVote = view.state() != HostedGroup.State.STARTING && wantsNoVote(view.group());
+            return new HostPacket.Replica(
+                    view.group(),
+                    state,
+                    view.problem(),
+                    view.cluster(),
+                    view.id(),
+                    wantsNoVote,
+                    0,
+                    0,
+                    null,
+                    List.of(),
+                    view.launch());
+        }
+        String problem = problemFor(caller, view.group(), member); // lags behind the disk
+        Status status = member.briefStatus();
+        Roster roster = member.roster();
+        return new HostPacket.Replica(
+                view.group(),
+                state,
+                problem.isEmpty() && host.diskBudget.isFull() ? Failures.DISK_FULL : problem,
+                view.cluster(),
+                view.id(),
+                !roster.replicas().isEmpty() && wantsNoVote(view.group()),
+                status.term(),
+                status.commitIndex(),
+                hasLostLeader(member) ? null : status.leader().orElse(null),
+                GroupRecord.membersOf(roster),
+                view.launch());
+    }
+
+    /** A member without a vote never campaigns, so its status keeps naming a leader that is gone. */
+    private static boolean hasLostLeader(LocalMember member) {
+        MemberId self = member.self().id();
+        boolean isVoter = member.roster().voters().stream().map(Peer::id).anyMatch(self::equals);
+        return !isVoter && member.readiness().state() == Readiness.State.NO_QUORUM;
+    }
+
+    /** Returns why a running replica is unhealthy; empty if it is healthy. */
+    static String problemOf(LocalMember member) {
+        return problemOf(member.readiness());
+    }
+
+    /** The cause of a halt can quote a command. */
+    private static String problemFor(HostCaller caller, String group, LocalMember member) {
+        Readiness readiness = member.readiness();
+        if (readiness.state() == Readiness.State.HALTED
+                && !caller.may(Permission.onWholeGroup(AccessRole.READ, group))) {
+            return "A state machine has halted. Seeing the cause needs the role 'read' on " + group + "/*.";
+        }
+        return problemOf(readiness);
+    }
+
+    private static String problemOf(Readiness readiness) {
+        return readiness.state() == Readiness.State.HALTED
+                        || readiness.state() == Readiness.State.DISK_UNWRITABLE
+                        || readiness.state() == Readiness.State.STUCK
+                ? readiness.reason()
+                : "";
+    }
+
+    /** Asks the application, because a member that joined for a move has modified options. */
+    private boolean wantsNoVote(String group) {
+        try {
+            return replicas.optionsOf(group).isReadReplica();
+        } catch (RuntimeException e) {
+            return true; // the answer with which a rebalance leaves the replica alone
+        }
+    }
+}

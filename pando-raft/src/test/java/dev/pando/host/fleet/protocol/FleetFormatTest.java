@@ -1,0 +1,117 @@
+package dev.pando.host.fleet.protocol;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.pando.core.membership.ClusterId;
+import dev.pando.host.fleet.metadata.Command;
+import dev.pando.host.fleet.metadata.Goal;
+import dev.pando.host.fleet.metadata.MetadataMachine;
+import dev.pando.host.fleet.metadata.RecordCodec;
+import dev.pando.host.fleet.metadata.Trailing;
+import dev.pando.transport.HostPacket;
+import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The fleet's records are encoded by their structure, so a change to a declaration is a change of format. */
+final class FleetFormatTest {
+    private static final Path LISTING = Path.of("src/test/resources/dev/pando/host/fleet/format-1.txt");
+
+    @Test
+    void declarationsMatchTheRecordedFormat() throws IOException {
+        Map<String, String> found = new TreeMap<>();
+        Stream.of(Command.class, Request.class, MetadataMachine.Result.class).forEach(root -> describe(root, found));
+        Path actual = Files.write(Path.of("target/fleet-format.txt"), found.values());
+
+        assertThat(actual)
+                .as("Released records must not change. Add new ones, and copy %s.", actual)
+                .hasSameTextualContentAs(LISTING);
+    }
+
+    private static String describe(Type type, Map<String, String> found) {
+        if (type instanceof ParameterizedType generic) {
+            return ((Class<?>) generic.getRawType()).getSimpleName()
+                    + Stream.of(generic.getActualTypeArguments())
+                            .map(each -> describe(each, found))
+                            .collect(Collectors.joining(", ", "<", ">"));
+        }
+        Class<?> raw = (Class<?>) type;
+        String name = raw.getName().replaceAll(".*\\.", "").replace('$', '.');
+        if (raw.getName().startsWith("dev.pando") && found.putIfAbsent(name, name) == null) {
+            if (raw.isEnum()) {
+                List<String> constants = Arrays.stream(raw.getEnumConstants())
+                        .map(constant -> ((Enum<?>) constant).name())
+                        .toList();
+                found.put(name, name + constants);
+            } else if (raw.isInterface()) {
+                Stream.of(raw.getPermittedSubclasses()).forEach(each -> describe(each, found));
+            } else {
+                found.put(
+                        name,
+                        name
+                                + RecordCodec.componentsOf(raw).stream()
+                                        .map(each -> (each.isAnnotationPresent(Trailing.class) ? "trailing " : "")
+                                                + describe(each.getGenericType(), found) + " " + each.getName())
+                                        .collect(Collectors.joining(", ", "(", ")"))
+                                + (Request.class.isAssignableFrom(raw)
+                                        ? " is a " + describe(raw.getGenericInterfaces()[0], found)
+                                        : ""));
+            }
+        }
+        return name;
+    }
+
+    @Test
+    void requestHasTheDocumentedEncoding() {
+        Request<?> request = new Request.Commit(new Command.Expect("a:1", null));
+
+        assertThat(HexFormat.of().formatHex(request.encode().array()))
+                .isEqualTo("00000006436f6d6d6974" + "00000006457870656374" + "00000003613a31" + "00".repeat(16));
+        assertThat(Request.decode(request.encode())).isEqualTo(request);
+    }
+
+    @Test
+    void truncatedOrOversizedInputAndCommandsOfTheControllerAreRejected() {
+        byte[] valid = new Request.Commit(new Command.Submit(-1, Goal.deletion(List.of("g"))))
+                .encode()
+                .array();
+        List<byte[]> invalid = new ArrayList<>(IntStream.range(0, valid.length)
+                .mapToObj(length -> Arrays.copyOf(valid, length))
+                .toList());
+        invalid.add(HexFormat.of().parseHex("7fffffff"));
+        invalid.add("\0\0\0\6Commit\0\0\0\10TakeOver".getBytes(UTF_8));
+
+        assertThat(invalid).allSatisfy(bytes -> assertThatIllegalArgumentException()
+                .isThrownBy(() -> Request.decode(ByteBuffer.wrap(bytes))));
+    }
+
+    @Test
+    void trailingComponentTakesNoBytesIfEmptyAndIsAppendedOtherwise() {
+        RecordCodec<Request.Location> codec = new RecordCodec<>(Request.Location.class);
+        HostPacket.Located replica = new HostPacket.Located(ClusterId.UNKNOWN, true, List.of());
+        Request.Location released = new Request.Location(replica, true, Optional.empty());
+        Request.Location extended = new Request.Location(replica, true, Optional.empty(), Optional.of(Ownership.NONE));
+
+        assertThat(HexFormat.of().formatHex(codec.encode(released)))
+                .isEqualTo("00".repeat(16) + "0100000000" + "0100000000");
+        assertThat(codec.encode(extended)).startsWith(codec.encode(released));
+        assertThat(List.of(released, extended))
+                .allSatisfy(each -> assertThat(codec.decode(codec.encode(each))).isEqualTo(each));
+    }
+}

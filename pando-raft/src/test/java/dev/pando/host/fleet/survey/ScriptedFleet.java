@@ -1,0 +1,164 @@
+package dev.pando.host.fleet.survey;
+
+import dev.pando.AccessStatus;
+import dev.pando.Fleet;
+import dev.pando.GroupListing;
+import dev.pando.NoLeaderException;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
+import dev.pando.host.fleet.metadata.GroupRecord;
+import dev.pando.host.fleet.metadata.Ledger;
+import dev.pando.host.fleet.metadata.Lineage;
+import dev.pando.host.fleet.metadata.Origin;
+import dev.pando.host.fleet.metadata.Succession;
+import dev.pando.host.fleet.protocol.CallerScope;
+import dev.pando.host.fleet.protocol.HostDetails;
+import dev.pando.host.fleet.protocol.HostInfo;
+import dev.pando.host.fleet.protocol.Hosts;
+import dev.pando.host.fleet.protocol.Request;
+import dev.pando.storage.host.HostFence;
+import dev.pando.storage.host.TrashEntry;
+import dev.pando.transport.HostPacket;
+import dev.pando.transport.HostPacket.RosterEntry;
+import dev.pando.transport.HostPacket.State;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** A rebuilt fleet with one group, "g", whose hosts respond as a test has set them up. Each letter is a host. */
+final class ScriptedFleet implements Hosts {
+    static final ClusterId OLD = new ClusterId(1, 1);
+    static final ClusterId NEW = new ClusterId(2, 2);
+
+    private static final ClusterId FLEET = new ClusterId(7, 7);
+    private static final List<ClusterId> PREDECESSORS = List.of(new ClusterId(6, 6));
+
+    String hosts = "abc";
+    String down = "";
+    String drained = "";
+    String unknown = "";
+    String rebuiltSeparately = "";
+    String unrelated = "";
+    boolean hasQuorum = true;
+
+    final Map<String, HostFence> fences = new HashMap<>();
+    final Map<String, ClusterId> trash = new HashMap<>();
+    final Map<ClusterId, Succession> successions = new HashMap<>();
+
+    private final Map<String, HostPacket.Replica> replicas = new HashMap<>();
+    private final List<GroupRecord> records = new ArrayList<>();
+
+    void recordOwner(ClusterId cluster, String voters) {
+        records.add(new GroupRecord("g", cluster, false, 1, roster(voters), ""));
+    }
+
+    void recordOrphan(ClusterId cluster, String voters) {
+        records.add(new GroupRecord("g", cluster, true, 1, roster(voters), ""));
+    }
+
+    /** Records and runs a cluster, whose first voter leads. */
+    void run(ClusterId cluster, String voters) {
+        recordOwner(cluster, voters);
+        each(voters).forEach(host -> put(host, cluster, State.RUNNING, "", roster(voters)));
+    }
+
+    void fence(ClusterId cluster, String holders) {
+        each(holders).forEach(host -> put(host, cluster, State.STOPPED, "It is fenced.", List.of()));
+    }
+
+    void fail(ClusterId cluster, String host) {
+        put(host, cluster, State.FAILED, "It is corrupt.", List.of());
+    }
+
+    void wipe(String host) {
+        replicas.remove(host);
+    }
+
+    private void put(String host, ClusterId cluster, State state, String problem, List<RosterEntry> roster) {
+        MemberId leader = roster.isEmpty() ? null : roster.get(0).server().id();
+        replicas.put(
+                host, new HostPacket.Replica("g", state, problem, cluster, idOf(host), false, 1, 1, leader, roster, 1));
+    }
+
+    GroupListing list() {
+        List<Fleet.HostState> states = each(hosts)
+                .map(host -> new Fleet.HostState(host, "", drained.contains(host), true, "ok"))
+                .toList();
+        Fleet fleet = new Fleet(Optional.of(FLEET), Optional.of("a"), "", states, List.of());
+        Ledger ledger = new Ledger(Set.of(), false, successions, List.of(), Map.of(), Origin.NONE);
+        Request.Directory directory = new Request.Directory(fleet, hasQuorum, records, Optional.of(ledger));
+        Census census = Census.take(this, List.of("a"), host -> true).join();
+        return Surveyor.survey(census, directory, Set.of()).join().listing(List.of());
+    }
+
+    @Override
+    public <T> CompletableFuture<T> call(String host, Request<T> request) {
+        return down.contains(host)
+                ? CompletableFuture.failedFuture(new NoLeaderException("No response."))
+                : CompletableFuture.completedFuture(request.responseType().cast(respond(host, request)));
+    }
+
+    private Object respond(String host, Request<?> request) {
+        if (request instanceof Request.Describe) {
+            return describe(host);
+        }
+        if (request instanceof Request.ListTrash) {
+            return new Request.TrashListing(List.of(new TrashEntry(1, "g", trash.get(host), "", 0, 0, 1)));
+        }
+        return new HostPacket.ReplicaPage(
+                host, List.of(), Stream.ofNullable(replicas.get(host)).toList(), true);
+    }
+
+    private HostInfo describe(String host) {
+        ClusterId fleet = (rebuiltSeparately + unrelated).contains(host) ? new ClusterId(8, 8) : FLEET;
+        Lineage lineage = Lineage.of(fleet, false, unrelated.contains(host) ? List.of() : PREDECESSORS);
+        Optional<HostFence> fence = Optional.ofNullable(fences.get(host));
+        int trashed = trash.containsKey(host) ? 1 : 0;
+        HostDetails details = new HostDetails(
+                true,
+                1,
+                false,
+                Origin.NONE,
+                fence,
+                "",
+                unknown.contains(host),
+                true,
+                trashed,
+                AccessStatus.OFF,
+                CallerScope.ADMINISTERS_FLEET);
+        return new HostInfo(
+                host,
+                idOf(host),
+                1,
+                lineage,
+                true,
+                "",
+                hasQuorum,
+                each(hosts).toList(),
+                "",
+                "ok",
+                1,
+                9,
+                Optional.of(details));
+    }
+
+    private static List<RosterEntry> roster(String voters) {
+        return each(voters)
+                .map(host -> new RosterEntry(new Server(idOf(host), host), HostPacket.Role.VOTER))
+                .toList();
+    }
+
+    private static MemberId idOf(String host) {
+        return new MemberId(1, host.charAt(0));
+    }
+
+    private static Stream<String> each(String letters) {
+        return letters.chars().mapToObj(Character::toString);
+    }
+}
