@@ -44,6 +44,14 @@ nav:
       - reference/configuration.md
       - reference/http.md
       - reference/access.md
+      - reference/members.md
+      - reference/clients.md
+      - reference/state-machines.md
+      - reference/halts.md
+      - reference/divergence.md
+      - reference/stores.md
+      - reference/import.md
+      - reference/recipes.md
       - reference/storage-format.md
       - reference/wire-format.md
       - performance.md
