@@ -44,6 +44,9 @@ nav:
       - reference/configuration.md
       - reference/http.md
       - reference/access.md
+      - reference/launcher.md
+      - reference/scripting.md
+      - reference/capacity.md
       - reference/members.md
       - reference/clients.md
       - reference/state-machines.md

@@ -643,7 +643,7 @@ public final class RaftOptions {
      * Shortens the first failover by loading its code in advance. Shortly after the member or host starts, one
      * short-lived thread runs a failover among three members that exist only on the heap. This happens once per JVM,
      * takes about 0.5 s of CPU time, and uses no files, sockets or application code. For a host, set it in the host's
-     * options. Default: off, except in the CLI.
+     * options. Default: off. The CLI always rehearses, and has no option to turn that off.
      *
      * @since 0.4
      */
