@@ -12,7 +12,7 @@ final class ControllerMutants {
             Mutant.of(
                     "controller-accepts-a-deposed-command",
                     "The metadata group applies a command of an earlier controller.",
-                    RAFT.edit("host/fleet/metadata/MetadataMachine", "fenced.term() < state.term()", "false")),
+                    RAFT.edit("host/fleet/metadata/MetadataMachine", "term < state.term()", "false")),
             Mutant.of(
                     "controller-accepts-a-deposed-step",
                     "A host runs a step of an earlier controller.",
@@ -22,8 +22,8 @@ final class ControllerMutants {
                     "A new controller does not continue the running operations.",
                     RAFT.edit(
                             "host/fleet/controller/Controller",
-                            "started.add(operation.token())",
-                            "started.add(operation.token()) && !isInherited")),
+                            "startedTokens.add(operation.token())",
+                            "startedTokens.add(operation.token()) && !isInherited")),
             Mutant.of(
                     "controller-ignores-a-cancellation",
                     "A cancelled drain keeps moving replicas.",
@@ -84,7 +84,7 @@ final class ControllerMutants {
             Mutant.of(
                     "controller-replaces-hosts-in-an-outage",
                     "Replicas move while half of the hosts are unreachable.",
-                    RAFT.edit("host/fleet/controller/HostMonitor", "down.size() < 2", "true")),
+                    RAFT.edit("host/fleet/controller/HostMonitor", "down.size() < MIN_HOSTS_IN_OUTAGE", "true")),
             Mutant.of(
                     "controller-moves-all-groups-at-once",
                     "An operation ignores its limit on concurrent moves.",

@@ -43,12 +43,16 @@ final class DelayMutants {
                     "delay-rebalance-passes-over-a-host-early",
                     "A rebalance goes on without a host that is only restarting.",
                     RAFT.edit(
-                            "host/fleet/controller/OperationRun", "RESTART_ELECTIONS = 20", "RESTART_ELECTIONS = 10")),
+                            "host/fleet/controller/OperationWaits",
+                            "RESTART_ELECTIONS = 20",
+                            "RESTART_ELECTIONS = 10")),
             Mutant.of(
                     "delay-drain-gives-up-its-target-early",
                     "A drain fails although its only target may still return.",
                     RAFT.edit(
-                            "host/fleet/controller/OperationRun", "OUTAGE_ELECTIONS = 600", "OUTAGE_ELECTIONS = 300")),
+                            "host/fleet/controller/OperationWaits",
+                            "OUTAGE_ELECTIONS = 600",
+                            "OUTAGE_ELECTIONS = 300")),
             Mutant.of(
                     "delay-removal-has-no-minimum",
                     "A short setting removes a member that has only missed a few heartbeats.",

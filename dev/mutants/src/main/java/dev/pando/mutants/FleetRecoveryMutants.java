@@ -65,7 +65,7 @@ final class FleetRecoveryMutants {
             mutant(
                     "disaster-listing-omits-a-remedy",
                     "The listing does not say how to take a lost host out of the fleet.",
-                    RAFT.edit("host/fleet/survey/HostTroubles", "address), retiring(address));", "address));")));
+                    RAFT.edit("host/fleet/survey/HostTroubles", "address), retireRemedy(address));", "address));")));
 
     private static Mutant mutant(String name, String breaks, Edit... edits) {
         return Mutant.of(name, breaks, edits).simulatedIn(SimulationMode.FLEET_OPERATOR);

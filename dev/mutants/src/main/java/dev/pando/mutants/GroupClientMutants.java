@@ -31,8 +31,8 @@ final class GroupClientMutants {
                             "Groups that are created together all go to the same hosts.",
                             RAFT.edit(
                                     "host/fleet/placement/NewReplicas",
-                                    "all.add(host);\nreplicas.add(map, host, 1);",
-                                    "all.add(host);"))
+                                    "allVoters.add(host);\nreplicas.add(map, host, 1);",
+                                    "allVoters.add(host);"))
                     .ruleTestsAlone(NOT_SIMULATED),
             Mutant.of(
                             "group-client-transfers-a-troubled-group",
@@ -45,6 +45,6 @@ final class GroupClientMutants {
             Mutant.of(
                             "group-client-lists-only-the-first-page",
                             "A listing omits the replicas after a host's first page.",
-                            RAFT.edit("host/fleet/survey/Surveyor", "return page.isLast() ?", "return true ?"))
+                            RAFT.edit("host/fleet/survey/Surveyor", "if (page.isLast())", "if (true)"))
                     .ruleTestsAlone(NOT_SIMULATED));
 }

@@ -14,8 +14,8 @@ final class MetadataMutants {
                     "A late report replaces the members of a group with earlier ones.",
                     RAFT.edit(
                             "host/fleet/metadata/GroupChanges",
-                            "seen.rosterIndex() <= known",
-                            "seen.rosterIndex() == known")),
+                            "seen.rosterIndex() <= recorded",
+                            "seen.rosterIndex() == recorded")),
             Mutant.of(
                     "metadata-merge-forgets-imported-clusters",
                     "After a merge, a late report brings back an imported group that was deleted.",
@@ -23,7 +23,10 @@ final class MetadataMutants {
             Mutant.of(
                     "metadata-absorbs-a-fleet-twice",
                     "A repeated merge restarts operations that have ended.",
-                    RAFT.edit("host/fleet/metadata/MetadataMachine", "own.predecessors().contains(its.id())", "false")),
+                    RAFT.edit(
+                            "host/fleet/metadata/MetadataMachine",
+                            "own.predecessors().contains(dissolved.id())",
+                            "false")),
             Mutant.of(
                     "metadata-late-drain-takes-effect",
                     "A drain that was cancelled still marks its hosts as drained.",

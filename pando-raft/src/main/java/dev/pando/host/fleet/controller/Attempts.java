@@ -16,14 +16,30 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Counts an operation's failures by group, and gives a group up after too many. */
+/**
+ * Decides when an operation stops retrying. A task that fails is planned again in the next round, so each group has a
+ * budget, and each failure uses up a part of it. A group whose budget is spent is <em>given up</em>.
+ *
+ * <p>A <em>rejection</em> is a failure that is not {@linkplain Hosts#isTransient transient}. This class also remembers
+ * which hosts have rejected a step, so that later plans avoid them. Each {@link OperationRun} has one instance, and
+ * calls it on the fleet's event loop.
+ */
 final class Attempts {
     private static final int BUDGET = 30;
 
-    /** A rejection is retried twice, on other hosts if there are any. A timeout or a lost race costs 1. */
+    /** Allows three attempts for a task that is rejected. */
     private static final int REJECTION_COST = 10;
 
+    /** The cost of a timeout, or of losing a race for the group's name. */
+    private static final int TRANSIENT_COST = 1;
+
+    /** By how many the groups that are given up may outnumber the completed tasks. */
+    private static final int MAX_EXCESS_GIVEN_UP = 16;
+
+    /** By group, how much of its budget is spent. */
     private final Map<String, Integer> spent = new HashMap<>();
+
+    /** By group, the hosts that have rejected a step. */
     private final Map<String, Set<String>> failedHosts = new HashMap<>();
 
     /** By group, the last failure. */
@@ -46,23 +62,24 @@ final class Attempts {
 
     void stepFailed(Task.Step step, RuntimeException failure) {
         if (!Hosts.isTransient(failure)) {
-            failedHosts
-                    .computeIfAbsent(step.request().group(), group -> new TreeSet<>())
-                    .add(step.host());
+            Set<String> hosts = failedHosts.computeIfAbsent(step.request().group(), group -> new TreeSet<>());
+            hosts.add(step.host());
             rejections.putIfAbsent(step.host(), Failures.messageOf(failure));
         }
     }
 
     void failed(Task task, RuntimeException failure) {
-        spent.merge(
-                task.group(),
-                Hosts.isTransient(failure) || failure instanceof GroupExistsException ? 1 : REJECTION_COST,
-                Integer::sum);
-        String type = (failure instanceof ClosedException ? NoLeaderException.class : failure.getClass()).getName();
-        failures.put(
-                task.group(),
-                QueryFailures.recreate(
-                        "A step", type, "Could not " + task.purpose() + ": " + Failures.messageOf(failure), 0));
+        boolean isTransient = Hosts.isTransient(failure) || failure instanceof GroupExistsException;
+        int cost = isTransient ? TRANSIENT_COST : REJECTION_COST;
+        spent.merge(task.group(), cost, Integer::sum);
+        failures.put(task.group(), failureForCaller(task, failure));
+    }
+
+    private static RuntimeException failureForCaller(Task task, RuntimeException failure) {
+        // To the operation's caller, a ClosedException would mean that its own client is closed.
+        Class<?> type = failure instanceof ClosedException ? NoLeaderException.class : failure.getClass();
+        String message = "Could not " + task.purpose() + ": " + Failures.messageOf(failure);
+        return QueryFailures.recreate("A step", type.getName(), message, /* index= */ 0);
     }
 
     boolean isGivenUp(String group) {
@@ -71,7 +88,8 @@ final class Attempts {
 
     /** Returns whether so many groups are given up that the others would fail too, each after its own timeouts. */
     boolean isHopeless(int completed) {
-        return failures.keySet().stream().filter(this::isGivenUp).count() > 16 + completed;
+        long givenUp = failures.keySet().stream().filter(this::isGivenUp).count();
+        return givenUp > completed + MAX_EXCESS_GIVEN_UP;
     }
 
     Map<String, Set<String>> failedHosts() {
@@ -81,7 +99,7 @@ final class Attempts {
     /** Returns why the first group that was given up has failed. */
     Optional<RuntimeException> failure() {
         return failures.entrySet().stream()
-                .filter(each -> isGivenUp(each.getKey()))
+                .filter(entry -> isGivenUp(entry.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst();
     }

@@ -3,8 +3,11 @@ package dev.pando.host.fleet.controller;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.core.feature.FeatureLevel;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.Command;
+import dev.pando.host.fleet.metadata.Ledger;
 import dev.pando.host.fleet.metadata.Metadata;
+import dev.pando.host.fleet.metadata.OperationRecord;
 import dev.pando.internal.loop.SingleFlight;
 import java.time.Duration;
 import java.util.HashSet;
@@ -12,7 +15,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The controller of one term. It keeps nothing that a successor needs: each operation is planned again from a survey. */
+/**
+ * Manages a fleet for one term of its metadata group. The host that leads that group creates a controller, and calls it
+ * on the fleet's event loop. The controller runs each recorded operation ({@link OperationRun}), watches the hosts
+ * ({@link HostMonitor}), and chooses the metadata group's voters ({@link MetadataVoters}).
+ *
+ * <p>A controller passes nothing on to the next. The next one reads the goals from the metadata, and plans again.
+ */
 public final class Controller {
     private final Mandate mandate;
     private final HostMonitor monitor;
@@ -20,9 +29,10 @@ public final class Controller {
     private final TaskRunner tasks;
     private final SingleFlight takeOver;
     private final SingleFlight upgrade = new SingleFlight(this::upgrade);
-    private final Set<Long> started = new HashSet<>();
+    private final Set<Long> startedTokens = new HashSet<>();
     private boolean hasTakenOver;
 
+    /** @param replaceAfter how long a host may be down before its replicas are moved; null to never move them */
     public Controller(Mandate mandate, @Nullable Duration replaceAfter) {
         this.mandate = mandate;
         this.monitor = new HostMonitor(mandate, replaceAfter);
@@ -36,23 +46,28 @@ public final class Controller {
         return mandate.isValid();
     }
 
+    /** Commits this controller's first command, after which the metadata rejects those of earlier controllers. */
     private CompletableFuture<?> takeOver() {
         if (hasTakenOver) {
             return completedFuture(true);
         }
-        return mandate.group().read().thenCompose(before -> mandate.submit(new Command.TakeOver())
-                .thenRun(() -> {
-                    mandate.log()
-                            .info(
-                                    "This host is the controller of fleet {}.",
-                                    before.lineage().id());
-                    hasTakenOver = true;
-                    start(before, /* isInherited= */ before.term() != 0);
-                    onChange();
-                }));
+        return mandate.group().read().thenCompose(this::submitTakeOver);
     }
 
-    /** Starts the ledger once every host is known to support it. The command raises the protocol level. */
+    private CompletableFuture<Void> submitTakeOver(Metadata before) {
+        return mandate.submit(new Command.TakeOver()).thenRun(() -> onTakenOver(before));
+    }
+
+    private void onTakenOver(Metadata before) {
+        ClusterId fleet = before.lineage().id();
+        mandate.log().info("This host is the controller of fleet {}.", fleet);
+        hasTakenOver = true;
+        boolean hadEarlierController = before.term() != 0;
+        startOperations(before, /* isInherited= */ hadEarlierController);
+        onChange();
+    }
+
+    /** Starts the {@link Ledger} once every host is known to support it. The command raises the protocol level. */
     private CompletableFuture<?> upgrade() {
         Metadata state = mandate.state();
         if (state.ledger().isPresent() || !state.whyIncomplete().isEmpty()) {
@@ -60,10 +75,11 @@ public final class Controller {
         }
         boolean isSupported = mandate.group().member().status().members().stream()
                 .allMatch(member -> member.protocolLevel() >= FeatureLevel.FLEET_LEDGER);
-        return isSupported
-                ? mandate.submit(new Command.Upgrade())
-                        .thenCompose(done -> mandate.group().refresh())
-                : completedFuture(true);
+        if (!isSupported) {
+            return completedFuture(true);
+        }
+        return mandate.submit(new Command.Upgrade())
+                .thenCompose(done -> mandate.group().refresh());
     }
 
     /** Called once per election timeout. */
@@ -81,14 +97,19 @@ public final class Controller {
         if (hasTakenOver) {
             upgrade.run();
             monitor.onChange();
-            start(mandate.state(), false);
+            startOperations(mandate.state(), /* isInherited= */ false);
         }
     }
 
-    private void start(Metadata state, boolean isInherited) {
-        started.removeIf(token -> !state.isRunning(token));
-        state.running().filter(operation -> started.add(operation.token())).forEach(operation -> new OperationRun(
-                        mandate, monitor, voters, tasks, operation, isInherited)
-                .round());
+    /** @param isInherited whether an earlier controller may have begun the operations */
+    private void startOperations(Metadata state, boolean isInherited) {
+        startedTokens.removeIf(token -> !state.isRunning(token));
+        for (OperationRecord operation : state.running().toList()) {
+            boolean isNew = startedTokens.add(operation.token());
+            if (isNew) {
+                OperationRun run = new OperationRun(mandate, monitor, voters, tasks, operation, isInherited);
+                run.round();
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@ package dev.pando.host.fleet.controller;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import dev.pando.NoLeaderException;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.GroupRecord;
 import dev.pando.host.fleet.metadata.Metadata;
@@ -19,10 +20,15 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What the controller of one term acts through. Every command and step names the term.
+ * A controller's right to act for one term, with the collaborators that its parts share. Used on the fleet's event
+ * loop.
  *
- * @param probe describes the host at an address, without becoming one of its neighbours
+ * <p>The controller runs on the leader of the metadata group, and may be deposed without noticing. {@link #submit} and
+ * {@link #run} therefore add the term to each command and step, so that the receiver can reject an outdated one.
+ *
+ * @param probe asks the host at an address to describe itself, without making that host count this one as a peer
  * @param self describes the controller's own host
+ * @param electionNanos the election timeout
  */
 public record Mandate(
         long term,
@@ -35,6 +41,7 @@ public record Mandate(
         LongSupplier random,
         Notices log) {
 
+    /** Returns whether this host still leads in this term, and its fleet has not merged into another. */
     public boolean isValid() {
         return group.member().isLeader()
                 && group.member().term().number() == term
@@ -51,13 +58,18 @@ public record Mandate(
     }
 
     CompletableFuture<Boolean> submit(Command command) {
-        return isValid() ? group.submit(new Command.Fenced(term, command)) : deposed();
+        if (!isValid()) {
+            return deposed();
+        }
+        return group.submit(new Command.Fenced(term, command));
     }
 
     CompletableFuture<GroupRecord> run(Task.Step step) {
-        return isValid()
-                ? hosts.call(step.host(), new Request.Step(state().lineage().id(), term, step.request()))
-                : deposed();
+        if (!isValid()) {
+            return deposed();
+        }
+        ClusterId fleet = state().lineage().id();
+        return hosts.call(step.host(), new Request.Step(fleet, term, step.request()));
     }
 
     private static <T> CompletableFuture<T> deposed() {

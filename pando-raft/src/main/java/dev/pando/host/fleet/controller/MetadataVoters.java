@@ -6,6 +6,7 @@ import dev.pando.Status;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.HostRecord;
 import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.internal.UnknownAddress;
@@ -13,15 +14,23 @@ import dev.pando.internal.loop.SingleFlight;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** Keeps one, three or five voters in the metadata group: on healthy hosts that are not drained, spread over zones. */
+/**
+ * Chooses the voters of the fleet's metadata group. Every host has a replica of that group, but only one, three or five
+ * of them vote. This class promotes and demotes replicas so that the voters are on healthy hosts that are not drained,
+ * spread over the zones. It also removes the replicas of hosts that have left the fleet.
+ *
+ * <p>The controller calls it on the fleet's event loop, on each tick and before each round of an operation.
+ */
 final class MetadataVoters {
-    /** A voter keeps its vote through a restart. */
+    /** For how many election timeouts a member may be impaired before it counts as lost. That allows for a restart. */
     private static final int GRACE_ELECTIONS = 10;
 
     private final Mandate mandate;
@@ -30,16 +39,24 @@ final class MetadataVoters {
     /** Since when each member has been in a bad condition. */
     private final Map<MemberId, Long> impairedNanos = new HashMap<>();
 
-    /** @param rank 0 for a member to prefer; 1 if its host is drained; 2 if it is lost */
+    /** How suitable a member is as a voter, best first. */
+    private enum Rank {
+        PREFERRED,
+        /** The member's host is drained, or the fleet does not list it. */
+        LEAVING,
+        /** The member has no address, or has been impaired for too long. */
+        LOST
+    }
+
     private record Candidate(
-            MemberId id, String zone, int rank, boolean isImpaired, boolean isVoter, boolean isLeader) {}
+            MemberId id, String zone, Rank rank, boolean isImpaired, boolean isVoter, boolean isLeader) {}
 
     MetadataVoters(Mandate mandate) {
         this.mandate = mandate;
         this.change = new SingleFlight(this::change);
     }
 
-    /** Returns whether the voters are as they should be afterwards. */
+    /** Reconfigures the group if necessary. The future holds false if that has failed. */
     CompletableFuture<Boolean> adjust() {
         return change.run();
     }
@@ -49,72 +66,114 @@ final class MetadataVoters {
         if (!mandate.isValid()) {
             return completedFuture(true);
         }
-        impairedNanos
-                .keySet()
-                .retainAll(status.members().stream()
-                        .filter(member -> !MetadataGroup.conditionOf(member).equals("ok"))
-                        .map(Status.MemberStatus::id)
-                        .toList());
-        List<Candidate> candidates = new ArrayList<>();
-        Set<MemberId> removable = new TreeSet<>();
-        for (Status.MemberStatus member : status.members()) {
-            HostRecord host = mandate.state().hosts().get(member.address());
-            boolean isImpaired = !MetadataGroup.conditionOf(member).equals("ok");
-            boolean isLost = UnknownAddress.is(member.address())
-                    || (isImpaired
-                            && mandate.nowNanos() - impairedNanos.computeIfAbsent(member.id(), id -> mandate.nowNanos())
-                                    > GRACE_ELECTIONS * mandate.electionNanos());
-            boolean isLeader = member.role().equals("leader");
-            boolean isVoter = isLeader || member.role().equals("voter");
-            if (isLost && host == null) {
-                removable.add(member.id());
-            }
-            if (isVoter || (host != null && host.isEnrolled() && !isImpaired)) {
-                candidates.add(new Candidate(
-                        member.id(),
-                        host == null ? "" : host.zone(),
-                        isLost ? 2 : host == null || host.isDrained() ? 1 : 0,
-                        isImpaired,
-                        isVoter,
-                        isLeader));
-            }
+        trackImpairments(status.members());
+        List<Change> changes = planChanges(status.members());
+        if (changes.isEmpty()) {
+            return completedFuture(true);
         }
-        List<Candidate> chosen = choose(
-                candidates,
-                mandate.state().hosts().values().stream()
-                        .filter(host -> !host.isDrained())
-                        .count());
-        chosen.forEach(voter -> removable.remove(voter.id));
-        List<Change> changes = new ArrayList<>();
-        removable.forEach(id -> changes.add(new Change.Remove(id)));
-        candidates.stream()
-                .filter(each -> each.isVoter != chosen.contains(each) && !removable.contains(each.id))
-                .forEach(each -> changes.add(each.isVoter ? new Change.Demote(each.id) : new Change.Promote(each.id)));
-        return changes.isEmpty()
-                ? completedFuture(true)
-                : mandate.async()
-                        .onLoop(mandate.group()
-                                .member()
-                                .reconfigureAsync(new Reconfiguration(status.rosterIndex(), changes, false)));
+        Reconfiguration reconfiguration = new Reconfiguration(status.rosterIndex(), changes, /* isForced= */ false);
+        return mandate.async().onLoop(mandate.group().member().reconfigureAsync(reconfiguration));
     }
 
-    private static List<Candidate> choose(List<Candidate> candidates, long hosts) {
-        long available = Math.min(hosts, candidates.size());
-        int count = available >= 5 ? 5 : available >= 3 ? 3 : 1;
+    private void trackImpairments(List<Status.MemberStatus> members) {
+        Set<MemberId> impaired = new HashSet<>();
+        for (Status.MemberStatus member : members) {
+            if (isImpaired(member)) {
+                impaired.add(member.id());
+                if (!UnknownAddress.is(member.address())) {
+                    impairedNanos.putIfAbsent(member.id(), mandate.nowNanos());
+                }
+            }
+        }
+        impairedNanos.keySet().retainAll(impaired);
+    }
+
+    private static boolean isImpaired(Status.MemberStatus member) {
+        return !MetadataGroup.conditionOf(member).equals(HostConditions.OK);
+    }
+
+    private List<Change> planChanges(List<Status.MemberStatus> members) {
+        List<Candidate> candidates = new ArrayList<>();
+        Set<MemberId> removable = new TreeSet<>();
+        for (Status.MemberStatus member : members) {
+            HostRecord host = mandate.state().hosts().get(member.address());
+            Candidate candidate = describe(member, host);
+            if (candidate.rank == Rank.LOST && host == null) {
+                removable.add(member.id());
+            }
+            boolean mayBePromoted = host != null && host.isEnrolled() && !candidate.isImpaired;
+            if (candidate.isVoter || mayBePromoted) {
+                candidates.add(candidate);
+            }
+        }
+        List<Candidate> chosen = choose(candidates, voterCount(candidates.size()));
+        chosen.forEach(voter -> removable.remove(voter.id));
+
+        List<Change> changes = new ArrayList<>();
+        removable.forEach(id -> changes.add(new Change.Remove(id)));
+        for (Candidate candidate : candidates) {
+            boolean shouldVote = chosen.contains(candidate);
+            if (shouldVote && !candidate.isVoter) {
+                changes.add(new Change.Promote(candidate.id));
+            } else if (!shouldVote && candidate.isVoter && !removable.contains(candidate.id)) {
+                changes.add(new Change.Demote(candidate.id));
+            }
+        }
+        return changes;
+    }
+
+    /** @param host null if the fleet lists no host at the member's address */
+    private Candidate describe(Status.MemberStatus member, @Nullable HostRecord host) {
+        String zone = host == null ? "" : host.zone();
+        boolean isLeader = member.role().equals("leader");
+        boolean isVoter = isLeader || member.role().equals("voter");
+        return new Candidate(member.id(), zone, rankOf(member, host), isImpaired(member), isVoter, isLeader);
+    }
+
+    private Rank rankOf(Status.MemberStatus member, @Nullable HostRecord host) {
+        Long sinceNanos = impairedNanos.get(member.id());
+        long graceNanos = GRACE_ELECTIONS * mandate.electionNanos();
+        boolean isGraceOver = sinceNanos != null && mandate.nowNanos() - sinceNanos > graceNanos;
+        if (UnknownAddress.is(member.address()) || isGraceOver) {
+            return Rank.LOST;
+        }
+        return host == null || host.isDrained() ? Rank.LEAVING : Rank.PREFERRED;
+    }
+
+    /** Returns the largest of five, three and one for which there are enough candidates and hosts. */
+    private int voterCount(int candidates) {
+        long undrainedHosts = mandate.state().hosts().values().stream()
+                .filter(host -> !host.isDrained())
+                .count();
+        long available = Math.min(undrainedHosts, candidates);
+        if (available >= 5) {
+            return 5;
+        }
+        return available >= 3 ? 3 : 1;
+    }
+
+    /**
+     * Chooses one voter at a time: by rank, and then from the zone with the fewest voters so far. Remaining ties go to
+     * a present voter, then to a healthy member, and then to the leader.
+     */
+    private static List<Candidate> choose(List<Candidate> candidates, int count) {
         List<Candidate> chosen = new ArrayList<>();
-        Comparator<Candidate> best = Comparator.comparingInt(Candidate::rank)
-                .thenComparingLong(each -> chosen.stream()
-                        .filter(other -> other.zone.equals(each.zone))
-                        .count())
-                .thenComparing(each -> !each.isVoter)
+        Comparator<Candidate> bestFirst = Comparator.comparing(Candidate::rank)
+                .thenComparingLong(candidate -> countInZone(candidate.zone, chosen))
+                .thenComparing(candidate -> !candidate.isVoter)
                 .thenComparing(Candidate::isImpaired)
-                .thenComparing(each -> !each.isLeader);
+                .thenComparing(candidate -> !candidate.isLeader);
         while (chosen.size() < count) {
-            chosen.add(candidates.stream()
-                    .filter(each -> !chosen.contains(each))
-                    .min(best)
-                    .orElseThrow());
+            Candidate best = candidates.stream()
+                    .filter(candidate -> !chosen.contains(candidate))
+                    .min(bestFirst)
+                    .orElseThrow();
+            chosen.add(best);
         }
         return chosen;
+    }
+
+    private static long countInZone(String zone, List<Candidate> voters) {
+        return voters.stream().filter(voter -> voter.zone.equals(zone)).count();
     }
 }

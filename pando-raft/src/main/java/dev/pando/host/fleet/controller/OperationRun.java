@@ -9,6 +9,7 @@ import dev.pando.RebalanceReport;
 import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.Goal;
 import dev.pando.host.fleet.metadata.GroupRecord;
+import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.HostRecord;
 import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.metadata.OperationRecord;
@@ -18,13 +19,12 @@ import dev.pando.host.fleet.plan.RebalancePlan;
 import dev.pando.host.fleet.plan.Task;
 import dev.pando.host.fleet.protocol.Hosts;
 import dev.pando.host.fleet.protocol.Request;
-import dev.pando.host.fleet.survey.ReplicaState;
+import dev.pando.host.fleet.survey.Census;
 import dev.pando.host.fleet.survey.Survey;
 import dev.pando.host.fleet.survey.Surveyor;
 import dev.pando.internal.Failures;
 import dev.pando.internal.loop.Async;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,16 +32,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** Runs one operation in rounds of surveying, planning and acting, until nothing is left or an obstacle persists. */
+/**
+ * Runs one fleet operation, such as a drain, for the {@link Controller}. Runs on the fleet's event loop.
+ *
+ * <p>Any failure would invalidate a stored plan, so the operation runs in <em>rounds</em>. Each round surveys the
+ * hosts, plans the tasks that the goal still needs, and runs them. The operation succeeds when a plan is empty. It
+ * fails when tasks keep failing ({@link Attempts}), or when an <em>obstacle</em>, such as too few hosts, lasts too long
+ * ({@link OperationWaits}).
+ *
+ * <p>The futures in this class only signal that a round is over. Their values are unused.
+ */
 final class OperationRun implements TaskRunner.Owner {
-    // In election timeouts: how long elections, joins and leaves may delay a plan; how long moves wait before they
-    // go on without a host that has failed; and how long an operation waits for one that it cannot do without.
-    private static final int SETTLE_ELECTIONS = 5;
-    private static final int RESTART_ELECTIONS = 20;
-    private static final int OUTAGE_ELECTIONS = 600;
-
     private static final int MAX_FAILURES_PER_ROUND = 16;
     private static final long MIN_BACK_OFF_NANOS = 10_000_000;
 
@@ -50,16 +52,13 @@ final class OperationRun implements TaskRunner.Owner {
     private final MetadataVoters voters;
     private final TaskRunner runner;
     private final long token;
-    private final boolean isInherited;
+
+    /** Whether the controller has started this operation itself, to move the replicas off one host that is down. */
     private final boolean isReplacement;
+
     private final Attempts attempts = new Attempts();
     private final ProgressWriter progress;
-
-    /** The hosts that have responded to this operation. */
-    private final Set<String> seen = new HashSet<>();
-
-    /** When each of the {@link #lostHosts} was first missed. */
-    private final Map<String, Long> lostNanos = new HashMap<>();
+    private final OperationWaits waits;
 
     /** The groups whose leadership was transferred. Once is the limit, because priorities may move it back. */
     private final Set<String> transferred = new HashSet<>();
@@ -67,13 +66,10 @@ final class OperationRun implements TaskRunner.Owner {
     /** The hosts when the present round was planned. A change ends the round, so that a drain takes effect at once. */
     private Map<String, HostRecord> plannedHosts = Map.of();
 
+    /** Whether tasks may have run already, under this controller or an earlier one. */
     private boolean hasBegun;
+
     private int failuresInRound;
-    private long activeNanos;
-
-    /** Since when the operation has been blocked, not counting a wait for a host or a join; null if it is not blocked. */
-    private @Nullable Long blockedNanos;
-
     private long backOffNanos = MIN_BACK_OFF_NANOS;
 
     /** @param isInherited whether an earlier controller may have begun it */
@@ -89,152 +85,181 @@ final class OperationRun implements TaskRunner.Owner {
         this.voters = voters;
         this.runner = runner;
         this.token = operation.token();
-        this.isInherited = isInherited;
         this.hasBegun = isInherited;
         this.isReplacement = operation.goal().kind() == Goal.Kind.REPLACE;
         this.progress = new ProgressWriter(mandate, operation);
-        this.activeNanos = mandate.nowNanos();
+        this.waits = new OperationWaits(mandate, isInherited);
     }
 
+    /** Runs one round and schedules the next, unless the operation has ended or the controller was deposed. */
     void round() {
         if (!isRunning()) {
             return;
         }
         voters.adjust()
-                .thenCompose(areVotersSet -> runner.limited(this::survey)
-                        .thenCompose(survey -> isRunning() ? act(survey, areVotersSet) : completedFuture(true)))
-                .exceptionallyCompose(failure -> Hosts.isTransient(Failures.unchecked(failure))
-                        ? completedFuture(false)
-                        : progress.end(Failures.unchecked(failure), List.of()))
-                .whenComplete((done, failure) -> {
-                    mandate.async().loop().schedule(backOffNanos, this::round);
-                    backOffNanos = Math.min(2 * backOffNanos, mandate.electionNanos());
-                });
+                .thenCompose(this::surveyAndAct)
+                .exceptionallyCompose(failure -> onRoundFailed(Failures.unchecked(failure)))
+                .whenComplete((done, failure) -> scheduleNextRound());
     }
 
     private boolean isRunning() {
         return mandate.isValid() && mandate.state().isRunning(token);
     }
 
-    private boolean hasWaited(double elections) {
-        return mandate.nowNanos() - activeNanos >= elections * mandate.electionNanos();
+    private CompletableFuture<Boolean> onRoundFailed(RuntimeException failure) {
+        if (Hosts.isTransient(failure)) {
+            return skipRound();
+        }
+        return progress.end(failure, List.of());
     }
 
-    private CompletableFuture<Survey> survey() {
-        return monitor.census().thenCompose(census -> mandate.group().read().thenCompose(state -> {
-            Set<String> names = state.operation(token).goal().names();
-            Stream<GroupRecord> groups =
-                    names.isEmpty() ? state.allGroups() : names.stream().flatMap(name -> state.named(name).stream());
-            return Surveyor.survey(
-                    census,
-                    new Request.Directory(mandate.group().describe(), true, groups.toList(), state.ledger()),
-                    names);
-        }));
+    private void scheduleNextRound() {
+        mandate.async().loop().schedule(backOffNanos, this::round);
+        backOffNanos = Math.min(2 * backOffNanos, mandate.electionNanos());
+    }
+
+    private static CompletableFuture<Boolean> skipRound() {
+        return completedFuture(false);
+    }
+
+    /** @param areVotersSet whether the metadata group has the voters that it should have */
+    private CompletableFuture<Boolean> surveyAndAct(boolean areVotersSet) {
+        CompletableFuture<Survey> surveyed =
+                runner.limited(() -> monitor.census().thenCompose(this::survey));
+        return surveyed.thenCompose(survey -> act(survey, areVotersSet));
+    }
+
+    private CompletableFuture<Survey> survey(Census census) {
+        return mandate.group().read().thenCompose(state -> surveyGroups(census, state));
+    }
+
+    /** Surveys the groups that the goal names, or all groups if it names none. */
+    private CompletableFuture<Survey> surveyGroups(Census census, Metadata state) {
+        Set<String> names = state.operation(token).goal().names();
+        Stream<GroupRecord> groups =
+                names.isEmpty() ? state.allGroups() : names.stream().flatMap(name -> state.named(name).stream());
+        Fleet fleet = mandate.group().describe();
+        Request.Directory directory =
+                new Request.Directory(fleet, /* isCurrent= */ true, groups.toList(), state.ledger());
+        return Surveyor.survey(census, directory, names);
     }
 
     private CompletableFuture<Boolean> act(Survey survey, boolean areVotersSet) {
+        if (!isRunning()) {
+            return skipRound();
+        }
         Metadata state = mandate.state();
         Goal goal = state.operation(token).goal();
-        survey.census().found().forEach(host -> seen.add(host.address()));
-        boolean isChanging = !areVotersSet
-                || survey.groups().stream().anyMatch(group -> group.isChanging() && !runner.isClaimed(group.name()))
-                || survey.hosts().stream().anyMatch(host -> host.condition().equals("enrolling"));
-
+        waits.recordRespondingHosts(survey);
         if (isReplacement && survey.responds(goal.hosts().get(0))) {
-            return progress.end(null, List.of());
+            return progress.end(/* failure= */ null, List.of()); // the host is back, and keeps its remaining replicas
         }
-        if (goal.movesReplicas() && awaitsRestart(survey, goal)) {
-            activeNanos = mandate.nowNanos(); // a host that returns needs time to settle
-            return completedFuture(false);
+        if (goal.movesReplicas()) {
+            // A host that has just failed may be the target of a move, so it gets time to return and to settle.
+            boolean awaitsRestart = waits.trackRestarts(survey, goal);
+            if (awaitsRestart) {
+                waits.markActive();
+                return skipRound();
+            }
         }
-        if (isChanging && !goal.deletes() && !hasWaited(SETTLE_ELECTIONS)) {
-            return completedFuture(false);
+        boolean isSettling = !areVotersSet || isChanging(survey);
+        if (isSettling && !goal.deletes() && !waits.hasWaitedToSettle()) {
+            return skipRound();
         }
         Plan plan;
         try {
-            plan = goal.deletes()
-                    ? Plan.deletion(goal, survey, state)
-                    : goal.creates() ? planCreation(goal, survey, state) : planMoves(goal, survey);
-        } catch (RaftException e) {
-            return block(e, survey, goal);
+            plan = plan(goal, survey, state);
+        } catch (RaftException obstacle) {
+            return waitOrFail(obstacle, survey, goal);
         }
-        if (!isReplacement
-                && goal.hosts().stream().anyMatch(host -> state.hosts().containsKey(host) && !state.isDrained(host))) {
+        // Hosts are marked as drained only now, so that a drain that cannot be planned changes nothing.
+        if (!isReplacement && hasUndrainedHost(goal, state)) {
             return mandate.submit(new Command.Drain(token));
         }
+        return execute(plan, goal, survey, state);
+    }
+
+    /** Returns whether a host is enrolling, or a group has an election, join or leave that no task accounts for. */
+    private boolean isChanging(Survey survey) {
+        return survey.groups().stream().anyMatch(group -> group.isChanging() && !runner.isClaimed(group.name()))
+                || survey.hosts().stream().anyMatch(host -> host.condition().equals(HostConditions.ENROLLING));
+    }
+
+    private static boolean hasUndrainedHost(Goal goal, Metadata state) {
+        return goal.hosts().stream().anyMatch(host -> state.hosts().containsKey(host) && !state.isDrained(host));
+    }
+
+    /** Runs the tasks that can run now. If there are none, the operation waits or ends. */
+    private CompletableFuture<Boolean> execute(Plan plan, Goal goal, Survey survey, Metadata state) {
         boolean isQueued = isQueued(goal, survey, state);
-        List<Task> tasks = plan.tasks().stream()
+        List<Task> runnable = plan.tasks().stream()
                 .filter(task -> !runner.isClaimed(task.group()) && !attempts.isGivenUp(task.group()))
                 .toList();
-        if (!tasks.isEmpty()
-                && !(isQueued && goal.movesReplicas())
-                && !attempts.isHopeless(state.operation(token).summary().completed())) {
-            hasBegun = true;
-            failuresInRound = 0;
-            blockedNanos = null;
-            plannedHosts = state.hosts();
-            progress.planned(tasks.size());
-            return Async.succeeds(runner.run(tasks, goal.parallelism(), this))
-                    .whenComplete((done, failure) -> activeNanos = mandate.nowNanos());
+        boolean mustDeferMoves = isQueued && goal.movesReplicas(); // a queued creation goes on with its other names
+        int completed = state.operation(token).summary().completed();
+        if (!runnable.isEmpty() && !mustDeferMoves && !attempts.isHopeless(completed)) {
+            return runTasks(runnable, goal, state);
         }
         if (isQueued || plan.tasks().stream().anyMatch(task -> runner.isClaimed(task.group()))) {
-            activeNanos = mandate.nowNanos();
-            return completedFuture(false);
+            waits.markActive(); // waiting for another operation has no timeout
+            return skipRound();
         }
         RaftException obstacle = plan.obstacle();
-        return obstacle == null || attempts.failure().isPresent() ? end(plan) : block(obstacle, survey, goal);
+        if (obstacle == null || attempts.failure().isPresent()) {
+            return end(plan);
+        }
+        return waitOrFail(obstacle, survey, goal);
     }
 
-    /** Gives a host that has failed during the operation time to return, because it may be the target of a move. */
-    private boolean awaitsRestart(Survey survey, Goal goal) {
-        survey.hosts().stream()
-                .filter(host -> host.condition().equals("ok"))
-                .forEach(host -> lostNanos.remove(host.address()));
-        List<String> lost = lostHosts(survey, goal);
-        lost.forEach(host -> lostNanos.putIfAbsent(host, mandate.nowNanos()));
-        return lostNanos.entrySet().stream()
-                .anyMatch(host -> lost.contains(host.getKey())
-                        && mandate.nowNanos() - host.getValue() < RESTART_ELECTIONS * mandate.electionNanos());
+    private CompletableFuture<Boolean> runTasks(List<Task> tasks, Goal goal, Metadata state) {
+        hasBegun = true;
+        failuresInRound = 0;
+        waits.markUnblocked();
+        plannedHosts = state.hosts();
+        progress.planned(tasks.size());
+        CompletableFuture<?> finished = runner.run(tasks, goal.parallelism(), this);
+        return Async.succeeds(finished).whenComplete((done, failure) -> waits.markActive());
     }
 
-    /** Returns the impaired hosts that the operation may have counted on. */
-    private List<String> lostHosts(Survey survey, Goal goal) {
-        return survey.impaired().stream()
-                .map(Fleet.HostState::address)
-                .filter(host ->
-                        (isInherited || seen.contains(host)) && !goal.hosts().contains(host))
-                .toList();
-    }
-
+    /** Ends the operation: as failed if a group was given up, and otherwise as done. */
     private CompletableFuture<Boolean> end(Plan plan) {
         attempts.warnings().forEach(warning -> mandate.log().warn("{}", warning));
-        return progress.end(
-                attempts.failure().orElse(null),
-                Stream.concat(attempts.warnings().stream(), plan.warnings().stream())
-                        .toList());
+        List<String> warnings = Stream.concat(attempts.warnings().stream(), plan.warnings().stream())
+                .toList();
+        return progress.end(attempts.failure().orElse(null), warnings);
     }
 
-    /** Returns whether another operation is doing work that this one must see the end of. */
+    /** Returns whether this operation must wait for the outcome of another operation's work. */
     private boolean isQueued(Goal goal, Survey survey, Metadata state) {
-        return goal.movesReplicas()
-                ? runner.claimed().stream()
-                                .anyMatch(task -> task.move() != null
-                                        || task.steps().stream()
-                                                .anyMatch(step -> goal.hosts().contains(step.host())))
-                        || (!goal.hosts().isEmpty()
-                                && state.allGroups()
-                                        .anyMatch(group -> !group.isOrphan()
-                                                && survey.named(group.name()).isEmpty()
-                                                && !Collections.disjoint(group.hosts(), goal.hosts())))
-                : goal.creates() && incomplete(goal, survey).anyMatch(isTaken(survey, state));
+        if (goal.movesReplicas()) {
+            return runner.claimed().stream().anyMatch(task -> interferesWithMoves(task, goal))
+                    || hasUnsurveyedGroupOn(goal.hosts(), survey, state);
+        }
+        return goal.creates() && incompleteNames(goal, survey).anyMatch(takenNames(survey, state));
     }
 
-    private static Stream<String> incomplete(Goal goal, Survey survey) {
+    /** Returns whether another operation's task is a move too, or uses a host that the goal empties. */
+    private static boolean interferesWithMoves(Task task, Goal goal) {
+        return task.move() != null
+                || task.steps().stream().anyMatch(step -> goal.hosts().contains(step.host()));
+    }
+
+    /** Returns whether a group was created on one of these hosts since the survey. */
+    private static boolean hasUnsurveyedGroupOn(List<String> hosts, Survey survey, Metadata state) {
+        if (hosts.isEmpty()) {
+            return false;
+        }
+        return state.allGroups()
+                .filter(group -> !group.isOrphan() && survey.named(group.name()).isEmpty())
+                .anyMatch(group -> !Collections.disjoint(group.hosts(), hosts));
+    }
+
+    private static Stream<String> incompleteNames(Goal goal, Survey survey) {
         return goal.names().stream().filter(name -> !CreationPlan.isComplete(goal, survey, name));
     }
 
-    /** Selects the names that another operation is working on, or has created since the survey. */
-    private Predicate<String> isTaken(Survey survey, Metadata state) {
+    /** Selects the names that another operation is working on, has created since the survey, or is going to restore. */
+    private Predicate<String> takenNames(Survey survey, Metadata state) {
         List<Goal> restores = state.running()
                 .filter(other -> other.token() != token)
                 .map(OperationRecord::goal)
@@ -245,25 +270,43 @@ final class OperationRun implements TaskRunner.Owner {
                 || restores.stream().anyMatch(restore -> restore.names().contains(name));
     }
 
+    private Plan plan(Goal goal, Survey survey, Metadata state) {
+        if (goal.deletes()) {
+            return Plan.deletion(goal, survey, state);
+        }
+        if (goal.creates()) {
+            return planCreation(goal, survey, state);
+        }
+        return planMoves(goal, survey);
+    }
+
     private Plan planCreation(Goal goal, Survey survey, Metadata state) {
-        Plan plan = new CreationPlan(goal, survey, state, runner.claimed(), attempts.failedHosts())
-                .plan(incomplete(goal, survey)
-                        .filter(isTaken(survey, state).negate())
-                        .toList());
+        CreationPlan planner = new CreationPlan(goal, survey, state, runner.claimed(), attempts.failedHosts());
+        List<String> names = incompleteNames(goal, survey)
+                .filter(takenNames(survey, state).negate())
+                .toList();
+        Plan plan = planner.plan(names);
         RaftException obstacle = plan.obstacle();
-        return obstacle == null || hasBegun ? plan : Plan.blocked(obstacle);
+        if (obstacle != null && !hasBegun) {
+            return Plan.blocked(obstacle); // a creation begins only if all its groups can be planned
+        }
+        return plan;
     }
 
     private Plan planMoves(Goal goal, Survey survey) {
         if (isReplacement && monitor.isOutage()) {
             throw new NoLeaderException("Too many hosts are down to replace any automatically.");
         }
-        RebalancePlan plan = new RebalancePlan(goal, survey, attempts.failedHosts());
+        RebalancePlan planner = new RebalancePlan(goal, survey, attempts.failedHosts());
         if (!hasBegun) {
-            plan.requireHosts();
+            planner.requireHosts();
         }
-        return plan.next(
-                task -> !attempts.isGivenUp(task.group()) && !(isTransfer(task) && transferred.contains(task.group())));
+        return planner.next(this::isAllowed);
+    }
+
+    private boolean isAllowed(Task task) {
+        boolean isSecondTransfer = isTransfer(task) && transferred.contains(task.group());
+        return !attempts.isGivenUp(task.group()) && !isSecondTransfer;
     }
 
     private static boolean isTransfer(Task task) {
@@ -271,27 +314,15 @@ final class OperationRun implements TaskRunner.Owner {
     }
 
     /** Waits for an obstacle to pass, for as long as that is likely, and then fails the operation. */
-    private CompletableFuture<Boolean> block(RaftException obstacle, Survey survey, Goal goal) {
-        boolean isInterrupted = (hasBegun && !lostHosts(survey, goal).isEmpty())
-                || survey.groups().stream()
-                        .anyMatch(group -> group.leader() != null
-                                && group.replicas().stream()
-                                        .anyMatch(replica -> replica.state() == ReplicaState.State.STARTING));
-        boolean hasLeftovers = goal.names().stream()
-                .anyMatch(name ->
-                        survey.named(name).isEmpty() && !survey.reports(name).isEmpty());
-        double elections = isInterrupted
-                ? OUTAGE_ELECTIONS
-                : hasLeftovers
-                        ? RESTART_ELECTIONS
-                        : hasBegun || !survey.impaired().isEmpty() ? SETTLE_ELECTIONS : 0.5;
-        long sinceNanos = blockedNanos == null || isInterrupted ? mandate.nowNanos() : blockedNanos;
-        blockedNanos = sinceNanos;
-        if (hasWaited(elections)
-                && (isInterrupted || mandate.nowNanos() - sinceNanos >= elections * mandate.electionNanos())) {
+    private CompletableFuture<Boolean> waitOrFail(RaftException obstacle, Survey survey, Goal goal) {
+        boolean hasTimedOut = waits.trackObstacle(survey, goal, hasBegun);
+        if (hasTimedOut) {
             return progress.end(obstacle, List.of());
         }
-        return hasWaited(1) ? progress.waitsFor(Failures.messageOf(obstacle)) : completedFuture(false);
+        if (waits.isWorthReporting()) {
+            return progress.waitsFor(Failures.messageOf(obstacle));
+        }
+        return skipRound();
     }
 
     @Override
@@ -301,16 +332,18 @@ final class OperationRun implements TaskRunner.Owner {
 
     @Override
     public boolean mayContinue() {
-        return isRunning()
-                && failuresInRound < MAX_FAILURES_PER_ROUND
-                && plannedHosts.equals(mandate.state().hosts())
-                && !(isReplacement
-                        && (monitor.isOutage()
-                                || !monitor.unreachable()
-                                        .containsAll(mandate.state()
-                                                .operation(token)
-                                                .goal()
-                                                .hosts())));
+        if (!isRunning() || failuresInRound >= MAX_FAILURES_PER_ROUND) {
+            return false;
+        }
+        if (!plannedHosts.equals(mandate.state().hosts())) {
+            return false;
+        }
+        return !isReplacement || isReplacementStillWanted();
+    }
+
+    private boolean isReplacementStillWanted() {
+        List<String> replacedHosts = mandate.state().operation(token).goal().hosts();
+        return !monitor.isOutage() && monitor.unreachable().containsAll(replacedHosts);
     }
 
     @Override

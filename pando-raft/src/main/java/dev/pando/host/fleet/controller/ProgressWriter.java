@@ -17,24 +17,29 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Records the progress of one operation in the metadata group, in batches. */
+/**
+ * Records the progress of one operation in the fleet's metadata, where callers follow it. One write is in flight at a
+ * time, and what happens meanwhile goes into the next. {@link OperationRun} calls it on the fleet's event loop.
+ */
 final class ProgressWriter {
     private final Mandate mandate;
     private final long token;
     private final SingleFlight flush = new SingleFlight(this::write);
 
-    /** The groups that the operation lists already. */
-    private final Set<String> listed;
+    /** The groups that are counted as changed already. A group that takes several tasks counts once. */
+    private final Set<String> countedGroups;
 
-    private final List<String> groups = new ArrayList<>();
-    private final List<RebalanceReport.Step> steps = new ArrayList<>();
+    private final List<String> pendingGroups = new ArrayList<>();
+    private final List<RebalanceReport.Step> pendingSteps = new ArrayList<>();
     private int remaining;
+
+    /** What the operation is waiting for; empty if it is not waiting. */
     private String obstacle = "";
 
     ProgressWriter(Mandate mandate, OperationRecord operation) {
         this.mandate = mandate;
         this.token = operation.token();
-        this.listed = new HashSet<>(operation.progress().groups());
+        this.countedGroups = new HashSet<>(operation.progress().groups());
         this.remaining = operation.progress().remaining();
     }
 
@@ -44,18 +49,20 @@ final class ProgressWriter {
         flush.run();
     }
 
-    /** The command that activates a new group records that progress itself. */
     void completed(Task task) {
         remaining--;
+        if (task.creates()) {
+            countedGroups.add(task.group());
+            return; // the command that activated the new group has recorded this progress
+        }
         RebalanceReport.Step move = task.move();
         if (move != null) {
-            steps.add(move);
-        } else if (listed.add(task.group()) && !task.creates()) {
-            groups.add(task.group());
+            pendingSteps.add(move);
+        } else if (!countedGroups.contains(task.group())) {
+            countedGroups.add(task.group());
+            pendingGroups.add(task.group());
         }
-        if (!task.creates()) {
-            flush.run();
-        }
+        flush.run();
     }
 
     CompletableFuture<Boolean> waitsFor(String reason) {
@@ -63,29 +70,30 @@ final class ProgressWriter {
         return flush.run();
     }
 
-    /** @param failure null if the goal is reached */
+    /**
+     * Writes the pending progress, and then ends the operation.
+     *
+     * @param failure null if the goal is reached
+     */
     CompletableFuture<Boolean> end(@Nullable RuntimeException failure, List<String> warnings) {
+        Fleet.Operation.State state = failure == null ? Fleet.Operation.State.DONE : Fleet.Operation.State.FAILED;
+        Progress outcome = Progress.ended(state, failure, warnings);
         return flush.run()
-                .thenCompose(done -> mandate.submit(new Command.Advance(
-                        token,
-                        Progress.ended(
-                                failure == null ? Fleet.Operation.State.DONE : Fleet.Operation.State.FAILED,
-                                failure,
-                                warnings))))
+                .thenCompose(done -> mandate.submit(new Command.Advance(token, outcome)))
                 .thenCompose(done -> Async.succeeds(mandate.group().refresh()));
     }
 
     private CompletableFuture<?> write() {
         Progress recorded = mandate.state().operation(token).progress();
-        if (groups.isEmpty()
-                && steps.isEmpty()
-                && recorded.remaining() == remaining
-                && recorded.message().equals(obstacle)) {
+        boolean hasCompletedTasks = !pendingGroups.isEmpty() || !pendingSteps.isEmpty();
+        boolean hasNewStatus =
+                recorded.remaining() != remaining || !recorded.message().equals(obstacle);
+        if (!hasCompletedTasks && !hasNewStatus) {
             return completedFuture(true);
         }
-        Progress batch = Progress.running(List.copyOf(groups), List.copyOf(steps), remaining, obstacle);
-        groups.clear();
-        steps.clear();
+        Progress batch = Progress.running(List.copyOf(pendingGroups), List.copyOf(pendingSteps), remaining, obstacle);
+        pendingGroups.clear();
+        pendingSteps.clear();
         return mandate.submit(new Command.Advance(token, batch));
     }
 }

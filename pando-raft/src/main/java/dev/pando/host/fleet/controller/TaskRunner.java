@@ -13,6 +13,7 @@ import dev.pando.host.fleet.protocol.Request;
 import dev.pando.internal.Failures;
 import dev.pando.internal.limit.Permits;
 import dev.pando.internal.loop.Async;
+import dev.pando.transport.HostPacket;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,11 +22,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Runs the tasks of all operations: those of one group in order, and a bounded number of groups at a time. */
+/**
+ * Runs the {@linkplain Task tasks} of all of a controller's operations, on the fleet's event loop. A task changes one
+ * group, by sending steps to hosts.
+ *
+ * <p>Two operations must not change a group at once. A group is therefore <em>claimed</em> until its tasks have ended,
+ * and those tasks run in order. Different groups run in parallel, up to one limit for each operation and one for all.
+ */
 final class TaskRunner {
     private static final int MAX_IN_FLIGHT = 64;
     private static final int BATCH_COMMANDS = 16;
     private static final long BATCH_NANOS = 500_000_000;
+    private static final int FOUNDER_CHECK_ELECTIONS = 2;
+
+    /** {@link Permits} has a limit for each key. This class needs only one limit per instance. */
+    private static final String PERMIT_KEY = "";
 
     private final Mandate mandate;
     private final Permits permits = new Permits(MAX_IN_FLIGHT);
@@ -34,9 +45,9 @@ final class TaskRunner {
     private final Map<String, List<Task>> claims = new LinkedHashMap<>();
 
     /** Completes when the commands that wait for it are to be submitted. */
-    private CompletableFuture<Boolean> batch = completedFuture(true);
+    private CompletableFuture<Boolean> batchDue = completedFuture(true);
 
-    private int batched;
+    private int commandsInBatch;
 
     /** The operation whose tasks are run. */
     interface Owner {
@@ -69,98 +80,139 @@ final class TaskRunner {
         Map<String, List<Task>> byGroup =
                 tasks.stream().collect(Collectors.groupingBy(Task::group, LinkedHashMap::new, Collectors.toList()));
         claims.putAll(byGroup);
-        Permits own = new Permits(parallelism);
-        return Async.forAll(byGroup.entrySet(), chain -> holding(
-                        own,
-                        () -> limited(() -> Async.succeeds(Async.inOrder(chain.getValue(), task -> run(task, owner)))))
-                .whenComplete((done, failure) -> claims.remove(chain.getKey())));
+        Permits operationPermits = new Permits(parallelism);
+        return Async.forAll(
+                byGroup.entrySet(), entry -> runGroup(entry.getKey(), entry.getValue(), operationPermits, owner));
+    }
+
+    /** Waits for a permit of the operation and then for a shared one, runs a group's tasks, and releases the claim. */
+    private CompletableFuture<Boolean> runGroup(String group, List<Task> tasks, Permits operationPermits, Owner owner) {
+        Supplier<CompletableFuture<Boolean>> runInOrder =
+                () -> Async.succeeds(Async.inOrder(tasks, task -> runTask(task, owner)));
+        return withPermit(operationPermits, () -> limited(runInOrder))
+                .whenComplete((done, failure) -> claims.remove(group));
     }
 
     /** Runs an action that sends requests, once fewer than the limit are in flight. */
     <T> CompletableFuture<T> limited(Supplier<CompletableFuture<T>> action) {
-        return holding(permits, action);
+        return withPermit(permits, action);
     }
 
-    private <T> CompletableFuture<T> holding(Permits limit, Supplier<CompletableFuture<T>> action) {
+    private <T> CompletableFuture<T> withPermit(Permits limit, Supplier<CompletableFuture<T>> action) {
         CompletableFuture<T> result = new CompletableFuture<>();
+        Runnable start = () -> Async.forward(action, result);
         Permits.Permit permit =
-                limit.request("", granted -> mandate.async().loop().execute(() -> Async.forward(action, result)));
+                limit.request(PERMIT_KEY, granted -> mandate.async().loop().execute(start));
         return result.whenComplete((value, failure) -> permit.release());
     }
 
-    private CompletableFuture<?> run(Task task, Owner owner) {
+    private CompletableFuture<?> runTask(Task task, Owner owner) {
         if (!owner.mayContinue()) {
             return failedFuture(new NotDoneException("The round has ended."));
         }
-        return (task.creates() ? create(task, owner) : Async.inOrder(task.steps(), step -> run(step, owner)))
-                .whenComplete((done, failure) -> {
-                    if (failure == null) {
-                        owner.completed(task);
-                    } else {
-                        owner.failed(task, Failures.unchecked(failure));
-                    }
-                });
+        return runSteps(task, owner).whenComplete((done, failure) -> {
+            if (failure == null) {
+                owner.completed(task);
+            } else {
+                owner.failed(task, Failures.unchecked(failure));
+            }
+        });
     }
 
-    /** Each attempt has a cluster id of its own, and sends one start, so no two histories share an id. */
+    private CompletableFuture<Boolean> runSteps(Task task, Owner owner) {
+        if (task.creates()) {
+            return create(task, owner);
+        }
+        return Async.inOrder(task.steps(), step -> runStep(step, owner));
+    }
+
+    /**
+     * Creates a group: records a new cluster id, starts the first replica, lets the others join, and gives the cluster
+     * its name. The host of the first replica is the <em>founder</em>.
+     *
+     * <p>Each attempt has a cluster id of its own, and sends one start, so no two Raft histories share an id.
+     */
     private CompletableFuture<Boolean> create(Task task, Owner owner) {
-        ClusterId cluster = mandate.state().lineage().issue(mandate.random().getAsLong());
+        long random = mandate.random().getAsLong();
+        ClusterId cluster = mandate.state().lineage().issue(random);
         List<Task.Step> steps =
                 task.steps().stream().map(step -> step.in(cluster)).toList();
-        return submitInBatch(new Command.Bind(
-                        task.group(), cluster, owner.token(), steps.get(0).host()))
-                .thenCompose(bound -> run(steps.get(0), owner))
-                .thenCompose(founded -> {
-                    CompletableFuture<List<GroupRecord>> joined = new CompletableFuture<>();
-                    Async.forward(
-                            () -> Async.forAll(steps.subList(1, steps.size()), step -> run(step, owner)
-                                    .whenComplete((members, failure) -> {
-                                        if (failure != null) {
-                                            joined.completeExceptionally(failure);
-                                        }
-                                    })),
-                            joined);
-                    watchFounder(steps.get(0).host(), task.group(), cluster, joined);
-                    return joined.thenApply(reports -> reports.stream()
-                            .max(Comparator.comparingLong(GroupRecord::rosterIndex))
-                            .orElse(founded));
-                })
+        Task.Step start = steps.get(0);
+        List<Task.Step> joins = steps.subList(1, steps.size());
+        Command.Bind binding = new Command.Bind(task.group(), cluster, owner.token(), start.host());
+        return submitInBatch(binding)
+                .thenCompose(bound -> runStep(start, owner))
+                .thenCompose(started -> joinAll(binding, started, joins, owner))
                 .thenCompose(group -> submitInBatch(new Command.Activate(group)))
-                .exceptionallyCompose(failure -> Async.succeeds(mandate.submit(new Command.Abandon(cluster)))
-                        .thenCompose(done -> failedFuture(failure)));
+                .exceptionallyCompose(failure -> abandonAndFail(cluster, failure));
     }
 
-    /** Every host reacts to each commit, so a large operation commits its commands together. */
+    /** Runs the joins in parallel, and returns the newest report of the members. Fails as soon as one join fails. */
+    private CompletableFuture<GroupRecord> joinAll(
+            Command.Bind binding, GroupRecord started, List<Task.Step> joins, Owner owner) {
+        CompletableFuture<List<GroupRecord>> allJoined = new CompletableFuture<>();
+        Async.forward(() -> Async.forAll(joins, step -> join(step, owner, allJoined)), allJoined);
+        watchFounder(binding, allJoined);
+        Comparator<GroupRecord> byRosterIndex = Comparator.comparingLong(GroupRecord::rosterIndex);
+        return allJoined.thenApply(
+                reports -> reports.stream().max(byRosterIndex).orElse(started));
+    }
+
+    private CompletableFuture<GroupRecord> join(Task.Step step, Owner owner, CompletableFuture<?> allJoined) {
+        return runStep(step, owner).whenComplete((members, failure) -> {
+            if (failure != null) {
+                allJoined.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private CompletableFuture<Boolean> abandonAndFail(ClusterId cluster, Throwable failure) {
+        CompletableFuture<Boolean> abandoned = mandate.submit(new Command.Abandon(cluster));
+        return Async.succeeds(abandoned).thenCompose(done -> failedFuture(failure));
+    }
+
+    /**
+     * Submits a command to the metadata group. Every host reacts to each commit there, so while many groups are
+     * claimed, a command waits briefly to be committed together with others.
+     */
     private CompletableFuture<Boolean> submitInBatch(Command command) {
-        if (batch.isDone()) {
-            batch = mandate.async().after(BATCH_NANOS);
-            batched = 0;
+        if (batchDue.isDone()) {
+            batchDue = mandate.async().after(BATCH_NANOS);
+            commandsInBatch = 0;
         }
-        CompletableFuture<Boolean> result = batch.thenCompose(due -> mandate.submit(command));
-        if (++batched == BATCH_COMMANDS || claims.size() < MAX_IN_FLIGHT) {
-            batch.complete(true);
+        CompletableFuture<Boolean> result = batchDue.thenCompose(due -> mandate.submit(command));
+        commandsInBatch++;
+        boolean hasFewGroups = claims.size() < MAX_IN_FLIGHT;
+        if (commandsInBatch == BATCH_COMMANDS || hasFewGroups) {
+            batchDue.complete(true);
         }
         return result;
     }
 
     /** Fails the joins if the founder is gone, so that they need not time out. */
-    private void watchFounder(String founder, String group, ClusterId cluster, CompletableFuture<?> joined) {
-        mandate.async().after(2 * mandate.electionNanos()).thenRun(() -> {
-            if (!joined.isDone()) {
-                mandate.hosts()
-                        .call(founder, new Request.Inspect(List.of(group), ""))
-                        .whenComplete((page, failure) -> {
-                            if (failure == null
-                                    && page.replicas().stream().anyMatch(replica -> replica.cluster()
-                                            .equals(cluster))) {
-                                watchFounder(founder, group, cluster, joined);
-                            } else {
-                                joined.completeExceptionally(
-                                        new NoLeaderException("Its first replica, on " + founder + ", is gone."));
-                            }
-                        });
+    private void watchFounder(Command.Bind binding, CompletableFuture<?> allJoined) {
+        long delayNanos = FOUNDER_CHECK_ELECTIONS * mandate.electionNanos();
+        mandate.async().after(delayNanos).thenRun(() -> checkFounder(binding, allJoined));
+    }
+
+    private void checkFounder(Command.Bind binding, CompletableFuture<?> allJoined) {
+        if (allJoined.isDone()) {
+            return;
+        }
+        String founder = binding.founder();
+        Request.Inspect inspect = new Request.Inspect(List.of(binding.name()), /* after= */ "");
+        mandate.hosts().call(founder, inspect).whenComplete((page, failure) -> {
+            if (failure == null && hasReplicaOf(binding.cluster(), page)) {
+                watchFounder(binding, allJoined);
+            } else {
+                allJoined.completeExceptionally(
+                        new NoLeaderException("Its first replica, on " + founder + ", is gone."));
             }
         });
+    }
+
+    private static boolean hasReplicaOf(ClusterId cluster, HostPacket.ReplicaPage page) {
+        return page.replicas().stream().anyMatch(replica -> replica.cluster().equals(cluster));
     }
 
     /** Stops waiting for a step once its operation is cancelled, so that a hung host keeps no claim or permit. */
@@ -177,7 +229,7 @@ final class TaskRunner {
         });
     }
 
-    private CompletableFuture<GroupRecord> run(Task.Step step, Owner owner) {
+    private CompletableFuture<GroupRecord> runStep(Task.Step step, Owner owner) {
         CompletableFuture<GroupRecord> response = mandate.run(step);
         watchOperation(owner.token(), response);
         return response.whenComplete((members, failure) -> {

@@ -7,7 +7,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A change to the {@link Metadata}. {@link RecordCodec} makes these declarations a stored format. */
+/**
+ * An entry of the metadata group's log: one change to the {@link Metadata}. Clients, hosts and the controller submit
+ * commands, and {@link MetadataMachine} applies them. The {@linkplain dev.pando.host.fleet.metadata package comment}
+ * defines the terms.
+ *
+ * <p>{@link RecordCodec} encodes these records by reflection, so their names and components are a stored format.
+ */
 public sealed interface Command {
 
     /** The commands that a client may send. */
@@ -16,7 +22,7 @@ public sealed interface Command {
     /** The commands that need protocol level 4, because they use the {@link Ledger}. */
     sealed interface OfLedger extends Command {}
 
-    /** Records an operation, unless its token is known. A deletion takes effect at once. */
+    /** Records an operation. A retry has the same token, and is ignored. A deletion frees its names at once. */
     record Submit(long token, Goal goal) implements OfClient {}
 
     /** Cancels an operation, given by its id or token. */
@@ -25,7 +31,10 @@ public sealed interface Command {
     /** Lets a host receive replicas again, and cancels the operations that empty it. */
     record Undrain(String host) implements OfClient {}
 
-    /** Makes the controller enrol a host, unless the host with this id is enrolled. */
+    /**
+     * Makes the controller enrol the host at an address. If the fleet lists that address already, the command has an
+     * effect only if the id is given and differs from the recorded one.
+     */
     record Expect(String host, @Nullable MemberId id) implements OfClient {}
 
     /** Forgets a host. */
@@ -34,26 +43,30 @@ public sealed interface Command {
     /** Makes an orphan an ordinary group, if its name is free. */
     record Adopt(String name, ClusterId cluster) implements OfClient {}
 
-    /** The first command of a fleet. */
+    /** The first command of a fleet. It sets the fleet's identity, and the hosts that the fleet starts with. */
     record Init(Lineage lineage, List<HostRecord> expected) implements Command {}
 
     /** Enrols a host that has reported all its replicas, or updates its address or zone. */
     record Register(String host, MemberId id, String zone) implements Command {}
 
-    /** Updates the members of groups. A fleet without a ledger also imports the clusters that it has never registered. */
+    /** Updates the members of groups. A fleet without a ledger also imports clusters that it has never registered. */
     record Report(String host, List<Sighting> replicas) implements Command {}
 
     /** A group as one of its replicas sees it. */
     record Sighting(GroupRecord group, @Nullable MemberId replica) {}
 
     /**
-     * Allows a new cluster to start its replicas.
+     * Records a cluster that is about to be created, before any of its replicas starts.
      *
-     * @param token the operation that creates it; 0 if the founder does so for a caller of its own
+     * @param token the operation that creates the cluster, or {@link #NO_OPERATION}
+     * @param founder the host of the first replica
      */
-    record Bind(String name, ClusterId cluster, long token, String founder) implements Command {}
+    record Bind(String name, ClusterId cluster, long token, String founder) implements Command {
+        /** The token of a cluster that a host creates for its own application, without the controller. */
+        static final long NO_OPERATION = 0;
+    }
 
-    /** Gives a name to its bound cluster. Of several that are bound, the first to get here wins. */
+    /** Makes a bound cluster the owner of its name. If several are bound to one name, the first to activate wins. */
     record Activate(GroupRecord group) implements Command {}
 
     /** Gives up a cluster, unless it was activated. */
@@ -62,7 +75,7 @@ public sealed interface Command {
     /** Deletes a cluster without an operation, because a host is deleting its last replica. */
     record Forget(String name, ClusterId cluster) implements Command {}
 
-    /** A command of the controller of a term, which is rejected once a later controller has sent one. */
+    /** Wraps a controller's command with its term. It is rejected once a controller of a later term has sent one. */
     record Fenced(long term, Command command) implements Command {}
 
     /** A controller's first command. It abandons the clusters that earlier controllers were creating. */
@@ -74,7 +87,11 @@ public sealed interface Command {
     /** Adds to the progress of an operation, if that is still running. */
     record Advance(long token, Progress progress) implements Command {}
 
-    /** Ends all changes, so that another fleet, which has these names, can absorb this one. */
+    /**
+     * The first half of a merge: freezes this fleet's metadata, so that another fleet can absorb it.
+     *
+     * @param names the group names of the other fleet. The command is rejected if this fleet has one of them too
+     */
     record Dissolve(Lineage into, Set<String> names) implements Command {}
 
     /** Takes over the hosts, groups and operations of a dissolved fleet. */
@@ -101,7 +118,12 @@ public sealed interface Command {
     /** Gives a name to a cluster and makes the others orphans, provided that the name still has the expected owners. */
     record Assign(String name, ClusterId cluster, Set<ClusterId> expectedOwners) implements OfClient, OfLedger {}
 
-    /** Requests that a host's fleet be merged into this one. For a predecessor, it confirms the rebuild instead. */
+    /**
+     * Requests that another fleet be merged into this one. If this fleet was rebuilt from that fleet, the command
+     * instead confirms that the rebuild was a real recovery (see {@link Origin}).
+     *
+     * @param host the address of a host of the other fleet
+     */
     record Invite(String host, ClusterId fleet) implements OfClient, OfLedger {}
 
     /** Sets {@link Origin#isCopy}, if this is the named fleet and its rebuild was not confirmed. */

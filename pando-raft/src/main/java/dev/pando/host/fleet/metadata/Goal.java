@@ -10,10 +10,14 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * What an operation is to achieve. Components that its kind does not use are empty.
+ * What a fleet operation is to achieve, such as "create these groups" or "empty these hosts". The metadata stores the
+ * goal, and the controller plans the steps from it. Collections that a kind does not use are empty.
  *
- * @param clusters for a deletion, the only cluster to delete, if any; once it is recorded, all that were deleted.
- *     For a restore, the lost clusters that it replaces
+ * @param names the groups to create, restore or delete
+ * @param replicas how many voters each created or restored group gets
+ * @param backups for a restore, the backup of each name
+ * @param clusters for a restore, the lost clusters that it replaces. For a submitted deletion, the only cluster to
+ *     delete, if any. For a recorded deletion, all clusters that it has deleted
  * @param hosts the hosts to empty
  * @param parallelism how many groups change at a time
  */
@@ -28,22 +32,41 @@ public record Goal(
     static final int MAX_NAMES = 65_536;
     private static final int MAX_PARALLELISM = 32;
 
-    /** More would only keep more new groups awake, and make small hosts look stalled. */
+    /** Creating more groups at once would only keep more of them busy, and make small hosts look stalled. */
     private static final int CREATION_PARALLELISM = 32;
+
+    private static final int RESTORE_PARALLELISM = 4;
+
+    /** Fills {@link #replicas}, which must be positive, in a goal that creates nothing. */
+    private static final int REPLICAS_UNUSED = 1;
+
+    private static final int MAX_LISTED_SUBJECTS = 3;
 
     /** See {@link dev.pando.Fleet.Operation#kind}. */
     public enum Kind {
+        /** Creates groups, and fails if one exists. */
         CREATE,
+        /** Creates the groups that are missing, and adds voters to those that have too few. */
         ENSURE,
+        /** Creates groups from backups. */
         RESTORE,
+        /** Deletes the clusters that own the names. */
         DELETE,
+        /** Deletes one cluster by its id, even if it does not own its name. */
         DELETE_CLUSTER,
+        /** Moves all replicas off some hosts. */
         DRAIN,
+        /** Evens out the replicas and the leaders over the hosts. */
         REBALANCE,
+        /** Moves the replicas off a host that stays down. The controller starts this operation by itself. */
         REPLACE
     }
 
-    /** A backup that hosts keep until its operation has ended. */
+    /**
+     * A backup that was uploaded to some hosts, which keep it until its operation has ended.
+     *
+     * @param advanceIndexBy how many log indexes the restored group skips
+     */
     public record Upload(long id, List<String> hosts, long advanceIndexBy) {}
 
     public Goal {
@@ -59,6 +82,10 @@ public record Goal(
 
     /** Returns a goal of the kind CREATE or ENSURE. */
     public static Goal creation(Kind kind, Collection<String> names, int replicas) {
+        return forNames(kind, names, replicas);
+    }
+
+    private static Goal forNames(Kind kind, Collection<String> names, int replicas) {
         return new Goal(
                 kind, new LinkedHashSet<>(names), replicas, Map.of(), Set.of(), List.of(), CREATION_PARALLELISM);
     }
@@ -68,20 +95,20 @@ public record Goal(
     }
 
     public static Goal restore(Map<String, Upload> backups, int replicas, Set<ClusterId> lost) {
-        return new Goal(Kind.RESTORE, backups.keySet(), replicas, backups, lost, List.of(), 4);
+        return new Goal(Kind.RESTORE, backups.keySet(), replicas, backups, lost, List.of(), RESTORE_PARALLELISM);
     }
 
     public static Goal deletion(Collection<String> names) {
-        return creation(Kind.DELETE, names, 1);
+        return forNames(Kind.DELETE, names, REPLICAS_UNUSED);
     }
 
     public static Goal deletion(String name, ClusterId cluster) {
-        return creation(Kind.DELETE_CLUSTER, List.of(name), 1).with(Set.of(name), Set.of(cluster));
+        return forNames(Kind.DELETE_CLUSTER, List.of(name), REPLICAS_UNUSED).with(Set.of(name), Set.of(cluster));
     }
 
     /** Returns a goal of the kind DRAIN, REBALANCE or REPLACE. */
     public static Goal moves(Kind kind, List<String> drained, int parallelism) {
-        return new Goal(kind, Set.of(), 1, Map.of(), Set.of(), drained, parallelism);
+        return new Goal(kind, Set.of(), REPLICAS_UNUSED, Map.of(), Set.of(), drained, parallelism);
     }
 
     public boolean creates() {
@@ -100,8 +127,13 @@ public record Goal(
         return new Goal(kind, newNames, replicas, backups, newClusters, hosts, parallelism);
     }
 
+    /** Names the hosts or groups for a list of operations: "a, b, c", or "a and 7 more". */
     String subject() {
-        Collection<String> all = movesReplicas() ? hosts : names;
-        return all.size() <= 3 ? String.join(", ", all) : all.iterator().next() + " and " + (all.size() - 1) + " more";
+        Collection<String> subjects = movesReplicas() ? hosts : names;
+        if (subjects.size() <= MAX_LISTED_SUBJECTS) {
+            return String.join(", ", subjects);
+        }
+        String first = subjects.iterator().next();
+        return first + " and " + (subjects.size() - 1) + " more";
     }
 }

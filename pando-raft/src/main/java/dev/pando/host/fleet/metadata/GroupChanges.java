@@ -4,6 +4,7 @@ import dev.pando.GroupExistsException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.transport.HostPacket.RosterEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -11,11 +12,19 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Applies the commands that concern groups. Each method throws before it changes anything. Runs in the state machine. */
+/**
+ * Applies the commands that create, update and delete groups. {@link MetadataMachine} makes one instance for each
+ * command. A method that rejects the command throws before it has changed anything.
+ *
+ * <p>A group is created in two steps. {@link #bind} records a new cluster id before any replica starts. Once the
+ * replicas have joined, {@link #activate} makes that cluster the <em>owner</em> of the name. A cluster that has lost
+ * its name, but keeps its data, is an <em>orphan</em>. The {@linkplain dev.pando.host.fleet.metadata package comment}
+ * defines the other terms.
+ */
 final class GroupChanges {
     private final Metadata state;
 
-    /** How many clusters this instance has deleted or abandoned. */
+    /** What the present command adds to {@link Metadata#removals}. */
     private int removals;
 
     GroupChanges(Metadata state) {
@@ -26,24 +35,29 @@ final class GroupChanges {
         return removals;
     }
 
-    /** Checks that a creation or restore may have these names, and takes them from hosts that are starting them. */
+    /**
+     * Reserves the names of a new creation or restore. Clusters that hosts have begun to create under these names are
+     * abandoned. The lost clusters that a restore replaces become orphans.
+     */
     void reserve(Goal goal) {
-        requireFree(
-                goal.names(),
-                replacedBy(goal),
-                operation -> true,
-                goal.kind() == Goal.Kind.RESTORE
-                        ? " Delete a group before restoring it."
-                        : " To accept existing groups, " + Remedy.ENSURE.text() + ".");
+        String advice = goal.kind() == Goal.Kind.RESTORE
+                ? " Delete a group before restoring it."
+                : " To accept existing groups, " + Remedy.ENSURE.text() + ".";
+        List<GroupRecord> replaced = replacedBy(goal);
+        requireFree(goal.names(), replaced, operation -> true, advice);
         abandon(binding -> goal.names().contains(binding.name()));
-        replacedBy(goal).forEach(lost -> put(lost.asOrphan(true)));
+        replaced.forEach(lost -> put(lost.asOrphan(true)));
     }
 
-    /** Returns each name to its lost cluster unless the restore has replaced that, so that no caller creates it empty. */
+    /**
+     * Called when an operation has ended. A restore that did not finish leaves names without an owner, and a caller
+     * could then create an empty group there. Each such name therefore returns to its lost cluster.
+     */
     void release(Goal ended) {
         replacedBy(ended).forEach(lost -> adopt(lost.name(), lost.cluster()));
     }
 
+    /** Returns the lost clusters that a restore replaces; none for any other goal. */
     private List<GroupRecord> replacedBy(Goal goal) {
         if (goal.kind() != Goal.Kind.RESTORE || state.ledger().isEmpty()) {
             return List.of();
@@ -55,20 +69,36 @@ final class GroupChanges {
     }
 
     void bind(Command.Bind binding) {
-        long token = binding.token();
-        if (token != 0
-                && !(state.isRunning(token)
-                        && state.operation(token).goal().names().contains(binding.name()))) {
+        if (isCancelled(binding)) {
             throw new NotDoneException("The creation of group '" + binding.name() + "' was cancelled.");
         }
-        requireFree(
-                Set.of(binding.name()),
-                List.of(),
-                other -> token == 0 || (other.token() != token && other.goal().kind() == Goal.Kind.RESTORE),
-                "");
+        requireFree(Set.of(binding.name()), List.of(), operation -> takesPrecedence(operation, binding), "");
         state.bindings().put(binding.cluster(), binding);
     }
 
+    /** Returns whether the binding's operation has ended, or no longer includes the name. */
+    private boolean isCancelled(Command.Bind binding) {
+        long token = binding.token();
+        if (token == Command.Bind.NO_OPERATION) {
+            return false;
+        }
+        return !state.isRunning(token) || !state.operation(token).goal().names().contains(binding.name());
+    }
+
+    /** A host's own creation yields to every operation. An operation yields only to a restore other than itself. */
+    private static boolean takesPrecedence(OperationRecord operation, Command.Bind binding) {
+        if (binding.token() == Command.Bind.NO_OPERATION) {
+            return true;
+        }
+        return operation.token() != binding.token() && operation.goal().kind() == Goal.Kind.RESTORE;
+    }
+
+    /**
+     * Throws if one of the names has an owner, or is being created by a rival operation.
+     *
+     * @param replaced the owners that do not count, because the caller replaces them
+     * @param advice appended to the error message
+     */
     private void requireFree(
             Set<String> names, List<GroupRecord> replaced, Predicate<OperationRecord> isRival, String advice) {
         List<OperationRecord> rivals = state.running()
@@ -87,7 +117,7 @@ final class GroupChanges {
                 }
             }
         }
-        requireComplete();
+        requireNoAwaitedHost();
     }
 
     private void requireInactive(String name, String advice) {
@@ -100,13 +130,15 @@ final class GroupChanges {
         }
     }
 
-    private void requireComplete() {
+    /** A host that has not reported its groups yet may have any name. */
+    private void requireNoAwaitedHost() {
         String problem = state.whyIncomplete();
         if (!problem.isEmpty()) {
             throw new NoLeaderException(problem + " Nothing has changed.");
         }
     }
 
+    /** Makes a bound cluster the owner, abandons the name's other bindings, and returns the cluster's binding. */
     Command.Bind activate(GroupRecord group) {
         requireInactive(group.name(), "");
         Command.Bind binding = state.bindings().remove(group.cluster());
@@ -131,25 +163,16 @@ final class GroupChanges {
         }
     }
 
-    /** Returns the deleted clusters. An orphan is deleted only by its cluster id. */
+    /** Deletes the records of a goal's clusters, and returns them. */
     List<GroupRecord> delete(Goal goal) {
         List<GroupRecord> deleted = new ArrayList<>();
         for (String name : goal.names()) {
-            List<GroupRecord> selected = goal.kind() == Goal.Kind.DELETE
-                    ? state.active(name)
-                    : state.named(name).stream()
-                            .filter(group -> goal.clusters().contains(group.cluster()))
-                            .toList();
+            List<GroupRecord> selected = selectForDeletion(goal, name);
             if (selected.size() > 1) {
-                throw new NotDoneException(
-                        "The name '" + name + "' belongs to "
-                                + selected.stream()
-                                        .map(group -> "cluster " + group.cluster() + " on "
-                                                + String.join(", ", group.hosts()))
-                                        .collect(Collectors.joining(" and "))
-                                + ". Nothing has changed. Name the one to delete by its cluster id (in the CLI, with --cluster).");
-            } else if (selected.isEmpty()) {
-                requireComplete();
+                throw ambiguousName(name, selected);
+            }
+            if (selected.isEmpty()) {
+                requireNoAwaitedHost();
             }
             deleted.addAll(selected);
         }
@@ -157,6 +180,25 @@ final class GroupChanges {
         return deleted;
     }
 
+    /** A deletion by name selects the owners. An orphan is deleted only by its cluster id. */
+    private List<GroupRecord> selectForDeletion(Goal goal, String name) {
+        if (goal.kind() == Goal.Kind.DELETE) {
+            return state.active(name);
+        }
+        return state.named(name).stream()
+                .filter(group -> goal.clusters().contains(group.cluster()))
+                .toList();
+    }
+
+    private static NotDoneException ambiguousName(String name, List<GroupRecord> owners) {
+        String clusters = owners.stream()
+                .map(group -> "cluster " + group.cluster() + " on " + String.join(", ", group.hosts()))
+                .collect(Collectors.joining(" and "));
+        return new NotDoneException("The name '" + name + "' belongs to " + clusters
+                + ". Nothing has changed. Name the one to delete by its cluster id (in the CLI, with --cluster).");
+    }
+
+    /** Removes a cluster's record, and leaves a tombstone if the fleet has a ledger. */
     void forget(String name, ClusterId cluster) {
         List<GroupRecord> rest = without(name, cluster);
         if (rest.isEmpty()) {
@@ -171,43 +213,63 @@ final class GroupChanges {
         removals++;
     }
 
+    /** Makes an orphan the owner of its name, unless the name has an owner. */
     void adopt(String name, ClusterId cluster) {
-        if (state.active(name).isEmpty()) {
-            state.find(name, cluster).ifPresent(orphan -> put(orphan.asOrphan(false)));
-            state.ledger().ifPresent(ledger -> ledger.successions()
-                    .computeIfPresent(cluster, (id, before) -> before.replacing(List.of())));
-        }
-    }
-
-    void report(String host, Command.Sighting sighting) {
-        GroupRecord seen = sighting.group();
-        GroupRecord known = state.find(seen.name(), seen.cluster()).orElse(null);
-        boolean mayImport = state.ledger().isEmpty() && !state.hasRegistered(seen.cluster());
-        if (known == null ? !mayImport : seen.rosterIndex() <= known.rosterIndex()) {
+        if (!state.active(name).isEmpty()) {
             return;
         }
-        boolean isOrphan = known == null ? importCluster(host, sighting) : known.isOrphan();
-        put(seen.asOrphan(isOrphan));
-        if (!isOrphan) {
-            new HostChanges(state.hosts()).expectMembers(known == null ? List.of() : known.members(), seen.members());
+        state.find(name, cluster).ifPresent(orphan -> put(orphan.asOrphan(false)));
+        Ledger ledger = state.ledger().orElse(null);
+        if (ledger != null) {
+            ledger.successions().computeIfPresent(cluster, (id, succession) -> succession.asServed());
         }
     }
 
-    /**
-     * Registers a cluster below protocol level 4, and returns whether it is an orphan. A sighting that names a member
-     * of the owner makes that owner an orphan. Any other second cluster of a name is a conflict if it came with its
-     * host, and an orphan if it appeared later.
-     */
-    private boolean importCluster(String host, Command.Sighting sighting) {
-        String name = sighting.group().name();
-        state.imported().add(sighting.group().cluster());
-        state.active(name).stream().filter(old -> old.has(sighting.replica())).forEach(old -> put(old.asOrphan(true)));
-        HostRecord reporter = state.hosts().get(host);
-        return reporter != null && !reporter.isAwaited() && !state.active(name).isEmpty();
+    /** Records the members that a host has seen in a group, if they are newer than the recorded ones. */
+    void report(String host, Command.Sighting sighting) {
+        GroupRecord seen = sighting.group();
+        GroupRecord recorded = state.find(seen.name(), seen.cluster()).orElse(null);
+        if (recorded == null) {
+            if (state.ledger().isEmpty() && !state.hasRegistered(seen.cluster())) {
+                importWithoutLedger(host, sighting);
+            }
+            return;
+        }
+        if (seen.rosterIndex() <= recorded.rosterIndex()) {
+            return;
+        }
+        putAndExpectHosts(seen.asOrphan(recorded.isOrphan()), recorded.members());
     }
 
+    /** Registers an unknown cluster below protocol level 4. From that level on, {@link NameChanges} decides instead. */
+    private void importWithoutLedger(String host, Command.Sighting sighting) {
+        GroupRecord seen = sighting.group();
+        state.imported().add(seen.cluster());
+        for (GroupRecord owner : state.active(seen.name())) {
+            boolean wasRecoveredFromOwner = owner.has(sighting.replica());
+            if (wasRecoveredFromOwner) {
+                put(owner.asOrphan(true));
+            }
+        }
+        // A second cluster that a host brings into the fleet may have served clients, so it becomes a second owner.
+        HostRecord reporter = state.hosts().get(host);
+        boolean cameWithItsHost = reporter == null || reporter.isAwaited();
+        boolean isOrphan = !cameWithItsHost && !state.active(seen.name()).isEmpty();
+        putAndExpectHosts(seen.asOrphan(isOrphan), List.of());
+    }
+
+    private void putAndExpectHosts(GroupRecord group, List<RosterEntry> formerMembers) {
+        put(group);
+        if (!group.isOrphan()) {
+            new HostChanges(state.hosts()).expectMembers(formerMembers, group.members());
+        }
+    }
+
+    /** Adds or replaces the record of a cluster. */
     void put(GroupRecord group) {
-        state.groups().put(group.name(), Progress.concat(without(group.name(), group.cluster()), List.of(group)));
+        List<GroupRecord> clusters = new ArrayList<>(without(group.name(), group.cluster()));
+        clusters.add(group);
+        state.groups().put(group.name(), clusters);
     }
 
     private List<GroupRecord> without(String name, ClusterId cluster) {

@@ -13,7 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One cluster of a group name, with the last report of its members.
+ * The fleet's record of one Raft cluster, with the members that its hosts last reported. A group name normally has one
+ * cluster. After a recovery it can have several, and those that do not own the name are orphans.
  *
  * @param isOrphan whether its data is kept, but its replicas are stopped
  * @param rosterIndex the index of the committed configuration that lists these members; 0 if none was reported
@@ -26,6 +27,7 @@ public record GroupRecord(
         return new GroupRecord(name, cluster, false, 0, List.of(), "");
     }
 
+    /** Returns the addresses of the members' hosts, as far as they are known. */
     public List<String> hosts() {
         return members.stream()
                 .map(member -> member.server().address())

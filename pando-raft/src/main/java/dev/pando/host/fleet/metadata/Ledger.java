@@ -12,12 +12,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the {@link Metadata} that exists from protocol level 4: the evidence that is needed after a disaster.
- * Only {@link MetadataMachine} changes the collections.
+ * The fleet's memory of past deletions, recoveries and lost hosts. After a disaster, a host may return with a cluster
+ * that the fleet no longer lists. The ledger tells whether that cluster was deleted, replaced or merely forgotten.
+ *
+ * <p>The ledger is part of the {@link Metadata} from protocol level 4. Only {@link MetadataMachine} changes the
+ * collections. The {@linkplain dev.pando.host.fleet.metadata package comment} defines the terms.
  *
  * @param tombstones the most recently deleted or abandoned clusters, oldest first
  * @param hasEarlierDeletions whether the fleet deleted clusters before it had a ledger
- * @param successions by the cluster that was recovered or adopted
+ * @param successions for each cluster that was recovered or adopted, which clusters it replaces
  * @param lostHosts the hosts that were removed, or were missing at a rebuild, and have not returned; oldest first
  * @param invitations the fleets that an operator wants to merge into this one, by the address of one of their hosts
  */
@@ -28,6 +31,7 @@ public record Ledger(
         List<HostRecord> lostHosts,
         Map<String, ClusterId> invitations,
         Origin origin) {
+    /** The error message for a request that needs a ledger, in a fleet that has none. */
     public static final String REQUIRED =
             "This needs protocol level 4 in the fleet's metadata group. Run Pando 0.4 or later"
                     + " on every host, without a cap on the protocol level, and remove the hosts that are lost."
@@ -51,33 +55,42 @@ public record Ledger(
 
     /** Returns the part that a listing needs. */
     public Ledger withoutTombstones() {
-        return new Ledger(Set.of(), true, successions, lostHosts, invitations, origin);
+        return new Ledger(Set.of(), /* hasEarlierDeletions= */ true, successions, lostHosts, invitations, origin);
     }
 
     void addTombstone(ClusterId cluster) {
         tombstones.add(cluster);
         if (tombstones.size() > MAX_TOMBSTONES) {
-            tombstones.remove(tombstones.iterator().next());
+            ClusterId oldest = tombstones.iterator().next();
+            tombstones.remove(oldest);
         }
     }
 
     void addLostHost(HostRecord host) {
-        lostHosts.removeIf(known -> known.address().equals(host.address()));
+        lostHosts.removeIf(lost -> lost.address().equals(host.address()));
         lostHosts.add(host.unenrolled());
         if (lostHosts.size() > MAX_LOST_HOSTS) {
             lostHosts.remove(0);
         }
     }
 
-    /** Notes that a host is enrolled. A host whose id was never known is recognized by its address. */
+    /**
+     * Takes a host that has enrolled off the list of lost hosts. A host that took part in a rebuild at a new address
+     * stays listed: it may be a copy, so the controller keeps looking for an original at the former address.
+     */
     void removeLostHost(String address, @Nullable MemberId id) {
-        if (origin.relocations().stream()
+        boolean mayBeCopy = origin.relocations().stream()
                 .anyMatch(moved ->
-                        moved.host().equals(id) && !moved.formerAddress().equals(address))) {
-            return; // the controller keeps looking for an original at the former address
+                        moved.host().equals(id) && !moved.formerAddress().equals(address));
+        if (!mayBeCopy) {
+            lostHosts.removeIf(lost -> isSameHost(lost, address, id));
         }
-        lostHosts.removeIf(lost ->
-                lost.id() == null ? lost.address().equals(address) : lost.id().equals(id));
+    }
+
+    /** A host whose id was never known is recognized by its address. */
+    private static boolean isSameHost(HostRecord lost, String address, @Nullable MemberId id) {
+        MemberId lostId = lost.id();
+        return lostId == null ? lost.address().equals(address) : lostId.equals(id);
     }
 
     /** Shares the collections with this ledger. */
@@ -87,7 +100,7 @@ public record Ledger(
 
     /** Shares the collections with this ledger. */
     Ledger withEarlierDeletions() {
-        return new Ledger(tombstones, true, successions, lostHosts, invitations, origin);
+        return new Ledger(tombstones, /* hasEarlierDeletions= */ true, successions, lostHosts, invitations, origin);
     }
 
     Ledger copy() {

@@ -5,13 +5,17 @@ import dev.pando.NotDoneException;
 import java.util.List;
 
 /**
- * Applies the commands that use the {@link Ledger}. Each method throws before it changes anything, and returns the state
- * to continue with. Runs in the state machine.
+ * Applies the commands that need the {@link Ledger}: those that rebuild a fleet, merge two fleets, or decide which
+ * cluster owns a name. Runs in {@link MetadataMachine}. The {@linkplain dev.pando.host.fleet.metadata package comment}
+ * defines the terms.
+ *
+ * <p>The methods change the state's collections in place. Its other components are immutable, so each method also
+ * returns the state to continue with. A method that rejects a command throws before it has changed anything.
  */
 record LedgerChanges(Metadata state, GroupChanges groups) {
     Metadata apply(Command.OfLedger command) {
         if (command instanceof Command.Upgrade) {
-            return state.ledger().isPresent() ? state : state.withLedger(Ledger.empty(state.removals() > 0));
+            return startLedger();
         } else if (command instanceof Command.Rebuild rebuild) {
             return rebuild(rebuild.origin(), rebuild.predecessor());
         }
@@ -31,40 +35,61 @@ record LedgerChanges(Metadata state, GroupChanges groups) {
         return cede(ledger, ((Command.Cede) command).into());
     }
 
+    private Metadata startLedger() {
+        if (state.ledger().isPresent()) {
+            return state;
+        }
+        boolean hasEarlierDeletions = state.removals() > 0;
+        return state.withLedger(Ledger.empty(hasEarlierDeletions));
+    }
+
+    /** Fills the metadata of a new fleet from that of its predecessor, the fleet that has lost its quorum. */
     private Metadata rebuild(Origin origin, Metadata predecessor) {
-        Ledger ledger = Ledger.empty(false).withOrigin(origin);
+        Ledger ledger = Ledger.empty(/* hasEarlierDeletions= */ false).withOrigin(origin);
         NameChanges names = new NameChanges(state, ledger, groups);
         names.inherit(predecessor);
         names.inheritBindings(predecessor);
         predecessor.ledger().ifPresent(earlier -> copyEvidence(earlier, ledger));
-        state.hosts().values().stream()
-                .filter(host -> !origin.survivors().contains(host.address()))
-                .forEach(ledger::addLostHost);
+        for (HostRecord host : state.hosts().values()) {
+            if (!origin.survivors().contains(host.address())) {
+                ledger.addLostHost(host);
+            }
+        }
         Metadata rebuilt = state.withLedger(ledger);
-        predecessor.running().map(OperationRecord::goal).forEach(new GroupChanges(rebuilt)::release);
+
+        // The predecessor's operations do not continue, so its restores return the names that they had reserved.
+        GroupChanges rebuiltGroups = new GroupChanges(rebuilt);
+        predecessor.running().forEach(operation -> rebuiltGroups.release(operation.goal()));
         return rebuilt;
     }
 
     private static void copyEvidence(Ledger from, Ledger to) {
         from.tombstones().forEach(to::addTombstone);
         from.lostHosts().forEach(to::addLostHost);
-        from.successions().forEach((cluster, succession) -> to.successions()
-                .merge(cluster, succession, (ours, theirs) -> ours.replacing(theirs.predecessors())));
+        from.successions().forEach((cluster, theirs) -> {
+            Succession ours = to.successions().get(cluster);
+            Succession combined = ours == null ? theirs : ours.replacing(theirs.predecessors());
+            to.successions().put(cluster, combined);
+        });
     }
 
+    /** Records an operator's request to merge another fleet into this one. The controller then contacts the host. */
     private Metadata invite(Ledger ledger, Command.Invite invite) {
         Lineage own = state.lineage();
         if (own.id().equals(invite.fleet()) || own.merged().contains(invite.fleet())) {
             return state;
         }
         if (own.predecessors().contains(invite.fleet())) {
-            return state.withLedger(ledger.withOrigin(new Origin(ledger.origin().survivors(), List.of(), false)));
+            // Inviting the fleet that this one was rebuilt from confirms that the rebuild was a real recovery.
+            Origin confirmed = new Origin(ledger.origin().survivors(), List.of(), /* isCopy= */ false);
+            return state.withLedger(ledger.withOrigin(confirmed));
         }
         ledger.invitations().put(invite.host(), invite.fleet());
         state.hosts().put(invite.host(), HostRecord.expected(invite.host()));
         return state;
     }
 
+    /** Records whether this fleet was rebuilt from a copied directory. Only a relocated directory can be a copy. */
     private Metadata markCopy(Ledger ledger, Command.MarkCopy mark) {
         Origin origin = ledger.origin();
         if (!mark.fleet().equals(state.lineage().id()) || origin.relocations().isEmpty()) {
@@ -73,7 +98,10 @@ record LedgerChanges(Metadata state, GroupChanges groups) {
         return state.withLedger(ledger.withOrigin(new Origin(origin.survivors(), origin.relocations(), mark.isCopy())));
     }
 
-    /** A fleet that has invited another yields only to a lower id, so that no two absorb each other. */
+    /**
+     * Dissolves this fleet for a merge that an operator has requested. Two fleets may have invited each other, and must
+     * not both dissolve. A fleet with an open invitation therefore dissolves only into a fleet with a lower id.
+     */
     private Metadata cede(Ledger ledger, Lineage into) {
         Lineage own = state.lineage();
         if (own.isDissolved()) {
@@ -91,8 +119,11 @@ record LedgerChanges(Metadata state, GroupChanges groups) {
         new NameChanges(state, ledger, groups).inherit(other);
         other.bindings().keySet().forEach(ledger::addTombstone);
         for (HostRecord theirs : other.hosts().values()) {
-            if (theirs.isEnrolled() || !ledger.listsAsLost(theirs.address())) {
-                state.hosts().merge(theirs.address(), theirs, (ours, unused) -> ours.isEnrolled() ? ours : theirs);
+            boolean isLost = !theirs.isEnrolled() && ledger.listsAsLost(theirs.address());
+            HostRecord ours = state.hosts().get(theirs.address());
+            boolean isEnrolledHere = ours != null && ours.isEnrolled();
+            if (!isLost && !isEnrolledHere) {
+                state.hosts().put(theirs.address(), theirs);
             }
         }
         other.ledger().ifPresent(theirs -> copyEvidence(theirs, ledger));
@@ -100,7 +131,7 @@ record LedgerChanges(Metadata state, GroupChanges groups) {
                 .filter(HostRecord::isEnrolled)
                 .forEach(host -> ledger.removeLostHost(host.address(), host.id()));
         ledger.invitations().values().removeIf(other.lineage().id()::equals);
-        boolean isComplete = other.ledger().map(Ledger::isComplete).orElse(other.removals() == 0);
-        return isComplete ? state : state.withLedger(ledger.withEarlierDeletions());
+        boolean hasAllTombstones = other.ledger().map(Ledger::isComplete).orElse(other.removals() == 0);
+        return hasAllTombstones ? state : state.withLedger(ledger.withEarlierDeletions());
     }
 }

@@ -9,15 +9,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A fleet's identity, and its relation to other fleets.
+ * A fleet's identity, and its relation to other fleets. Hosts compare lineages to tell whether they belong together.
  *
- * <p>An {@linkplain #issue issued} id can be recognized, at the cost of having only 64 random bits.
+ * <p>A fleet can follow another in two ways. In a <em>merge</em>, one fleet is dissolved and the other absorbs its
+ * records. In a <em>rebuild</em>, a new fleet replaces one whose metadata group has lost its quorum.
  *
- * @param id the cluster id of its metadata group
- * @param isDeclared whether a list of peers formed it, in which case it is dissolved only on request
- * @param successor the fleet into which it was dissolved, or {@link ClusterId#UNKNOWN}
- * @param merged the fleets whose records it has absorbed
- * @param predecessors those and the fleets that it was rebuilt from. Their hosts belong to this fleet
+ * @param id the cluster id of the fleet's metadata group
+ * @param isDeclared whether a configured list of peers formed the fleet. Only an operator can dissolve such a fleet
+ * @param successor the fleet into which this one was dissolved, or {@link ClusterId#UNKNOWN}
+ * @param merged the fleets whose records this one has absorbed
+ * @param predecessors the merged fleets, and those that this one was rebuilt from. Their hosts belong to this fleet
  */
 public record Lineage(
         ClusterId id, boolean isDeclared, ClusterId successor, List<ClusterId> merged, List<ClusterId> predecessors) {
@@ -34,7 +35,7 @@ public record Lineage(
     }
 
     Lineage dissolvedInto(ClusterId other) {
-        return new Lineage(id, false, other, merged, predecessors);
+        return new Lineage(id, /* isDeclared= */ false, other, merged, predecessors);
     }
 
     /** Returns whether two fleets were rebuilt from the same one, and neither succeeds the other. */
@@ -45,24 +46,34 @@ public record Lineage(
                 && !Collections.disjoint(predecessors, other.predecessors);
     }
 
-    /** Returns the id for a new group. The id itself shows that this fleet issued it, also without a tombstone. */
+    /**
+     * Returns the cluster id for a new group. The XOR of its two halves is the low half of the fleet's id, so the fleet
+     * recognizes the id even after it has deleted the group's record. The price is that only 64 bits are random.
+     */
     public ClusterId issue(long random) {
         return new ClusterId(random, random ^ id.low());
     }
 
+    /** Returns whether this fleet, or one that it has absorbed, has {@linkplain #issue issued} a cluster id. */
     public boolean hasIssued(ClusterId cluster) {
         long issuer = cluster.high() ^ cluster.low();
         return issuer != 0 && (issuer == id.low() || merged.stream().anyMatch(fleet -> fleet.low() == issuer));
     }
 
-    /** @throws NotDoneException if this fleet, with these group names, must not be dissolved into another */
+    /**
+     * Checks that this fleet may be dissolved into another without an operator's request.
+     *
+     * @param names the group names of this fleet
+     * @param otherNames the group names of the other fleet
+     * @throws NotDoneException if the fleets must stay apart
+     */
     public void checkMayMerge(Set<String> names, Lineage into, Set<String> otherNames) {
         Optional<String> shared = names.stream().filter(otherNames::contains).findFirst();
-        if (isDeclared || (into.isDeclared && !names.isEmpty()) || shared.isPresent()) {
-            throw notMerged(
-                    into,
-                    shared.map(name -> "both have a group '" + name + "'")
-                            .orElse("one was started with a list of peers"));
+        boolean isBarredByPeers = isDeclared || (into.isDeclared && !names.isEmpty());
+        if (isBarredByPeers || shared.isPresent()) {
+            String reason = shared.map(name -> "both have a group '" + name + "'")
+                    .orElse("one was started with a list of peers");
+            throw notMerged(into, reason);
         }
     }
 

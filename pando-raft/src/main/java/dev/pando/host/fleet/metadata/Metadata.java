@@ -14,16 +14,21 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The state of the metadata group. Only {@link MetadataMachine} changes the collections, and queries return a copy.
+ * What a fleet has recorded about its hosts, groups and operations: the state of its metadata group. Only
+ * {@link MetadataMachine} changes the collections. All other code gets a copy, which any thread may read.
  *
- * @param index the index of the last command
+ * <p>A group name can have several Raft clusters, for example after a recovery. The cluster that clients may use is the
+ * name's <em>owner</em>, and the others are <em>orphans</em>. The {@linkplain dev.pando.host.fleet.metadata package
+ * comment} defines the other terms.
+ *
+ * @param index the log index of the last command
  * @param term the term of the latest controller
- * @param removals how many clusters have been deleted or abandoned
+ * @param removals a counter that grows whenever clusters are deleted or abandoned
  * @param hosts by address, sorted
- * @param groups by name, sorted. Several clusters that are no orphans are a conflict
+ * @param groups the clusters of each name, sorted by name
  * @param bindings the clusters that are being created. No caller can use them yet
- * @param imported the clusters that the fleet has recorded without having issued their ids, also deleted ones
- * @param operations by token, the ended ones in the order in which they ended
+ * @param imported the clusters that the fleet has recorded without having issued their ids, including deleted ones
+ * @param operations by token. The ended operations are in the order in which they ended
  * @param ledger empty until the metadata group has reached protocol level 4
  */
 public record Metadata(
@@ -76,16 +81,21 @@ public record Metadata(
     }
 
     /**
-     * Returns whether the fleet has deleted or abandoned a cluster. That is evidence only if this state comes from a
-     * linearizable read that began after the cluster was seen; an earlier state may precede its creation. If tombstones
-     * are missing, the result is an inference, which is wrong if the metadata has gone back in time.
+     * Returns whether the fleet has deleted or abandoned a cluster. A tombstone proves that. If some deletions have no
+     * tombstone, this method infers a deletion when a cluster was once registered and is no longer listed. That
+     * inference is wrong if the metadata was restored from an old disk.
+     *
+     * <p>A caller that acts on the result needs a state from a linearizable read that began after the caller saw the
+     * cluster. An earlier state may be older than the cluster.
      */
     public boolean isDeleted(String name, ClusterId cluster) {
-        boolean isInferred =
-                hasRegistered(cluster) && ledger.filter(Ledger::isComplete).isEmpty();
-        return (hasTombstone(cluster) || isInferred)
-                && !bindings.containsKey(cluster)
-                && find(name, cluster).isEmpty();
+        boolean mayLackTombstones = ledger.filter(Ledger::isComplete).isEmpty();
+        boolean isInferred = mayLackTombstones && hasRegistered(cluster);
+        return (hasTombstone(cluster) || isInferred) && !isListed(name, cluster);
+    }
+
+    private boolean isListed(String name, ClusterId cluster) {
+        return bindings.containsKey(cluster) || find(name, cluster).isPresent();
     }
 
     /** Returns whether a running operation is deleting a cluster's files. */
@@ -96,15 +106,12 @@ public record Metadata(
     }
 
     public boolean hasTombstone(ClusterId cluster) {
-        return ledger.filter(known -> known.tombstones().contains(cluster)).isPresent();
+        return ledger.isPresent() && ledger.get().tombstones().contains(cluster);
     }
 
-    /** Returns whether the fleet has neither a record of a cluster nor a sign of its deletion, and so must import it. */
+    /** Returns whether a cluster must be imported: the fleet has neither its record nor a sign of its deletion. */
     public boolean isUnknown(String name, ClusterId cluster) {
-        return !cluster.equals(ClusterId.UNKNOWN)
-                && find(name, cluster).isEmpty()
-                && !bindings.containsKey(cluster)
-                && !isDeleted(name, cluster);
+        return !cluster.equals(ClusterId.UNKNOWN) && !isListed(name, cluster) && !isDeleted(name, cluster);
     }
 
     /** Returns the ids of a name's {@link #active} clusters. */
@@ -124,12 +131,17 @@ public record Metadata(
     }
 
     public Succession successionOf(ClusterId cluster) {
-        return ledger.map(known -> known.successions().get(cluster)).orElse(Succession.NONE);
+        return ledger.map(Ledger::successions)
+                .map(successions -> successions.get(cluster))
+                .orElse(Succession.NONE);
     }
 
     /**
-     * Returns whether other metadata gave a name to one of this state's orphans, in a decision that this state lacks. A
-     * decision that was merely reversed would have stayed in the orphan's succession.
+     * Returns whether a claim shows an adoption that this state has missed. That happens if an operator adopted an
+     * orphan, and the fleet was then rebuilt from metadata older than the adoption. The cluster is an orphan here, but
+     * the owner in the claim.
+     *
+     * <p>An adoption that this fleet saw, and later reversed, does not count. It is still in the orphan's succession.
      */
     public boolean hasMissedAdoption(Command.Claim claim) {
         GroupRecord group = claim.group();
@@ -152,9 +164,10 @@ public record Metadata(
     /** Returns whether the host at an address was removed, or was missing at a rebuild and has not returned. */
     public boolean isGivenUp(String address) {
         HostRecord host = hosts.get(address);
-        return host == null
-                || (!host.isEnrolled()
-                        && ledger.filter(known -> known.listsAsLost(address)).isPresent());
+        if (host == null) {
+            return true;
+        }
+        return !host.isEnrolled() && ledger.isPresent() && ledger.get().listsAsLost(address);
     }
 
     /** Returns whether all recorded members of a group are on hosts that were given up. */
@@ -166,11 +179,14 @@ public record Metadata(
     public boolean isEstablished() {
         boolean isRebuilt = !lineage.merged().containsAll(lineage.predecessors());
         boolean hasCreatedGroups = allGroups().anyMatch(group -> lineage.hasIssued(group.cluster()));
-        return !groups.isEmpty()
-                && (isRebuilt || hasCreatedGroups || whyIncomplete().isEmpty());
+        boolean hasFormed = isRebuilt || hasCreatedGroups || whyIncomplete().isEmpty();
+        return !groups.isEmpty() && hasFormed;
     }
 
-    /** Checks a merge that no operator has requested. Below protocol level 4, only the host can apply this check. */
+    /**
+     * Throws if this fleet must not merge into another without an operator's request. Below protocol level 4, the state
+     * machine skips this check, and only the host that submits the command makes it.
+     */
     public void checkMayDissolveInto(Lineage into) {
         lineage.checkHasNotAbsorbed(into);
         if (isEstablished() && !lineage.isDissolved()) {
@@ -214,7 +230,7 @@ public record Metadata(
         return operation != null && operation.isRunning();
     }
 
-    /** @param reference an id, or a token, which is negative */
+    /** Returns the operation with this id or token. Ids are positive and tokens are negative, so they cannot clash. */
     public OperationRecord operation(long reference) {
         return operations.values().stream()
                 .filter(operation -> operation.id() == reference || operation.token() == reference)
@@ -225,9 +241,12 @@ public record Metadata(
 
     /** @throws OverloadedException if the operation with this token is new, and too many are running */
     public void requireCapacity(long token) {
-        if (!operations.containsKey(token)
-                && (running().count() >= OperationChanges.MAX_RUNNING
-                        || running().mapToInt(OperationChanges::size).sum() >= OperationChanges.MAX_SIZE)) {
+        if (operations.containsKey(token)) {
+            return;
+        }
+        long runningCount = running().count();
+        int runningSize = running().mapToInt(OperationChanges::size).sum();
+        if (runningCount >= OperationChanges.MAX_RUNNING || runningSize >= OperationChanges.MAX_SIZE) {
             throw new OverloadedException(
                     "The fleet is running too many operations. Retry when some have ended, or cancel some.");
         }
@@ -238,7 +257,7 @@ public record Metadata(
         return found != null && found.isDrained();
     }
 
-    /** Returns why the fleet cannot tell that a name is free; empty if it can. */
+    /** Returns an error message if some hosts have not reported their groups yet; otherwise an empty string. */
     public String whyIncomplete() {
         List<String> awaited = hosts.values().stream()
                 .filter(HostRecord::isAwaited)

@@ -17,6 +17,7 @@ import dev.pando.Status;
 import dev.pando.internal.Failures;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.loop.Async;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +26,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A host's access to the metadata group, through its own replica. Runs on the fleet's loop. */
+/**
+ * A host's access to the metadata group, the hidden Raft group that holds the fleet's {@link Metadata}. Every host has
+ * a replica of that group. This class submits commands and reads through the replica, with timeouts, and caches the
+ * newest state that it has read.
+ *
+ * <p>The host's fleet agent and the controller call it on the fleet's event loop, unless a method states otherwise.
+ */
 public final class MetadataGroup {
     /** The limit for commands, and for the fleet's requests and responses. */
     public static final int MAX_BYTES = 16 << 20;
@@ -43,17 +50,23 @@ public final class MetadataGroup {
     /** Keeps a short election timeout from failing calls on a busy host. */
     private static final long MIN_TIMEOUT_NANOS = 1_000_000_000;
 
+    private static final int SEGMENT_BYTES = 256 << 10;
+    private static final int COMPACTION_BYTES = 4 << 20;
+
     private final Member member;
     private final Machine<Command, MetadataMachine.Result> machine;
     private final Async async;
+
+    /** The unit of this class's timeouts: the election timeout, but at least {@link #MIN_TIMEOUT_NANOS}. */
     private final long unitNanos;
+
     private final long startNanos;
     private final Supplier<String> whyIsolated;
 
     /** Read by any thread. */
     private volatile Metadata state = Metadata.EMPTY;
 
-    private boolean hasBeenCurrent;
+    private boolean hasReadLinearizably;
 
     /** @param whyIsolated explains why this replica is not in contact with a quorum */
     public MetadataGroup(Member member, Async async, long electionNanos, Supplier<String> whyIsolated) {
@@ -70,8 +83,8 @@ public final class MetadataGroup {
         return Raft.options()
                 .machine(MetadataMachine.TYPE, () -> new MetadataMachine(onChange))
                 .maxEntryBytes(MAX_BYTES)
-                .segmentBytes(256 << 10)
-                .compaction(CompactionPolicy.bySize(4 << 20));
+                .segmentBytes(SEGMENT_BYTES)
+                .compaction(CompactionPolicy.bySize(COMPACTION_BYTES));
     }
 
     public Member member() {
@@ -102,52 +115,70 @@ public final class MetadataGroup {
     }
 
     private CompletableFuture<Metadata> read(Consistency consistency, int elections) {
-        return async.within(
-                        elections * unitNanos,
-                        machine.queries(MetadataMachine.STATE).readAsync("", consistency),
-                        () -> new NoLeaderException(NO_QUORUM))
-                .handle((read, failure) -> {
+        CompletableFuture<Metadata> query =
+                machine.queries(MetadataMachine.STATE).readAsync("", consistency);
+        return async.within(elections * unitNanos, query, () -> new NoLeaderException(NO_QUORUM))
+                .handle((result, failure) -> {
                     if (failure != null) {
-                        throw new NoLeaderException(
-                                failure instanceof NoLeaderException
-                                        ? whyIsolated.get()
-                                        : "The fleet's metadata cannot be read: " + Failures.messageOf(failure));
+                        throw readFailure(failure);
                     }
-                    hasBeenCurrent |= consistency == Consistency.LINEARIZABLE;
-                    if (read.index() > state.index()) {
-                        state = read;
-                    }
+                    remember(result, consistency);
                     return state;
                 });
     }
 
-    /** Tries to make {@link #state} current without waiting for an election, and returns whether it did. */
+    private NoLeaderException readFailure(Throwable cause) {
+        if (cause instanceof NoLeaderException) {
+            return new NoLeaderException(whyIsolated.get());
+        }
+        return new NoLeaderException("The fleet's metadata cannot be read: " + Failures.messageOf(cause));
+    }
+
+    private void remember(Metadata result, Consistency consistency) {
+        if (consistency == Consistency.LINEARIZABLE) {
+            hasReadLinearizably = true;
+        }
+        if (result.index() > state.index()) {
+            state = result;
+        }
+    }
+
+    /**
+     * Tries a short linearizable read, and returns whether {@link #state} is now current. Without a known leader it
+     * returns false at once, unless the replica has just started and may be about to find one.
+     */
     public CompletableFuture<Boolean> confirm() {
-        boolean isStarting = async.loop().nanoTime() - startNanos < TIMEOUT_ELECTIONS * unitNanos && !hasBeenCurrent;
-        return controller().isEmpty() && !isStarting
-                ? completedFuture(false)
-                : Async.succeeds(read(Consistency.LINEARIZABLE, 1))
-                        .thenApply(isRead -> isRead && !state.lineage().isDissolved());
+        long uptimeNanos = async.loop().nanoTime() - startNanos;
+        boolean isStarting = uptimeNanos < TIMEOUT_ELECTIONS * unitNanos && !hasReadLinearizably;
+        if (controller().isEmpty() && !isStarting) {
+            return completedFuture(false);
+        }
+        CompletableFuture<Metadata> shortRead = read(Consistency.LINEARIZABLE, /* elections= */ 1);
+        return Async.succeeds(shortRead)
+                .thenApply(isRead -> isRead && !state.lineage().isDissolved());
     }
 
     /** Returns {@link MetadataMachine.Result#wasFound}, or fails with the exception that rejected the command. */
     public CompletableFuture<Boolean> submit(Command command) {
-        return async.within(
-                        TIMEOUT_ELECTIONS * unitNanos,
-                        machine.submitAsync(command),
-                        () -> new OutcomeUnknownException("The change may or may not take effect. " + NO_QUORUM))
-                .thenApply(result -> {
-                    if (!result.exception().isEmpty()) {
-                        throw QueryFailures.recreate("The fleet", result.exception(), result.message(), 0);
-                    }
-                    return result.wasFound();
-                });
+        CompletableFuture<MetadataMachine.Result> applied = machine.submitAsync(command);
+        Supplier<RuntimeException> onTimeout =
+                () -> new OutcomeUnknownException("The change may or may not take effect. " + NO_QUORUM);
+        return async.within(TIMEOUT_ELECTIONS * unitNanos, applied, onTimeout).thenApply(MetadataGroup::unwrap);
+    }
+
+    private static boolean unwrap(MetadataMachine.Result result) {
+        if (!result.exception().isEmpty()) {
+            throw QueryFailures.recreate("The fleet", result.exception(), result.message(), /* index= */ 0);
+        }
+        return result.wasFound();
     }
 
     /**
-     * Submits a command that moves a name. A log records that an entry is committed only with a later entry, so a survivor
-     * that restarts without a quorum would not apply the command, and a rebuild would undo it. An upgrade serves as that
-     * later entry, and has no effect.
+     * Submits a command that changes which cluster owns a name, and then a command without effect.
+     *
+     * <p>A log stores the fact that an entry is committed only together with a later entry. Without the second command,
+     * a host that restarts without a quorum would not apply the decision, and a fleet that is rebuilt from that host
+     * would lose it. {@link Command.Upgrade} serves as the second command, because the ledger exists already.
      */
     public CompletableFuture<Boolean> decide(Command.OfLedger decision) {
         return submit(decision)
@@ -157,42 +188,45 @@ public final class MetadataGroup {
 
     /** Describes the fleet as this replica knows it. Called by any thread. */
     public Fleet describe() {
-        Metadata known = state;
+        Metadata metadata = state;
         Status status = member.status();
         Map<String, String> conditions = new HashMap<>();
-        status.members().forEach(each -> conditions.put(each.address(), conditionOf(each)));
+        status.members().forEach(replica -> conditions.put(replica.address(), conditionOf(replica)));
         List<String> voters =
                 member.roster().voters().stream().map(Peer::address).toList();
         Optional<String> controller = controller();
-        return new Fleet(
-                Optional.of(status.cluster()),
-                controller,
-                controller.isEmpty() ? whyIsolated.get() : known.whyIncomplete(),
-                known.hosts().values().stream()
-                        .map(host -> new Fleet.HostState(
-                                host.address(),
-                                host.zone(),
-                                host.isDrained(),
-                                voters.contains(host.address()),
-                                !host.isEnrolled()
-                                        ? "enrolling"
-                                        : member.isLeader()
-                                                ? conditions.getOrDefault(host.address(), "unreachable")
-                                                : "unknown"))
-                        .toList(),
-                known.operations().values().stream()
-                        .map(OperationRecord::summary)
-                        .sorted(Comparator.comparingLong(Fleet.Operation::id))
-                        .toList());
+        String problem = controller.isEmpty() ? whyIsolated.get() : metadata.whyIncomplete();
+
+        List<Fleet.HostState> hosts = new ArrayList<>();
+        for (HostRecord host : metadata.hosts().values()) {
+            boolean isVoter = voters.contains(host.address());
+            String condition = conditionOfHost(host, conditions);
+            hosts.add(new Fleet.HostState(host.address(), host.zone(), host.isDrained(), isVoter, condition));
+        }
+        List<Fleet.Operation> operations = metadata.operations().values().stream()
+                .map(OperationRecord::summary)
+                .sorted(Comparator.comparingLong(Fleet.Operation::id))
+                .toList();
+        return new Fleet(Optional.of(status.cluster()), controller, problem, hosts, operations);
+    }
+
+    private String conditionOfHost(HostRecord host, Map<String, String> conditionsByAddress) {
+        if (!host.isEnrolled()) {
+            return HostConditions.ENROLLING;
+        }
+        if (!member.isLeader()) {
+            return HostConditions.UNKNOWN; // only the leader is in contact with every replica
+        }
+        return conditionsByAddress.getOrDefault(host.address(), HostConditions.UNREACHABLE);
     }
 
     /** Returns a host's {@link Fleet.HostState#condition}, given the leader's view of its replica. */
     public static String conditionOf(Status.MemberStatus replica) {
         return switch (replica.state()) {
-            case "unreachable" -> "unreachable";
-            case "disk-full" -> "full";
-            case "stalled", "repairing", "halted", "stuck" -> "unhealthy";
-            default -> "ok";
+            case "unreachable" -> HostConditions.UNREACHABLE;
+            case "disk-full" -> HostConditions.FULL;
+            case "stalled", "repairing", "halted", "stuck" -> HostConditions.UNHEALTHY;
+            default -> HostConditions.OK;
         };
     }
 }

@@ -20,7 +20,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The state machine of the metadata group. Its only query returns the whole state, which is copied once per change. */
+/**
+ * The state machine of the metadata group, the hidden Raft group in which a fleet records its hosts, groups and
+ * operations. The {@linkplain dev.pando.host.fleet.metadata package comment} defines the terms.
+ *
+ * <p>This class passes most commands on to {@link GroupChanges}, {@link HostChanges}, {@link OperationChanges} or
+ * {@link LedgerChanges}, which change the {@link Metadata} in place. They reject a command by throwing, and the
+ * exception becomes the command's {@link Result}. The only query returns a copy of the whole state.
+ */
 public final class MetadataMachine
         implements StateMachine<Command, MetadataMachine.Result>, Queryable<String, Metadata> {
     public static final MachineType<Command, Result> TYPE =
@@ -39,6 +46,8 @@ public final class MetadataMachine
 
     private final Runnable onChange;
     private Metadata state = Metadata.EMPTY.copy();
+
+    /** The copy of the state that queries share; null if no query has run since the last change. */
     private @Nullable Metadata published;
 
     /**
@@ -72,31 +81,31 @@ public final class MetadataMachine
     public Result apply(CommandContext context, Command command) {
         GroupChanges groups = new GroupChanges(state);
         try {
-            if (state.lineage().isDissolved()
-                    && !(command instanceof Command.Dissolve || command instanceof Command.Cede)) {
+            boolean isDissolution = command instanceof Command.Dissolve || command instanceof Command.Cede;
+            if (state.lineage().isDissolved() && !isDissolution) {
                 throw new NoLeaderException("The fleet is merging into another. Retry shortly.");
             }
-            return new Result(apply(command, groups), "", "");
+            boolean wasFound = dispatch(command, groups);
+            return new Result(wasFound, "", "");
         } catch (RaftException rejected) {
             return new Result(false, rejected.getClass().getName(), Failures.messageOf(rejected));
         } finally {
-            publish(state.with(context.index(), state.term(), state.removals() + groups.removals(), state.lineage()));
+            long removals = state.removals() + groups.removals();
+            publish(state.with(context.index(), state.term(), removals, state.lineage()));
         }
     }
 
-    private boolean apply(Command command, GroupChanges groups) {
+    /** Applies a command, and returns {@link Result#wasFound}. */
+    private boolean dispatch(Command command, GroupChanges groups) {
         HostChanges hosts = new HostChanges(state.hosts());
         OperationChanges operations = new OperationChanges(state, groups);
         if (command instanceof Command.Fenced fenced) {
-            if (fenced.term() < state.term()) {
-                throw new NoLeaderException("The controller of term " + fenced.term() + " was deposed.");
-            }
-            state = state.with(state.index(), fenced.term(), state.removals(), state.lineage());
-            return apply(fenced.command(), groups);
+            acceptControllerTerm(fenced.term());
+            return dispatch(fenced.command(), groups);
         } else if (command instanceof Command.OfLedger change) {
             state = new LedgerChanges(state, groups).apply(change);
         } else if (command instanceof Command.TakeOver) {
-            groups.abandon(binding -> binding.token() != 0);
+            groups.abandon(binding -> binding.token() != Command.Bind.NO_OPERATION);
         } else if (command instanceof Command.Submit submit) {
             operations.submit(submit.token(), submit.goal());
         } else if (command instanceof Command.Advance advance) {
@@ -106,34 +115,22 @@ public final class MetadataMachine
         } else if (command instanceof Command.Bind binding) {
             groups.bind(binding);
         } else if (command instanceof Command.Activate activate) {
-            operations.created(groups.activate(activate.group()));
+            Command.Bind binding = groups.activate(activate.group());
+            operations.created(binding);
         } else if (command instanceof Command.Abandon abandon) {
             groups.abandon(binding -> binding.cluster().equals(abandon.cluster()));
         } else if (command instanceof Command.Forget forget) {
-            if (state.find(forget.name(), forget.cluster())
-                    .filter(group -> !group.isOrphan())
-                    .isPresent()) {
-                operations.withdraw(Set.of(forget.name()));
-            }
-            groups.forget(forget.name(), forget.cluster());
+            forget(forget, groups, operations);
         } else if (command instanceof Command.Adopt adopt) {
             groups.adopt(adopt.name(), adopt.cluster());
         } else if (command instanceof Command.Report report) {
             report.replicas().forEach(replica -> groups.report(report.host(), replica));
         } else if (command instanceof Command.Register register) {
-            hosts.register(register);
-            state.ledger().ifPresent(ledger -> {
-                ledger.removeLostHost(register.host(), register.id());
-                ledger.invitations().remove(register.host());
-            });
+            register(register, hosts);
         } else if (command instanceof Command.Expect expect) {
             hosts.expect(expect.host(), expect.id());
         } else if (command instanceof Command.Drain drain) {
-            state.running()
-                    .filter(operation -> operation.token() == drain.token())
-                    .flatMap(operation -> operation.goal().hosts().stream())
-                    .filter(state.hosts()::containsKey)
-                    .forEach(host -> hosts.setDrained(host, true));
+            markDrained(drain.token(), hosts);
         } else if (command instanceof Command.Undrain undrain) {
             hosts.setDrained(undrain.host(), false);
             operations.cancelDrainsOf(undrain.host());
@@ -151,6 +148,38 @@ public final class MetadataMachine
         return true;
     }
 
+    private void acceptControllerTerm(long term) {
+        if (term < state.term()) {
+            throw new NoLeaderException("The controller of term " + term + " was deposed.");
+        }
+        state = state.with(state.index(), term, state.removals(), state.lineage());
+    }
+
+    private void forget(Command.Forget command, GroupChanges groups, OperationChanges operations) {
+        boolean isOwner = state.owners(command.name()).contains(command.cluster());
+        if (isOwner) {
+            operations.withdraw(Set.of(command.name()));
+        }
+        groups.forget(command.name(), command.cluster());
+    }
+
+    private void register(Command.Register command, HostChanges hosts) {
+        hosts.register(command);
+        state.ledger().ifPresent(ledger -> {
+            ledger.removeLostHost(command.host(), command.id());
+            ledger.invitations().remove(command.host());
+        });
+    }
+
+    /** Marks the hosts that an operation empties as drained, if the operation is still running. */
+    private void markDrained(long token, HostChanges hosts) {
+        state.running()
+                .filter(operation -> operation.token() == token)
+                .flatMap(operation -> operation.goal().hosts().stream())
+                .filter(state.hosts()::containsKey)
+                .forEach(host -> hosts.setDrained(host, true));
+    }
+
     private boolean removeHost(String address) {
         HostRecord removed = state.hosts().remove(address);
         if (removed == null) {
@@ -165,7 +194,7 @@ public final class MetadataMachine
         return true;
     }
 
-    /** A fleet that awaits hosts may be absorbing another. It yields only to a lower id, so no two absorb each other. */
+    /** The first half of a merge: freezes this fleet, so that another can absorb it. */
     private void dissolve(Lineage into, Set<String> names) {
         Lineage own = state.lineage();
         if (own.isDissolved()) {
@@ -175,45 +204,64 @@ public final class MetadataMachine
         if (state.ledger().isPresent()) {
             state.checkMayDissolveInto(into);
         }
-        if (!state.whyIncomplete().isEmpty() && own.id().high() <= into.id().high()) {
+        // A fleet that awaits hosts may be trying to absorb the other fleet. Only the higher id dissolves then.
+        boolean awaitsHosts = !state.whyIncomplete().isEmpty();
+        if (awaitsHosts && own.id().high() <= into.id().high()) {
             throw new NoLeaderException(state.whyIncomplete());
         }
         setLineage(own.dissolvedInto(into.id()));
     }
 
+    /** The second half of a merge: takes over the hosts, groups and operations of a dissolved fleet. */
     private void absorb(Metadata other, GroupChanges groups, OperationChanges operations) {
         Lineage own = state.lineage();
-        Lineage its = other.lineage();
-        if (own.predecessors().contains(its.id())
-                || !(own.id().equals(its.successor()) || own.predecessors().contains(its.successor()))) {
+        Lineage dissolved = other.lineage();
+        boolean isAlreadyAbsorbed = own.predecessors().contains(dissolved.id());
+        boolean isMeantForThisFleet =
+                own.id().equals(dissolved.successor()) || own.predecessors().contains(dissolved.successor());
+        if (isAlreadyAbsorbed || !isMeantForThisFleet) {
             return;
         }
-        List<ClusterId> id = List.of(its.id());
-        setLineage(new Lineage(
-                own.id(),
-                own.isDeclared(),
-                own.successor(),
-                Stream.of(own.merged(), its.merged(), id).flatMap(List::stream).toList(),
-                Stream.of(own.predecessors(), its.predecessors(), id)
-                        .flatMap(List::stream)
-                        .toList()));
+        setLineage(combine(own, dissolved));
         Ledger ledger = state.ledger().orElse(null);
         if (ledger != null) {
             state = new LedgerChanges(state, groups).absorb(ledger, other);
         } else {
-            other.hosts().forEach((address, host) -> state.hosts()
-                    .merge(address, host, (ours, theirs) -> ours.isAwaited() ? theirs : ours));
-            other.allGroups()
-                    .filter(group ->
-                            !own.hasIssued(group.cluster()) && !state.imported().contains(group.cluster()))
-                    .forEach(groups::put);
+            absorbWithoutLedger(other, own, groups);
         }
         state.imported().addAll(other.imported());
-        other.operations()
-                .values()
-                .forEach(operation -> operations.add(operation.token(), operation.goal(), operation.progress()));
+        for (OperationRecord operation : other.operations().values()) {
+            operations.add(operation.token(), operation.goal(), operation.progress());
+        }
         if (ledger != null) {
             operations.spareRecordedClusters();
+        }
+    }
+
+    private static Lineage combine(Lineage own, Lineage dissolved) {
+        List<ClusterId> dissolvedId = List.of(dissolved.id());
+        List<ClusterId> merged = Stream.of(own.merged(), dissolved.merged(), dissolvedId)
+                .flatMap(List::stream)
+                .toList();
+        List<ClusterId> predecessors = Stream.of(own.predecessors(), dissolved.predecessors(), dissolvedId)
+                .flatMap(List::stream)
+                .toList();
+        return new Lineage(own.id(), own.isDeclared(), own.successor(), merged, predecessors);
+    }
+
+    private void absorbWithoutLedger(Metadata other, Lineage beforeMerge, GroupChanges groups) {
+        other.hosts().forEach((address, theirs) -> {
+            HostRecord ours = state.hosts().get(address);
+            if (ours == null || ours.isAwaited()) {
+                state.hosts().put(address, theirs);
+            }
+        });
+        for (GroupRecord group : other.allGroups().toList()) {
+            boolean wasRegisteredHere =
+                    beforeMerge.hasIssued(group.cluster()) || state.imported().contains(group.cluster());
+            if (!wasRegisteredHere) {
+                groups.put(group);
+            }
         }
     }
 

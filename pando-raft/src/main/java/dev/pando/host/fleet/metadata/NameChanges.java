@@ -5,9 +5,15 @@ import dev.pando.core.membership.ClusterId;
 import java.util.List;
 import java.util.Set;
 
-/** Decides which cluster owns a name that several clusters claim. Runs in the state machine. */
+/**
+ * Decides which cluster owns a group name. After a recovery, a rebuild or a merge, several Raft clusters can have the
+ * same name. The <em>owner</em> serves clients. An <em>orphan</em> keeps its data, but is stopped. If the records do
+ * not decide, the name gets several owners: a <em>conflict</em>, in which none serves until an operator chooses.
+ *
+ * <p>Runs in {@link MetadataMachine}. "Claims" in docs/internals/disasters.md has the rules as a table.
+ */
 record NameChanges(Metadata state, Ledger ledger, GroupChanges groups) {
-    /** Records a cluster as its name's owner, as one of several owners in conflict, or as an orphan. */
+    /** Records a cluster that a host has found: as the owner, as one of several owners in conflict, or as an orphan. */
     void decide(Command.Claim claim) {
         GroupRecord group = claim.group();
         List<GroupRecord> deposed = claim.deposed().stream().toList();
@@ -26,7 +32,8 @@ record NameChanges(Metadata state, Ledger ledger, GroupChanges groups) {
         groups.put(group.asOrphan(isOrphan));
         Succession succession = claim.succession();
         if (!succession.predecessors().isEmpty()) {
-            ledger.successions().put(group.cluster(), isOrphan ? succession : succession.replacing(List.of()));
+            Succession recorded = isOrphan ? succession : succession.asServed();
+            ledger.successions().put(group.cluster(), recorded);
         }
         if (!isOrphan) {
             deposed.forEach(owner -> groups.put(owner.asOrphan(true)));
@@ -38,17 +45,19 @@ record NameChanges(Metadata state, Ledger ledger, GroupChanges groups) {
     private void contest(Command.Claim claim) {
         GroupRecord orphan =
                 state.find(claim.group().name(), claim.group().cluster()).orElseThrow();
-        Succession known = state.successionOf(orphan.cluster());
-        ledger.successions()
-                .put(orphan.cluster(), known.replacing(claim.succession().predecessors()));
+        Succession served = state.successionOf(orphan.cluster())
+                .replacing(claim.succession().predecessors());
+        ledger.successions().put(orphan.cluster(), served);
         if (!state.owners(orphan.name()).isEmpty()) {
             groups.put(orphan.asOrphan(false));
         }
     }
 
+    /** Returns whether the claiming cluster becomes an orphan. */
     private boolean isRejected(Command.Claim claim) {
         GroupRecord group = claim.group();
-        if (group.isOrphan() || state.superseded(group.name()).contains(group.cluster())) {
+        boolean hasLostName = group.isOrphan() || state.superseded(group.name()).contains(group.cluster());
+        if (hasLostName) {
             return true;
         }
         if (claim.deposed().isPresent() || claim.mayHaveOwned()) {
@@ -56,10 +65,11 @@ record NameChanges(Metadata state, Ledger ledger, GroupChanges groups) {
         }
         boolean revivesDeletedGroup = claim.succession().predecessors().stream()
                 .anyMatch(predecessor -> state.isDeleted(group.name(), predecessor));
-        return revivesDeletedGroup || !state.named(group.name()).isEmpty();
+        boolean hasOtherCluster = !state.named(group.name()).isEmpty();
+        return revivesDeletedGroup || hasOtherCluster;
     }
 
-    /** Applies an operator's decision. A cluster that comes back from the trash has no record yet. */
+    /** Makes the cluster that an operator has chosen the only owner of its name. */
     void assign(Command.Assign decision) {
         String name = decision.name();
         ClusterId chosen = decision.cluster();
@@ -79,6 +89,7 @@ record NameChanges(Metadata state, Ledger ledger, GroupChanges groups) {
         List<ClusterId> replaced =
                 owners.stream().filter(owner -> !owner.equals(chosen)).toList();
         state.active(name).forEach(owner -> groups.put(owner.asOrphan(true)));
+        // A deleted cluster that the operator takes back from a host's trash has no record.
         GroupRecord record = state.find(name, chosen).orElse(GroupRecord.withoutMembers(name, chosen));
         groups.put(record.asOrphan(false));
         state.imported().add(chosen);
@@ -91,20 +102,27 @@ record NameChanges(Metadata state, Ledger ledger, GroupChanges groups) {
      */
     void inherit(Metadata other) {
         for (String name : other.groups().keySet()) {
-            List<ClusterId> owners = Progress.concat(state.owners(name), other.owners(name));
-            List<ClusterId> superseded = Progress.concat(state.superseded(name), other.superseded(name));
-            boolean haveDecidedDifferently = superseded.containsAll(owners);
-            for (GroupRecord theirs : other.named(name)) {
-                groups.put(state.find(name, theirs.cluster())
-                        .filter(ours -> ours.rosterIndex() >= theirs.rosterIndex())
-                        .orElse(theirs));
-                state.imported().add(theirs.cluster());
-            }
-            for (GroupRecord group : state.named(name)) {
-                boolean isOwner = owners.contains(group.cluster())
-                        && (haveDecidedDifferently || !superseded.contains(group.cluster()));
-                groups.put(group.asOrphan(!isOwner));
-            }
+            inheritName(name, other);
+        }
+    }
+
+    /** An owner in either fleet stays an owner, unless one of the fleets knows that it was replaced. */
+    private void inheritName(String name, Metadata other) {
+        List<ClusterId> owners = Progress.concat(state.owners(name), other.owners(name));
+        List<ClusterId> superseded = Progress.concat(state.superseded(name), other.superseded(name));
+        for (GroupRecord theirs : other.named(name)) {
+            GroupRecord newest = state.find(name, theirs.cluster())
+                    .filter(ours -> ours.rosterIndex() >= theirs.rosterIndex())
+                    .orElse(theirs);
+            groups.put(newest);
+            state.imported().add(theirs.cluster());
+        }
+        // If each fleet has replaced the other's owner, no owner would remain. All stay instead, in conflict.
+        boolean haveDecidedDifferently = superseded.containsAll(owners);
+        for (GroupRecord group : state.named(name)) {
+            boolean isReplaced = superseded.contains(group.cluster()) && !haveDecidedDifferently;
+            boolean isOwner = owners.contains(group.cluster()) && !isReplaced;
+            groups.put(group.asOrphan(!isOwner));
         }
     }
 

@@ -4,9 +4,11 @@ import dev.pando.Fleet;
 import java.util.Locale;
 
 /**
- * A recorded operation.
+ * A request such as a drain, as the fleet's metadata records it. The record lets a new controller continue the work,
+ * and lets callers follow it.
  *
- * @param token the caller's random number, by which a retry is recognized. Unlike the id, it survives a merge
+ * @param token a negative random number that the caller has chosen, by which the fleet recognizes a retry
+ * @param id the sequence number that operators see. Unlike the token, it changes if another fleet absorbs this one
  */
 public record OperationRecord(long token, long id, Goal goal, Progress progress) {
 
@@ -15,13 +17,9 @@ public record OperationRecord(long token, long id, Goal goal, Progress progress)
     }
 
     public Fleet.Operation summary() {
+        String kind = goal.deletes() ? "delete" : goal.kind().name().toLowerCase(Locale.ROOT);
+        int completed = progress.groups().size() + progress.steps().size();
         return new Fleet.Operation(
-                id,
-                goal.deletes() ? "delete" : goal.kind().name().toLowerCase(Locale.ROOT),
-                goal.subject(),
-                progress.state(),
-                progress.groups().size() + progress.steps().size(),
-                progress.remaining(),
-                progress.message());
+                id, kind, goal.subject(), progress.state(), completed, progress.remaining(), progress.message());
     }
 }

@@ -5,22 +5,27 @@ import dev.pando.core.membership.MemberId;
 import java.util.List;
 
 /**
- * How a fleet was rebuilt. The hosts of its predecessor use this record to tell a recovery from a rehearsal on a copy.
+ * How a fleet was rebuilt. When a metadata group permanently loses its quorum, an operator builds a new fleet from the
+ * surviving hosts. Hosts of the old fleet, the <em>predecessor</em>, join the new one when they return.
+ *
+ * <p>An operator may also rehearse a rebuild on a copy of a data directory, while the real fleet still runs. The real
+ * hosts must not join that fleet. They use this record to tell the two cases apart.
  *
  * @param survivors the addresses of the hosts that took part in the latest rebuild
  * @param relocations the data directories that took part in a rebuild at a new address, and may thus be copies
  * @param isCopy whether the original of such a directory was found running in the predecessor
  */
 public record Origin(List<String> survivors, List<Relocation> relocations, boolean isCopy) {
+    /** The origin of a fleet that was never rebuilt. */
     public static final Origin NONE = new Origin(List.of(), List.of(), false);
 
     /** A host, with the address that it had in the fleet that was given up. */
     public record Relocation(ClusterId fleet, MemberId host, String formerAddress) {}
 
-    /** Returns the relocations that are not part of another fleet's own history. */
+    /** Returns the relocations, except those from rebuilds that the other fleet also descends from. */
     public List<Relocation> relocationsSince(Lineage other) {
         return relocations.stream()
-                .filter(each -> !other.predecessors().contains(each.fleet()))
+                .filter(relocation -> !other.predecessors().contains(relocation.fleet()))
                 .toList();
     }
 }

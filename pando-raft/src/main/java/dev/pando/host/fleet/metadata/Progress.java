@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far an operation has come.
+ * How far a fleet operation, such as a drain, has come. The controller reports each increment as a value of this type,
+ * and the metadata adds it to the operation's total with {@link #then}.
  *
  * @param groups the groups that it has created, extended or deleted
  * @param steps the moves that it has completed
@@ -29,15 +30,11 @@ public record Progress(
         return new Progress(State.RUNNING, groups, steps, remaining, "", message, List.of());
     }
 
+    /** Returns an operation's last increment. The failure is null unless the operation has failed. */
     public static Progress ended(State state, @Nullable RuntimeException failure, List<String> warnings) {
-        return new Progress(
-                state,
-                List.of(),
-                List.of(),
-                0,
-                failure == null ? "" : failure.getClass().getName(),
-                failure == null ? "" : Failures.messageOf(failure),
-                warnings);
+        String exception = failure == null ? "" : failure.getClass().getName();
+        String message = failure == null ? "" : Failures.messageOf(failure);
+        return new Progress(state, List.of(), List.of(), /* remaining= */ 0, exception, message, warnings);
     }
 
     /** Appends the groups and steps of a later report, and takes the rest from that report. */
@@ -52,16 +49,12 @@ public record Progress(
                 later.warnings);
     }
 
-    /** Omits what a follower has received already, or needs only at the end. */
+    /** Returns what to send to a client that has received some steps already. The groups are sent only at the end. */
     public Progress after(int knownSteps) {
-        return new Progress(
-                state,
-                state == State.RUNNING ? List.of() : groups,
-                steps.subList(Math.min(knownSteps, steps.size()), steps.size()),
-                remaining,
-                exception,
-                message,
-                warnings);
+        List<String> finalGroups = state == State.RUNNING ? List.of() : groups;
+        int firstNewStep = Math.min(knownSteps, steps.size());
+        List<RebalanceReport.Step> newSteps = steps.subList(firstNewStep, steps.size());
+        return new Progress(state, finalGroups, newSteps, remaining, exception, message, warnings);
     }
 
     static <T> List<T> concat(List<T> first, List<T> second) {

@@ -22,27 +22,36 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the fleet's records by their structure, as docs/reference/wire-format.md describes. The order of a record's
- * components, and the names of enum constants and of sealed interfaces' records, are therefore part of the format.
+ * Encodes the fleet's commands, requests and state by reflection. Thread-safe.
+ *
+ * <ul>
+ *   <li>A record is its components, in order. If its declared type is a sealed interface, its simple name comes first.
+ *   <li>A string, collection or map is a count, followed by its bytes or items.
+ *   <li>An optional value is a list of at most one item.
+ *   <li>An enum constant is its name.
+ * </ul>
+ *
+ * <p>Renaming such a record or constant, or reordering components, therefore changes the stored format and the wire
+ * format. See docs/reference/wire-format.md.
  */
 public class RecordCodec<T> implements Codec<T> {
     /** Encodes a null member id, the only value that may be null. */
     private static final MemberId NO_MEMBER = new MemberId(0, 0);
 
+    /** A {@link Server} is encoded as its id and address. The rest describes witnesses, which hosts do not run. */
+    private static final int SERVER_COMPONENTS = 2;
+
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
         @Override
         protected Shape computeValue(Class<?> type) {
             List<RecordComponent> components = componentsOf(type);
+            Class<?>[] parameters =
+                    components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
             try {
-                return new Shape(
-                        components,
-                        type.getConstructor(components.stream()
-                                .map(RecordComponent::getType)
-                                .toArray(Class<?>[]::new)));
+                return new Shape(components, type.getConstructor(parameters));
             } catch (NoSuchMethodException e) {
                 throw new IllegalStateException(type + " is not public.", e);
             }
@@ -51,16 +60,17 @@ public class RecordCodec<T> implements Codec<T> {
 
     private final Class<T> root;
 
+    /** The encoded components of a record class, and the constructor that takes them. */
     private record Shape(List<RecordComponent> components, Constructor<?> constructor) {}
 
     public RecordCodec(Class<T> root) {
         this.root = root;
     }
 
-    /** Returns the components that are encoded. A server is its id and address, because hosts have no witnesses. */
+    /** Returns the components of a record class that are encoded. */
     public static List<RecordComponent> componentsOf(Class<?> record) {
         List<RecordComponent> all = List.of(record.getRecordComponents());
-        return record == Server.class ? all.subList(0, 2) : all;
+        return record == Server.class ? all.subList(0, SERVER_COMPONENTS) : all;
     }
 
     @Override
@@ -82,7 +92,8 @@ public class RecordCodec<T> implements Codec<T> {
     @Override
     public T decode(ByteBuffer bytes) {
         try {
-            return Objects.requireNonNull(root.cast(read(root, bytes.duplicate())));
+            Object value = read(root, bytes.duplicate());
+            return Objects.requireNonNull(root.cast(value));
         } catch (ReflectiveOperationException | RuntimeException e) {
             throw new IllegalArgumentException(
                     "The " + root.getSimpleName() + " is invalid, or from a newer version: "
@@ -110,24 +121,29 @@ public class RecordCodec<T> implements Codec<T> {
         } else if (value instanceof Collection<?> items) {
             out.writeInt(items.size());
             for (Object item : items) {
-                write(argument(type, 0), item, out);
+                write(typeArgument(type, 0), item, out);
             }
         } else if (value instanceof Map<?, ?> map) {
             out.writeInt(map.size());
             for (Map.Entry<?, ?> entry : map.entrySet()) {
-                write(argument(type, 0), entry.getKey(), out);
-                write(argument(type, 1), entry.getValue(), out);
+                write(typeArgument(type, 0), entry.getKey(), out);
+                write(typeArgument(type, 1), entry.getValue(), out);
             }
         } else {
-            if (((Class<?>) type).isInterface()) {
-                write(type, value.getClass().getSimpleName(), out);
-            }
-            for (RecordComponent component : SHAPES.get(value.getClass()).components) {
-                Object part = Objects.requireNonNullElse(component.getAccessor().invoke(value), NO_MEMBER);
-                boolean isOmitted = part.equals(Optional.empty()) && component.isAnnotationPresent(Trailing.class);
-                if (!isOmitted) {
-                    write(component.getGenericType(), part, out);
-                }
+            writeRecord((Class<?>) type, value, out);
+        }
+    }
+
+    private static void writeRecord(Class<?> declaredType, Object record, DataOutputStream out)
+            throws IOException, ReflectiveOperationException {
+        if (declaredType.isInterface()) {
+            write(String.class, record.getClass().getSimpleName(), out);
+        }
+        for (RecordComponent component : SHAPES.get(record.getClass()).components) {
+            Object value = Objects.requireNonNullElse(component.getAccessor().invoke(record), NO_MEMBER);
+            boolean isOmitted = value.equals(Optional.empty()) && component.isAnnotationPresent(Trailing.class);
+            if (!isOmitted) {
+                write(component.getGenericType(), value, out);
             }
         }
     }
@@ -144,18 +160,23 @@ public class RecordCodec<T> implements Codec<T> {
         } else if (raw == String.class) {
             return readText(in);
         } else if (raw.isEnum()) {
-            return raw.getField(readText(in)).get(null);
+            String constantName = readText(in);
+            return raw.getField(constantName).get(null);
         } else if (raw.isInterface()) {
             String name = readText(in);
-            return readRecord(
-                    Stream.of(raw.getNestMembers())
-                            .filter(each -> each.getSimpleName().equals(name))
-                            .findFirst()
-                            .orElseThrow(() -> new ClassNotFoundException(name))
-                            .asSubclass(raw),
-                    in);
+            return readRecord(implementationOf(raw, name), in);
         }
         return readRecord(raw, in);
+    }
+
+    /** Finds a record that is declared inside a sealed interface. */
+    private static Class<?> implementationOf(Class<?> sealedType, String simpleName) throws ClassNotFoundException {
+        for (Class<?> nested : sealedType.getNestMembers()) {
+            if (nested.getSimpleName().equals(simpleName)) {
+                return nested.asSubclass(sealedType);
+            }
+        }
+        throw new ClassNotFoundException(simpleName);
     }
 
     private static @Nullable Object readRecord(Class<?> record, ByteBuffer in) throws ReflectiveOperationException {
@@ -177,13 +198,16 @@ public class RecordCodec<T> implements Codec<T> {
         if (type.getRawType().equals(Map.class)) {
             Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
             for (int i = 0; i < count; i++) {
-                map.put(read(argument(type, 0), in), read(argument(type, 1), in));
+                Object key = read(typeArgument(type, 0), in);
+                Object value = read(typeArgument(type, 1), in);
+                map.put(key, value);
             }
             return map;
         }
         Collection<Object> items = type.getRawType().equals(Set.class) ? new LinkedHashSet<>() : new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            items.add(Objects.requireNonNull(read(argument(type, 0), in)));
+            Object item = read(typeArgument(type, 0), in);
+            items.add(Objects.requireNonNull(item));
         }
         return type.getRawType().equals(Optional.class) ? items.stream().findFirst() : items;
     }
@@ -194,11 +218,13 @@ public class RecordCodec<T> implements Codec<T> {
         return new String(bytes, UTF_8);
     }
 
+    /** Rejects a count that exceeds the remaining bytes, so that corrupt input cannot cause a huge allocation. */
     private static int readCount(ByteBuffer in) {
-        return Objects.checkIndex(in.getInt(), in.remaining() + 1);
+        int count = in.getInt();
+        return Objects.checkIndex(count, in.remaining() + 1);
     }
 
-    private static Type argument(Type type, int position) {
+    private static Type typeArgument(Type type, int position) {
         return ((ParameterizedType) type).getActualTypeArguments()[position];
     }
 }

@@ -1,8 +1,11 @@
 package dev.pando.host.fleet.metadata;
 
 /**
- * A remedy that the fleet's messages recommend in Java terms, and that the CLI rewords. Hosts send and store their
- * messages as text, so the CLI recognizes a remedy from an older host only while its text stays the same.
+ * The phrases with which the fleet's error messages recommend a next step. They are written for a Java caller, and the
+ * CLI replaces each phrase with its own command.
+ *
+ * <p>Do not reword a phrase. Hosts send and store their messages as text, so the CLI would no longer recognize the
+ * phrase in a message from an older host.
  */
 public enum Remedy {
     ENSURE("call ensure()"),

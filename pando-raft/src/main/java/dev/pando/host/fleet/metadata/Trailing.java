@@ -6,8 +6,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks an optional component that was added to a released record. It takes no bytes if it is empty, and an older
- * version ignores it otherwise. That works only at the end of a message, so nothing may follow the record.
+ * Marks an {@code Optional} component that was added to the end of a record after the record's format was released.
+ *
+ * <p>{@link RecordCodec} writes nothing for an empty value, and reads an empty value if no bytes remain. An older
+ * version ignores the extra bytes of a present value. Both rules work only if the record is the last thing in its
+ * message.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)

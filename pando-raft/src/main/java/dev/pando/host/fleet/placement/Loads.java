@@ -1,12 +1,19 @@
 package dev.pando.host.fleet.placement;
 
+import dev.pando.internal.argument.GroupNames;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Counts the replicas or the leaders on each host, in total and for each sharded map. Not thread-safe. */
+/**
+ * Counts the replicas, or the leaders, on each host while a planner works. Not thread-safe.
+ *
+ * <p>A sharded map consists of several groups, which should be spread evenly whatever else the hosts run. This class
+ * therefore keeps a count for each sharded map, besides the total. A {@code map} parameter is the name of such a map,
+ * or {@link #TOTAL}.
+ */
 final class Loads {
-    /** Selects the totals. It is also the map of a group that is not a shard. */
+    /** Selects the count over all groups. It equals {@link GroupNames#mapOf} of a group that is not a shard. */
     static final String TOTAL = "";
 
     private final Map<String, Map<String, Integer>> counts = new HashMap<>();
@@ -22,12 +29,12 @@ final class Loads {
         }
     }
 
-    /** Returns whether moving one unit makes the loads more even. */
+    /** Returns whether moving one replica or leader makes the loads more even. */
     boolean improves(String map, String from, String to) {
         return of(map, from) - of(map, to) > 1;
     }
 
-    /** Returns whether moving one unit makes a sharded map less even. */
+    /** Returns whether moving one replica or leader makes a sharded map less even. */
     boolean skews(String map, String from, String to) {
         return !map.equals(TOTAL) && of(map, from) <= of(map, to);
     }

@@ -11,8 +11,10 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Chooses the hosts of new voters, with the priorities of {@link ReplicaPlanner}, and counts each choice towards the
- * next. Not thread-safe.
+ * Chooses the hosts for the voters of new or growing groups. It prefers the zone with the fewest voters of the group,
+ * then the host with the fewest voters of the same sharded map, and then the host with the fewest voters in all.
+ *
+ * <p>One instance serves one plan. It counts each choice, so that many new groups spread evenly. Not thread-safe.
  */
 public final class NewReplicas {
     private final Topology topology;
@@ -46,23 +48,25 @@ public final class NewReplicas {
                 host -> voters.contains(host) || barred.contains(host) || freeSlots.getOrDefault(host, 0) <= 0);
         // Ties that always broke the same way would divide the hosts into sets that share no group.
         Collections.shuffle(candidates, new Random(group.hashCode()));
-        List<String> all = new ArrayList<>(voters);
-        Comparator<String> byReplicas = Comparator.<String>comparingInt(host -> topology.countInZoneOf(host, all))
+        List<String> allVoters = new ArrayList<>(voters);
+        Comparator<String> byReplicas = Comparator.<String>comparingInt(host -> topology.countInZoneOf(host, allVoters))
                 .thenComparing(replicas.order(map));
         Comparator<String> byLeaders = leaders.order(map);
         for (int i = 0; i < count && !candidates.isEmpty(); i++) {
-            // Followers go where the leaders are, which keeps the other hosts available to lead the next groups.
-            String host = Collections.min(
-                    candidates, byReplicas.thenComparing(all.isEmpty() ? byLeaders : byLeaders.reversed()));
+            // Among equals, the first voter goes to the host that leads least. The others go to the hosts that lead
+            // most, which keeps the remaining hosts available to lead the next groups.
+            Comparator<String> tieBreak = allVoters.isEmpty() ? byLeaders : byLeaders.reversed();
+            String host = Collections.min(candidates, byReplicas.thenComparing(tieBreak));
             candidates.remove(host);
-            all.add(host);
+            allVoters.add(host);
             replicas.add(map, host, 1);
             freeSlots.merge(host, -1, Integer::sum);
         }
-        if (voters.isEmpty() && !all.isEmpty()) {
-            all.sort(byLeaders);
-            leaders.add(map, all.get(0), 1);
+        boolean isNewGroup = voters.isEmpty();
+        if (isNewGroup && !allVoters.isEmpty()) {
+            allVoters.sort(byLeaders);
+            leaders.add(map, allVoters.get(0), 1);
         }
-        return List.copyOf(all.subList(voters.size(), all.size()));
+        return List.copyOf(allVoters.subList(voters.size(), allVoters.size()));
     }
 }

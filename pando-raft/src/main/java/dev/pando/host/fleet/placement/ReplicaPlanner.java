@@ -17,24 +17,46 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Plans the moves that empty the drained hosts and spread the voters over the others. In order of priority, it evens
- * out each group's voters over the zones, each sharded map's voters over the hosts, and all voters over the hosts.
+ * Plans the moves that empty the drained hosts and spread the voters over the other hosts. The
+ * {@linkplain dev.pando.host.fleet.placement package comment} defines the terms. The aims are, in order of priority:
  *
- * <p>Each shift of a voter improves one of these and harms no earlier one, so planning ends. The plan is the difference
- * between each group's first and last placement, so no replica moves twice.
+ * <ul>
+ *   <li>Each group's voters are spread evenly over the zones.
+ *   <li>Each sharded map's voters are spread evenly over the hosts.
+ *   <li>All voters are spread evenly over the hosts.
+ * </ul>
+ *
+ * <p>The planner works on a model, in which it <em>shifts</em> one voter at a time. It first shifts the voters off the
+ * drained hosts. Each later shift improves one aim and harms no higher one, so planning ends. The plan is the
+ * difference between each group's first and last placement, so no replica moves twice.
  */
 public final class ReplicaPlanner {
+    /** Fixed, so that the same input always gives the same plan. */
+    private static final long SHUFFLE_SEED = 0;
+
     private final List<Group> groups;
     private final Topology topology;
     private final List<String> hosts;
     private final boolean onlyDrains;
     private final Loads loads = new Loads();
 
-    /** Excludes the slots that this plan frees, so that different groups can move in any order. */
+    /**
+     * For each host that may hold voters, how many more replicas it can take. A slot that this plan frees is not
+     * counted, so that different groups can move in any order.
+     */
     private final Map<String, Integer> freeSlots;
 
     private boolean hasShifted;
 
+    /** What it costs to shift a voter off a host, cheapest first. */
+    private enum LeavingCost {
+        /** The voter is there only in the model, so its data must be copied anyway. */
+        ALREADY_MOVING,
+        FOLLOWER,
+        LEADER
+    }
+
+    /** A group in the model: its real placement, and the hosts of its voters after the shifts so far. */
     private static final class Group {
         final Placement before;
         final String map;
@@ -50,22 +72,33 @@ public final class ReplicaPlanner {
             return !voters.contains(host) && !before.barred().contains(host);
         }
 
-        /** Returns 1 if a voter on this host needs its data copied, and otherwise 0. */
-        int copies(String host) {
-            return before.voters().contains(host) || before.prepared().contains(host) ? 0 : 1;
+        boolean hasDataOn(String host) {
+            return before.voters().contains(host) || before.prepared().contains(host);
         }
 
-        /** Ranks a voter that moves anyway first, and the leader last. */
-        int costOfLeaving(String host) {
-            return host.equals(before.leader()) ? 1 : -copies(host);
+        int slotsNeededOn(String host) {
+            return hasDataOn(host) ? 0 : 1;
+        }
+
+        LeavingCost costOfLeaving(String host) {
+            if (host.equals(before.leader())) {
+                return LeavingCost.LEADER;
+            }
+            return hasDataOn(host) ? LeavingCost.FOLLOWER : LeavingCost.ALREADY_MOVING;
         }
     }
 
     /** A host that gives voters away during one call of {@link #balance}, which tries each group and target once. */
     private final class Source {
         final String host;
+
+        /** The groups whose voter may leave this host. */
         final List<Group> held = new ArrayList<>();
+
+        /** The hosts that may still accept one of those voters. The source itself stays in the list. */
         final List<String> targets = new ArrayList<>(hosts);
+
+        /** By target, the groups that have not been offered to it yet. */
         final Map<String, Iterator<Group>> untried = new HashMap<>();
 
         Source(String host) {
@@ -75,9 +108,10 @@ public final class ReplicaPlanner {
         /** Breaks ties randomly: if all hosts gave away the same groups, the old and the new hosts would share none. */
         void sortCheapestFirst(Random random) {
             Collections.shuffle(held, random);
-            held.sort(Comparator.comparingInt(group -> group.costOfLeaving(host)));
+            held.sort(Comparator.comparing(group -> group.costOfLeaving(host)));
         }
 
+        /** Shifts the cheapest voter that a target can accept. If there is none, that host is no longer a target. */
         void shiftOneTo(String to) {
             targets.remove(to);
             Iterator<Group> candidates = untried.computeIfAbsent(to, unused -> held.iterator());
@@ -129,7 +163,8 @@ public final class ReplicaPlanner {
     private void evacuate(Group group, Collection<String> drained) {
         for (String from : group.before.voters()) {
             if (drained.contains(from) && group.before.mobility() != Mobility.FIXED) {
-                shift(group, from, bestTarget(group, from).orElseThrow(() -> tooFewHosts(group, from)));
+                String to = bestTarget(group, from).orElseThrow(() -> tooFewHosts(group, from));
+                shift(group, from, to);
             }
         }
     }
@@ -142,11 +177,12 @@ public final class ReplicaPlanner {
     }
 
     private void spreadOverZones(Group group) {
-        for (String from :
-                group.voters.stream().sorted(loads.order(group.map).reversed()).toList()) {
-            if (mayLeave(group, from) && zoneMates(group, from, from) > 0) {
+        List<String> fullestFirst =
+                group.voters.stream().sorted(loads.order(group.map).reversed()).toList();
+        for (String from : fullestFirst) {
+            if (mayLeave(group, from) && zoneMatesNow(group, from) > 0) {
                 bestTarget(group, from)
-                        .filter(to -> zoneMates(group, from, to) < zoneMates(group, from, from))
+                        .filter(to -> zoneMatesAfter(group, from, to) < zoneMatesNow(group, from))
                         .ifPresent(to -> shift(group, from, to));
             }
         }
@@ -155,8 +191,8 @@ public final class ReplicaPlanner {
     private Optional<String> bestTarget(Group group, String from) {
         return hosts.stream()
                 .filter(to -> mayEnter(group, to))
-                .min(Comparator.<String>comparingInt(to -> zoneMates(group, from, to))
-                        .thenComparingInt(group::copies)
+                .min(Comparator.<String>comparingInt(to -> zoneMatesAfter(group, from, to))
+                        .thenComparingInt(group::slotsNeededOn)
                         .thenComparing(loads.order(group.map)));
     }
 
@@ -174,12 +210,14 @@ public final class ReplicaPlanner {
     private void balance(String map, List<Group> members) {
         Map<String, Source> sources = new TreeMap<>();
         for (Group group : members) {
-            group.voters.stream()
-                    .filter(host -> mayLeave(group, host))
-                    .forEach(host ->
-                            sources.computeIfAbsent(host, Source::new).held.add(group));
+            for (String host : group.voters) {
+                if (mayLeave(group, host)) {
+                    Source source = sources.computeIfAbsent(host, Source::new);
+                    source.held.add(group);
+                }
+            }
         }
-        Random random = new Random(0);
+        Random random = new Random(SHUFFLE_SEED);
         sources.values().forEach(source -> source.sortCheapestFirst(random));
         Comparator<String> order = loads.order(map);
         while (!sources.isEmpty()) {
@@ -193,46 +231,62 @@ public final class ReplicaPlanner {
         }
     }
 
+    /** Returns whether a shift is allowed, and makes neither the group's zones nor its sharded map less even. */
     private boolean isHarmless(Group group, String from, String to) {
         return mayLeave(group, from)
                 && mayEnter(group, to)
                 && !loads.skews(group.map, from, to)
-                && zoneMates(group, from, to) <= zoneMates(group, from, from);
+                && zoneMatesAfter(group, from, to) <= zoneMatesNow(group, from);
     }
 
-    /** Returns how many other voters would share a zone with the voter on one host, if it were on another. */
-    private int zoneMates(Group group, String from, String to) {
-        return topology.countInZoneOf(to, group.voters) - (topology.sharesZone(from, to) ? 1 : 0);
+    /** Returns how many other voters of a group share a zone with its voter on a host. */
+    private int zoneMatesNow(Group group, String host) {
+        return topology.countInZoneOf(host, group.voters) - 1;
     }
 
-    /** A voter that moves anyway may always go elsewhere instead. */
+    /** Returns how many other voters of a group would share a zone with a voter after its shift. */
+    private int zoneMatesAfter(Group group, String from, String to) {
+        int votersInZone = topology.countInZoneOf(to, group.voters);
+        boolean includesShiftedVoter = topology.sharesZone(from, to);
+        return includesShiftedVoter ? votersInZone - 1 : votersInZone;
+    }
+
+    /** Returns whether a voter may be shifted for balance. One that moves anyway may always go elsewhere instead. */
     private boolean mayLeave(Group group, String host) {
+        if (!group.voters.contains(host) || !mayHoldVoters(host)) {
+            return false;
+        }
         boolean isFree = !onlyDrains && group.before.mobility() == Mobility.FREE;
-        return group.voters.contains(host)
-                && freeSlots.containsKey(host)
-                && (isFree || !group.before.voters().contains(host));
+        boolean movesAnyway = !group.before.voters().contains(host);
+        return isFree || movesAnyway;
+    }
+
+    private boolean mayHoldVoters(String host) {
+        return freeSlots.containsKey(host);
     }
 
     private boolean mayEnter(Group group, String host) {
-        return group.fits(host) && freeSlots.getOrDefault(host, -1) >= group.copies(host);
+        Integer slots = freeSlots.get(host);
+        return slots != null && group.fits(host) && slots >= group.slotsNeededOn(host);
     }
 
     private void shift(Group group, String from, String to) {
         group.voters.set(group.voters.indexOf(from), to);
         loads.add(group.map, from, -1);
         loads.add(group.map, to, 1);
-        freeSlots.computeIfPresent(from, (host, slots) -> slots + group.copies(host));
-        freeSlots.computeIfPresent(to, (host, slots) -> slots - group.copies(host));
+        freeSlots.computeIfPresent(from, (host, slots) -> slots + group.slotsNeededOn(host));
+        freeSlots.computeIfPresent(to, (host, slots) -> slots - group.slotsNeededOn(host));
         hasShifted = true;
     }
 
+    /** Pairs each host that a group has left in the model with a host that it has entered. */
     private List<Move> moves() {
         List<Move> moves = new ArrayList<>();
         for (Group group : groups) {
             // Voters on drained hosts go first: they may be dead, and moving a live one first would risk the quorum.
             List<String> sources = group.before.voters().stream()
                     .filter(host -> !group.voters.contains(host))
-                    .sorted(Comparator.comparing(freeSlots::containsKey))
+                    .sorted(Comparator.comparing(this::mayHoldVoters))
                     .toList();
             List<String> current = new ArrayList<>(group.before.voters());
             for (String from : sources) {

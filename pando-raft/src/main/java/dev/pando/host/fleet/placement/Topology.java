@@ -20,10 +20,13 @@ public record Topology(Map<String, String> zones, Map<String, Integer> freeSlots
         return zones.getOrDefault(host, "").equals(zones.getOrDefault(other, ""));
     }
 
+    /** Counts the voters, given by their hosts, that are in the same zone as a host. */
     int countInZoneOf(String host, List<String> voters) {
         int count = 0;
         for (String voter : voters) {
-            count += sharesZone(host, voter) ? 1 : 0;
+            if (sharesZone(host, voter)) {
+                count++;
+            }
         }
         return count;
     }

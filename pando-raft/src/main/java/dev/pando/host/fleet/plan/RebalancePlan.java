@@ -29,7 +29,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Turns a survey into the steps of a rebalance or a drain, and each step into requests. Pure and deterministic. */
+/**
+ * Plans one round of a rebalance or a drain, for the controller or for a client's dry run. Pure and deterministic.
+ *
+ * <p>This class decides from a survey which groups are healthy enough to change. {@link ReplicaPlanner} and
+ * {@link LeaderPlanner} then choose the moves, and this class turns each move into a {@link Task}. It also plans to
+ * remove the replicas that earlier attempts have left, and to replace the voters whose files are gone.
+ */
 public final class RebalancePlan {
     private static final int MAX_WARNINGS = 1_000;
 
@@ -37,7 +43,10 @@ public final class RebalancePlan {
     private final Goal goal;
     private final Map<String, Set<String>> failedHosts;
     private final Set<String> drained;
+
+    /** Whether the goal only empties hosts. A rebalance also evens out the replicas and leaders of the other hosts. */
     private final boolean onlyDrains;
+
     private final Topology topology;
 
     /** The hosts that may receive replicas and leaders. */
@@ -79,18 +88,16 @@ public final class RebalancePlan {
      * @throws NotDoneException if too few hosts would remain
      */
     public Plan next(Predicate<Task> isAllowed) {
-        List<Task> moves = replicaSteps().stream().filter(isAllowed).toList();
-        return new Plan(
-                moves.isEmpty() && !onlyDrains
-                        ? transfersAfter(moves).stream().filter(isAllowed).toList()
-                        : moves,
-                whyNotDrained(),
-                warnings());
+        List<Task> tasks = replicaTasks().stream().filter(isAllowed).toList();
+        if (tasks.isEmpty() && !onlyDrains) {
+            tasks = transfersAfter(List.of()).stream().filter(isAllowed).toList();
+        }
+        return new Plan(tasks, whyNotDrained(), warnings());
     }
 
     public RebalanceReport dryRun() {
         requireHosts();
-        List<Task> tasks = replicaSteps();
+        List<Task> tasks = replicaTasks();
         if (!onlyDrains) {
             tasks.addAll(transfersAfter(tasks));
         }
@@ -98,13 +105,12 @@ public final class RebalancePlan {
                 tasks.stream().map(task -> Objects.requireNonNull(task.move())).toList(), warnings());
     }
 
-    /** A leader's roster rules out any other replica. */
+    /** Returns an error if a host that the goal empties still has a replica; otherwise null. */
     private @Nullable RaftException whyNotDrained() {
         for (String host : goal.hosts()) {
             List<GroupView> left = survey.groups().stream()
                     .filter(group -> !survey.isLost(group))
-                    .filter(group -> group.hosts(replica -> replica.role() != null || group.leader() == null)
-                            .contains(host))
+                    .filter(group -> mayHaveMemberOn(host, group))
                     .toList();
             if (!left.isEmpty()) {
                 return new NotDoneException(
@@ -117,22 +123,22 @@ public final class RebalancePlan {
         return null;
     }
 
+    /** Without a leader, the roster may be outdated, so a replica that it does not list may still be a member. */
+    private static boolean mayHaveMemberOn(String host, GroupView group) {
+        List<String> memberHosts = group.hosts(replica -> replica.role() != null || group.leader() == null);
+        return memberHosts.contains(host);
+    }
+
     private List<String> warnings() {
         List<String> warnings = new ArrayList<>();
-        List<String> dead = deadHosts();
-        Set<String> known = survey.addresses();
-        goal.hosts().stream()
-                .filter(host -> !known.contains(host))
-                .forEach(host -> warnings.add("Host " + host
-                        + " is not in the fleet, and no group has a replica there. Unless it was removed,"
-                        + " check the address."
-                        + (dead.isEmpty()
-                                ? ""
-                                : " These hosts have replicas and do not respond: " + String.join(", ", dead) + ".")));
+        Set<String> addresses = survey.addresses();
+        for (String host : goal.hosts()) {
+            if (!addresses.contains(host)) {
+                warnings.add(unknownHostWarning(host));
+            }
+        }
         survey.groups().stream()
-                .filter(group -> onlyDrains
-                        ? mobility(group) == Mobility.FIXED && isOnDrainedHost(group)
-                        : mobility(group) != Mobility.FREE)
+                .filter(this::isSkipped)
                 .limit(MAX_WARNINGS)
                 .forEach(group -> warnings.add("Skipped " + describe(group)));
         if (!onlyDrains) {
@@ -144,82 +150,105 @@ public final class RebalancePlan {
         return warnings;
     }
 
+    private String unknownHostWarning(String host) {
+        String warning = "Host " + host
+                + " is not in the fleet, and no group has a replica there. Unless it was removed, check the address.";
+        List<String> dead = deadHosts();
+        if (dead.isEmpty()) {
+            return warning;
+        }
+        return warning + " These hosts have replicas and do not respond: " + String.join(", ", dead) + ".";
+    }
+
+    private boolean isSkipped(GroupView group) {
+        if (onlyDrains) {
+            return mobility(group) == Mobility.FIXED && isOnDrainedHost(group);
+        }
+        return mobility(group) != Mobility.FREE;
+    }
+
     private static String describe(GroupView group) {
         String trouble = group.trouble();
         return "group '" + group.name() + "'" + (trouble.isEmpty() ? "." : ": " + trouble);
     }
 
-    /** Bars the hosts on which a step has failed, if enough others remain. */
-    static void avoid(Set<String> failed, Topology topology, int needed, Set<String> barred) {
-        if (!failed.isEmpty()
-                && topology.freeSlots().entrySet().stream()
-                                .filter(host -> host.getValue() > 0
-                                        && !barred.contains(host.getKey())
-                                        && !failed.contains(host.getKey()))
-                                .count()
-                        >= needed) {
+    /** Adds the hosts on which a step has failed to {@code barred}, provided that {@code needed} others remain. */
+    static void barFailedHosts(Set<String> failed, Topology topology, int needed, Set<String> barred) {
+        if (failed.isEmpty()) {
+            return;
+        }
+        long alternatives = topology.freeSlots().entrySet().stream()
+                .filter(slots -> slots.getValue() > 0)
+                .map(Map.Entry::getKey)
+                .filter(host -> !barred.contains(host) && !failed.contains(host))
+                .count();
+        if (alternatives >= needed) {
             barred.addAll(failed);
         }
     }
 
-    /** Returns the hosts that have another replica of the name, which the plan does not remove. */
+    /**
+     * Returns the hosts to which no voter of a group may move. A host holds one replica of a name, so a non-voter that
+     * stays is in the way, as is a replica of another cluster. The planner itself keeps track of the voters' hosts.
+     */
     private List<String> barred(GroupView group) {
         Set<String> barred = new TreeSet<>(group.hosts(replica -> !isSurplus(group, replica)));
-        List<String> own = group.hosts(replica -> replica.report() != null);
-        survey.reports(group.name()).stream()
-                .map(GroupView.Report::host)
-                .filter(host -> !own.contains(host))
-                .forEach(barred::add);
-        avoid(
-                failedHosts.getOrDefault(group.name(), Set.of()),
-                topology,
-                group.hosts(replica -> drained.contains(replica.host())).size(),
-                barred);
+        List<String> hostsOfThisCluster = group.hosts(replica -> replica.report() != null);
+        for (GroupView.Report report : survey.reports(group.name())) {
+            if (!hostsOfThisCluster.contains(report.host())) {
+                barred.add(report.host());
+            }
+        }
+        int replicasToMove =
+                group.hosts(replica -> drained.contains(replica.host())).size();
+        barFailedHosts(failedHosts.getOrDefault(group.name(), Set.of()), topology, replicasToMove, barred);
         group.hosts(ReplicaState::isVoter).forEach(barred::remove);
         return List.copyOf(barred);
     }
 
-    /** Returns the steps that remove, replace and move replicas. */
-    private List<Task> replicaSteps() {
+    /** Returns the tasks that remove, replace and move replicas. */
+    private List<Task> replicaTasks() {
         Map<String, List<Move>> moves = ReplicaPlanner.plan(placements(), topology, drained, onlyDrains).stream()
                 .collect(Collectors.groupingBy(Move::group, TreeMap::new, Collectors.toList()));
-        List<Task> steps = new ArrayList<>();
+        List<Task> tasks = new ArrayList<>();
         for (GroupView group : survey.groups()) {
             if (mobility(group) != Mobility.FIXED) {
-                addSteps(group, moves.getOrDefault(group.name(), List.of()), steps);
+                addTasks(group, moves.getOrDefault(group.name(), List.of()), tasks);
             }
         }
-        return steps;
+        return tasks;
     }
 
-    /** Returns the leadership transfers, supposing that these steps take effect first and take a leader along. */
+    /** Returns the leadership transfers that are needed once the earlier tasks have taken effect. */
     private List<Task> transfersAfter(List<Task> earlier) {
-        Map<List<String>, String> moved = earlier.stream()
+        Map<String, List<Step>> movesByGroup = earlier.stream()
                 .map(task -> Objects.requireNonNull(task.move()))
                 .filter(step -> step.action() == Action.MOVE)
-                .collect(Collectors.toMap(step -> List.of(step.group(), step.from()), Step::to));
+                .collect(Collectors.groupingBy(Step::group));
         List<Placement> after = new ArrayList<>();
         for (Placement before : placements()) {
-            String leader = before.leader();
-            after.add(new Placement(
-                    before.group(),
-                    before.voters().stream()
-                            .map(host -> moved.getOrDefault(List.of(before.group(), host), host))
-                            .toList(),
-                    leader == null ? null : moved.getOrDefault(List.of(before.group(), leader), leader),
-                    List.of(),
-                    List.of(),
-                    before.mobility()));
+            after.add(afterMoves(before, movesByGroup.getOrDefault(before.group(), List.of())));
         }
-        return LeaderPlanner.plan(after, targets).stream()
-                .map(move -> Task.of(
-                        new Step(Action.TRANSFER, move.group(), move.from(), move.to()),
-                        List.of(Task.Step.of(
-                                move.to(),
-                                Operation.LEAD,
-                                survey.named(move.group()).get(0),
-                                null))))
+        return LeaderPlanner.plan(after, targets).stream().map(this::transfer).toList();
+    }
+
+    /** Assumes that the leadership moves along with the leader's replica. */
+    private static Placement afterMoves(Placement before, List<Step> moves) {
+        Map<String, String> destinations = moves.stream().collect(Collectors.toMap(Step::from, Step::to));
+        List<String> voters = before.voters().stream()
+                .map(host -> destinations.getOrDefault(host, host))
                 .toList();
+        String leader = before.leader();
+        if (leader != null) {
+            leader = destinations.getOrDefault(leader, leader);
+        }
+        return new Placement(before.group(), voters, leader, List.of(), List.of(), before.mobility());
+    }
+
+    private Task transfer(Move move) {
+        GroupView group = survey.named(move.group()).get(0);
+        Task.Step lead = Task.Step.of(move.to(), Operation.LEAD, group, null);
+        return Task.of(new Step(Action.TRANSFER, move.group(), move.from(), move.to()), List.of(lead));
     }
 
     private boolean isOnDrainedHost(GroupView group) {
@@ -238,7 +267,7 @@ public final class RebalancePlan {
                 .toList();
     }
 
-    /** Moving a healthy voter of a group that has another in trouble could cost the quorum. */
+    /** Returns how freely a group's voters may move. While one is in trouble, moving another could cost the quorum. */
     private Mobility mobility(GroupView group) {
         if (group.leader() == null || group.clusters() > 1) {
             return Mobility.FIXED;
@@ -249,6 +278,7 @@ public final class RebalancePlan {
         return isHealthy ? Mobility.FREE : Mobility.DRAIN_ONLY;
     }
 
+    /** Returns whether an interrupted move has left this read replica in a state in which it can still be promoted. */
     private boolean isPrepared(ReplicaState replica) {
         return replica.isUnfinishedMove()
                 && replica.isRunning()
@@ -256,28 +286,35 @@ public final class RebalancePlan {
                 && targets.contains(replica.host());
     }
 
+    /** Returns whether a replica is a leftover, or a non-voting member on a drained host. */
     private boolean isSurplus(GroupView group, ReplicaState replica) {
         return replica.isSurplusIn(group.cluster())
                 || (replica.role() != null && !replica.isVoter() && drained.contains(replica.host()));
     }
 
-    private void addSteps(GroupView group, List<Move> moves, List<Task> steps) {
+    /** Adds one group's tasks: first the removals and replacements, which clear the way, and then the moves. */
+    private void addTasks(GroupView group, List<Move> moves, List<Task> tasks) {
         List<String> destinations = moves.stream().map(Move::to).toList();
         List<String> sources = moves.stream().map(Move::from).toList();
         for (ReplicaState replica : group.replicas()) {
             boolean isDestination = destinations.contains(replica.host());
+            // A drain repairs only the hosts that it touches, but tidies up all of a group that it moves.
             boolean isInScope = !onlyDrains || isDestination || drained.contains(replica.host());
-            if ((isInScope || !moves.isEmpty())
-                    && isSurplus(group, replica)
-                    && !(isDestination && isPrepared(replica))) {
-                steps.add(removal(group, replica));
+            boolean mayRemove = isInScope || !moves.isEmpty();
+            boolean isReusedByMove = isDestination && isPrepared(replica);
+            if (mayRemove && isSurplus(group, replica) && !isReusedByMove) {
+                tasks.add(removal(group, replica));
             } else if (isInScope && isLost(group, replica) && !sources.contains(replica.host())) {
-                steps.add(Task.of(
-                        new Step(Action.REPLACE, group.name(), replica.host(), replica.host()),
-                        List.of(Task.Step.joining(replica.host(), Operation.JOIN, group, replica.member()))));
+                tasks.add(replacement(group, replica));
             }
         }
-        moves.forEach(move -> steps.add(move(group, move)));
+        moves.forEach(move -> tasks.add(move(group, move)));
+    }
+
+    /** Returns the task that replaces a lost voter by a new member on the same host. */
+    private static Task replacement(GroupView group, ReplicaState lost) {
+        Task.Step join = Task.Step.joining(lost.host(), Operation.JOIN, group, lost.member());
+        return Task.of(new Step(Action.REPLACE, group.name(), lost.host(), lost.host()), List.of(join));
     }
 
     /** Whether a voter's host has lost it, and no successor is joining there. */
@@ -287,7 +324,7 @@ public final class RebalancePlan {
                 && group.hosts(other -> other.host().equals(replica.host())).size() == 1;
     }
 
-    /** The files are deleted only after the leader has confirmed that the removal is committed. */
+    /** Returns the task that removes a non-voter. Its files are deleted only after the removal is committed. */
     static Task removal(GroupView group, ReplicaState replica) {
         List<Task.Step> requests = new ArrayList<>();
         requests.add(Task.Step.of(group.leaderHost(), Operation.REMOVE_NON_VOTER, group, replica.member()));
@@ -297,6 +334,7 @@ public final class RebalancePlan {
         return Task.of(new Step(Action.REMOVE, group.name(), replica.host(), ""), requests);
     }
 
+    /** Returns the task in which the target catches up as a read replica, and then takes over the source's vote. */
     private Task move(GroupView group, Move move) {
         ReplicaState source = group.replicas().stream()
                 .filter(replica -> replica.isVoter() && replica.host().equals(move.from()))

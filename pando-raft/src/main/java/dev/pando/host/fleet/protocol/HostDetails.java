@@ -6,14 +6,18 @@ import dev.pando.storage.host.HostFence;
 import java.util.Optional;
 
 /**
- * The part of a {@link HostInfo} that hosts send from version 0.4.
+ * The part of a host's self-description ({@link HostInfo}) that hosts send from version 0.4. Callers mainly use it to
+ * diagnose and repair a fleet after a disaster.
  *
  * @param supportsLedger false if the host's protocol level is capped below 4
  * @param metadataIndex the index of the last command that the host has applied to its metadata; 0 if it has none
+ * @param origin how the host's fleet was rebuilt, if it was
+ * @param fence why the host keeps all its replicas stopped, if it does
  * @param formerAddress the host's address when it was last in contact with its fleet, if that differs; otherwise empty
- * @param isUnknown whether its fleet's metadata group has a quorum, but does not know this host's replica
+ * @param isUnknown whether the fleet's metadata group has a quorum, but does not know this host's replica
  * @param isEstablished see {@link dev.pando.host.fleet.metadata.Metadata#isEstablished}
- * @param trashEntries how many replicas are in the host's trash
+ * @param trashEntries how many deleted replicas the host still keeps in its trash
+ * @param scope what the host's access policy allows the caller that has asked
  */
 public record HostDetails(
         boolean supportsLedger,
@@ -29,15 +33,15 @@ public record HostDetails(
         CallerScope scope) {
     /** What is assumed of an older host. */
     public static final HostDetails NONE = new HostDetails(
-            false,
-            0,
-            false,
+            /* supportsLedger= */ false,
+            /* metadataIndex= */ 0,
+            /* isController= */ false,
             Origin.NONE,
-            Optional.empty(),
-            "",
-            false,
-            false,
-            0,
+            /* fence= */ Optional.empty(),
+            /* formerAddress= */ "",
+            /* isUnknown= */ false,
+            /* isEstablished= */ false,
+            /* trashEntries= */ 0,
             AccessStatus.OFF,
             CallerScope.ADMINISTERS_FLEET);
 
@@ -47,7 +51,7 @@ public record HostDetails(
 
     /** Returns whether the host is known to run on a copy of another host's directory. */
     public boolean isCopy() {
-        return fence.filter(known -> known.kind() == HostFence.Kind.COPY).isPresent();
+        return fence.isPresent() && fence.get().kind() == HostFence.Kind.COPY;
     }
 
     /** Returns whether the host's listings may leave out groups for this caller. */

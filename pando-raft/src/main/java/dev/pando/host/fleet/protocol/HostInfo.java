@@ -2,6 +2,7 @@ package dev.pando.host.fleet.protocol;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.Lineage;
 import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.metadata.Trailing;
@@ -12,7 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a host reports about itself.
+ * What a host reports about itself in response to {@link Request.Describe}. Clients and the controller use it to find
+ * further hosts, to tell which fleet each belongs to, and to place replicas.
  *
  * @param id null if the host is too old to support fleets
  * @param lineage of the fleet that it has entered; the id is {@link ClusterId#UNKNOWN} if there is none
@@ -38,27 +40,33 @@ public record HostInfo(
         int freeSlots,
         @Trailing Optional<HostDetails> extension) {
 
-    /** The problem of a host whose enrolment has met no obstacle. */
+    /** The value of {@link #problem} while a host's enrolment is proceeding normally. */
     public static final String ENTERING = "The host is entering its fleet.";
 
-    /** Describes a host that does not support fleets. */
+    /** A host that is too old for fleets reports no capacity, and counts as having plenty. */
+    private static final int ASSUMED_FREE_SLOTS = 1_000_000;
+
+    /** Describes a host that is too old for fleets, from its list of replicas. */
     public static HostInfo of(HostPacket.ReplicaPage page) {
-        Stream<String> named = page.replicas().stream()
+        Stream<String> memberHosts = page.replicas().stream()
                 .flatMap(replica -> replica.roster().stream())
                 .map(entry -> entry.server().address());
+        List<String> neighbours = Stream.concat(memberHosts, page.connectedHosts().stream())
+                .distinct()
+                .toList();
         return new HostInfo(
                 page.address(),
-                null,
-                0,
+                /* id= */ null,
+                /* electionTimeoutMs= */ 0,
                 Metadata.EMPTY.lineage(),
-                false,
-                "",
-                false,
-                Stream.concat(named, page.connectedHosts().stream()).distinct().toList(),
-                "",
-                "ok",
+                /* isEnrolled= */ false,
+                /* problem= */ "",
+                /* hasQuorum= */ false,
+                neighbours,
+                /* zone= */ "",
+                HostConditions.OK,
                 page.replicas().size(),
-                1_000_000,
+                ASSUMED_FREE_SLOTS,
                 Optional.empty());
     }
 
@@ -79,7 +87,7 @@ public record HostInfo(
         return hasFleet() && (fleet().equals(other.fleet()) || succeeds(other.fleet()) || other.succeeds(fleet()));
     }
 
-    /** Returns whether the hosts of another fleet belong in this host's. */
+    /** Returns whether this host's fleet has absorbed another fleet, or was rebuilt from it. */
     public boolean succeeds(ClusterId other) {
         return lineage.predecessors().contains(other);
     }

@@ -9,7 +9,10 @@ import dev.pando.StaleRosterException;
 import dev.pando.internal.loop.Async;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends requests to hosts. The futures complete on the caller's loop, with the host's exception if it has thrown one. */
+/**
+ * Sends requests to hosts by address. Clients and hosts each have an implementation, so the same survey code runs in
+ * both. The futures complete on the caller's event loop. If the host throws an exception, the future fails with it.
+ */
 public interface Hosts {
 
     /**
@@ -24,10 +27,9 @@ public interface Hosts {
         return new Hosts() {
             @Override
             public <T> CompletableFuture<T> call(String address, Request<T> request) {
+                CompletableFuture<T> response = unbounded.call(address, request);
                 return async.within(
-                        timeoutNanos,
-                        unbounded.call(address, request),
-                        () -> new NoLeaderException("Host " + address + " did not respond."));
+                        timeoutNanos, response, () -> new NoLeaderException("Host " + address + " did not respond."));
             }
         };
     }

@@ -3,7 +3,10 @@ package dev.pando.host.fleet.protocol;
 import dev.pando.transport.Verdict;
 import org.jspecify.annotations.Nullable;
 
-/** The cause of a failed call to which the host did not respond. A failure that a host reports never has this cause. */
+/**
+ * Marks a call that failed because the host did not respond. The call's own exception does not show that, because a
+ * host that responds can report the same exception type. The caller therefore looks for this class as the cause.
+ */
 public final class NoResponseException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +14,7 @@ public final class NoResponseException extends Exception {
 
     /** @param rejection the code with which the handshake failed, if any */
     public NoResponseException(String reason, Verdict.@Nullable Code rejection) {
-        super(reason, null, false, false);
+        super(reason, /* cause= */ null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
         this.rejection = rejection;
     }
 

@@ -6,7 +6,9 @@ import dev.pando.host.fleet.metadata.Metadata;
 import java.util.List;
 
 /**
- * What one host's metadata, which may be outdated, records about a name.
+ * What one host's metadata records about a group name. After a recovery, a host with outdated metadata may still offer
+ * a cluster that has been replaced. Hosts therefore add this record to each lookup's response, so that a client can
+ * tell which host knows more.
  *
  * @param index the index of that metadata
  * @param superseded the clusters that have lost the name
@@ -18,8 +20,9 @@ public record Ownership(Lineage fleet, long index, List<ClusterId> superseded, S
 
     /** Returns whether this record is known to be later than another. Those of unrelated fleets have no order. */
     public boolean isNewerThan(Ownership other) {
-        return fleet.id().equals(other.fleet.id())
-                ? index > other.index
-                : fleet.predecessors().contains(other.fleet.id());
+        if (fleet.id().equals(other.fleet.id())) {
+            return index > other.index;
+        }
+        return fleet.predecessors().contains(other.fleet.id());
     }
 }

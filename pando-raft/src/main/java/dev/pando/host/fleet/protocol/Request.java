@@ -21,25 +21,38 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A request to a host. {@link RecordCodec} makes these declarations a wire format.
+ * A request that a client, a host or the controller sends to a host through {@link Hosts}. The nested records that do
+ * not implement this interface are responses or parts of messages. The {@linkplain dev.pando.host.fleet.protocol
+ * package comment} defines the terms.
+ *
+ * <p>{@link RecordCodec} encodes these records by reflection, so their names and components are a wire format.
  *
  * @param <T> the response
  */
 public sealed interface Request<T> {
 
-    /** A request that changes nothing and is answered promptly. Any other has no timeout, and is sent only once. */
+    /**
+     * A request that changes nothing, and gets a prompt response. Other requests have no timeout, and are sent once.
+     */
     sealed interface Query<T> extends Request<T> {}
 
     /** Asks a host about itself. */
     record Describe() implements Query<HostInfo> {}
 
-    /** Requests the replicas of these groups or, if there are none, of those that sort after a name. */
+    /**
+     * Requests one page of the host's replicas, sorted by group name.
+     *
+     * @param groups the groups of interest; empty for all
+     * @param after the last name of the previous page; empty for the first page
+     */
     record Inspect(List<String> groups, String after) implements Query<HostPacket.ReplicaPage> {}
 
     /** Asks where a group is. */
     record Find(String group) implements Query<Location> {}
 
-    /** Requests the fleet's state, with at most {@code limit} of the names that sort after one. */
+    /**
+     * Requests the fleet's state, with one page of its groups: at most {@code limit} names that follow {@code after}.
+     */
     record Read(String after, int limit) implements Query<Directory> {}
 
     /** Wakes an idle group, so that its leader dials the members that it has lost. */
@@ -72,19 +85,35 @@ public sealed interface Request<T> {
     /** Like {@link Merge}, on an operator's request. */
     record Cede(ClusterId fleet, Lineage into) implements Request<Metadata> {}
 
+    /** Commits a command in the fleet's metadata group. */
     /** Commits a command. */
     record Commit(Command.OfClient command) implements Request<Boolean> {}
 
-    /** Requests an operation, by id or token. Waits briefly while it equals the one that the caller has seen. */
+    /**
+     * Polls the progress of an operation.
+     *
+     * @param operation its id or token
+     * @param seen the state that the caller received last. The host delays its response briefly while that is current
+     * @param knownSteps how many completed steps the caller has received
+     */
     record Follow(long operation, Optional<Fleet.Operation> seen, int knownSteps) implements Request<Update> {}
 
-    /** Makes a complete upload durable, until the operation that restores it has ended. */
+    /** Makes an uploaded backup durable, until the operation that restores it has ended. */
     record Keep(long upload) implements Request<Boolean> {}
 
-    /** Forms a fleet that awaits other hosts, if the host's present fleet, which may be none, is {@code replaced}. */
+    /**
+     * Makes the host form a new fleet.
+     *
+     * @param replaced the fleet to rebuild, or {@link ClusterId#UNKNOWN} for a first fleet. The request has no effect
+     *     unless this is the host's present fleet
+     * @param expected the hosts that the new fleet awaits
+     */
     record Bootstrap(ClusterId replaced, List<String> expected) implements Request<Boolean> {}
 
-    /** Makes a host enter another host's fleet, unless it has one that the other does not succeed. */
+    /**
+     * Makes the host enter the fleet of the host {@code with}. A host that has a fleet already changes only to a fleet
+     * that has absorbed its own, or was rebuilt from it.
+     */
     record Enrol(HostInfo with) implements Request<Boolean> {}
 
     /** Dissolves the host's fleet, and returns its final state. */
@@ -146,6 +175,7 @@ public sealed interface Request<T> {
 
     @SuppressWarnings("unchecked") // each request implements one interface, whose type argument is T
     default Class<T> responseType() {
-        return (Class<T>) ((ParameterizedType) getClass().getGenericInterfaces()[0]).getActualTypeArguments()[0];
+        ParameterizedType requestType = (ParameterizedType) getClass().getGenericInterfaces()[0];
+        return (Class<T>) requestType.getActualTypeArguments()[0];
     }
 }

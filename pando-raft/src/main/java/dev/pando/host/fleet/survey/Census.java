@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.pando.AccessDeniedException;
 import dev.pando.NotDoneException;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
 import dev.pando.host.fleet.protocol.Request;
@@ -12,10 +13,12 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.loop.Async;
 import dev.pando.transport.HostPacket;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,13 +27,20 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The hosts that were found at some addresses, and through their neighbours. Runs on the caller's loop. */
+/**
+ * Finds the hosts that are running. A caller may know only a few addresses, so the census asks those hosts to describe
+ * themselves, and then asks their <em>neighbours</em>, the hosts that they name, until no new address appears.
+ *
+ * <p>A host may be dialled at an address other than the one that it <em>advertises</em>. The census identifies each
+ * host by its advertised address, and remembers the <em>route</em>: the address at which it responded.
+ *
+ * <p>Clients, hosts and the controller take a census, each on its own event loop.
+ */
 public final class Census {
     private final Hosts hosts;
-    private final Predicate<HostInfo> follows;
+    private final Predicate<HostInfo> asksNeighboursOf;
     private final Set<String> asked = new HashSet<>();
 
     /** By the address that was dialled. */
@@ -44,45 +54,49 @@ public final class Census {
     /** The hosts that responded but count as down, by address. */
     private final Map<String, HostInfo> excluded = new TreeMap<>();
 
+    /** The latest denial by a host's access policy; null if there was none. */
     private @Nullable AccessDeniedException denial;
 
-    private Census(Hosts hosts, Predicate<HostInfo> follows) {
+    private Census(Hosts hosts, Predicate<HostInfo> asksNeighboursOf) {
         this.hosts = hosts;
-        this.follows = follows;
+        this.asksNeighboursOf = asksNeighboursOf;
     }
 
-    /** @param follows selects the hosts whose neighbours are asked too */
+    /** @param asksNeighboursOf selects the hosts whose neighbours are asked too */
     public static CompletableFuture<Census> take(
-            Hosts hosts, Collection<String> addresses, Predicate<HostInfo> follows) {
-        return new Census(hosts, follows).ask(addresses);
+            Hosts hosts, Collection<String> addresses, Predicate<HostInfo> asksNeighboursOf) {
+        return new Census(hosts, asksNeighboursOf).ask(addresses);
     }
 
-    /** Asks further hosts. Once a fleet is known, a host of another counts as down, unless a standalone host names it. */
+    /** Asks further hosts, and then their neighbours. No address is asked twice. */
     public CompletableFuture<Census> ask(Collection<String> addresses) {
-        List<HostInfo> known = found();
-        List<String> round = addresses.stream()
-                .filter(address ->
-                        !UnknownAddress.is(address) && asked.size() < HostPacket.MAX_HOSTS && asked.add(address))
-                .toList();
-        return round.isEmpty()
-                ? completedFuture(this)
-                : Async.forAll(round, address -> describe(address, known))
-                        .thenCompose(done -> ask(found().stream()
-                                .filter(follows)
-                                .flatMap(host -> host.neighbours().stream())
-                                .toList()));
+        List<HostInfo> foundEarlier = found();
+        List<String> round = new ArrayList<>();
+        for (String address : addresses) {
+            boolean isNew = !UnknownAddress.is(address) && !asked.contains(address);
+            if (isNew && asked.size() < HostPacket.MAX_HOSTS) {
+                asked.add(address);
+                round.add(address);
+            }
+        }
+        if (round.isEmpty()) {
+            return completedFuture(this);
+        }
+        return Async.forAll(round, address -> describe(address, foundEarlier)).thenCompose(done -> ask(neighbours()));
     }
 
-    private CompletableFuture<Boolean> describe(String address, List<HostInfo> known) {
+    private List<String> neighbours() {
+        return found().stream()
+                .filter(asksNeighboursOf)
+                .flatMap(host -> host.neighbours().stream())
+                .toList();
+    }
+
+    private CompletableFuture<Boolean> describe(String address, List<HostInfo> foundEarlier) {
         return hosts.call(address, new Request.Describe()).handle((host, failure) -> {
             if (failure != null) {
                 fail(address, Failures.unchecked(failure));
-            } else if (host.hasFleet()
-                    && known.stream()
-                            .noneMatch(other -> other.hasFleet()
-                                    ? other.sharesFleetWith(host)
-                                    : other.neighbours().contains(address))
-                    && known.stream().anyMatch(HostInfo::hasFleet)) {
+            } else if (isInUnrelatedFleet(address, host, foundEarlier)) {
                 excludeAsUnrelated(address, host);
             } else {
                 responses.put(address, host);
@@ -91,6 +105,20 @@ public final class Census {
             }
             return true;
         });
+    }
+
+    /**
+     * A host of another fleet may have taken over an address. Once the census has found a fleet, it therefore accepts a
+     * host of a different fleet only if a host without any fleet has named it.
+     */
+    private static boolean isInUnrelatedFleet(String address, HostInfo host, List<HostInfo> foundEarlier) {
+        if (!host.hasFleet() || foundEarlier.stream().noneMatch(HostInfo::hasFleet)) {
+            return false;
+        }
+        boolean sharesFleet = foundEarlier.stream().anyMatch(other -> other.sharesFleetWith(host));
+        boolean isNamedByStandaloneHost = foundEarlier.stream()
+                .anyMatch(other -> !other.hasFleet() && other.neighbours().contains(address));
+        return !sharesFleet && !isNamedByStandaloneHost;
     }
 
     void excludeAsUnrelated(String address, HostInfo host) {
@@ -114,7 +142,10 @@ public final class Census {
         fail(address, Failures.messageOf(failure));
     }
 
-    /** A host that denies the caller counts as down, but it runs. Call this before a step that gives up such hosts. */
+    /**
+     * Throws if a host has denied the caller access. Such a host counts as down although it runs, so call this method
+     * before a step that gives up the hosts that are down.
+     */
     public void requireNoDenial() {
         if (denial != null) {
             throw denial;
@@ -170,36 +201,44 @@ public final class Census {
                     + String.join(", ", old) + ". Nothing has changed.");
         }
         if (found().stream().map(HostInfo::electionTimeoutMs).distinct().count() > 1) {
-            throw new NotDoneException("The hosts of a fleet need the same election timeout, but "
-                    + found().stream()
-                            .map(host -> host.address() + " has " + host.electionTimeoutMs() + " ms")
-                            .collect(Collectors.joining(", "))
-                    + ". Nothing has changed.");
+            String timeouts = found().stream()
+                    .map(host -> host.address() + " has " + host.electionTimeoutMs() + " ms")
+                    .collect(Collectors.joining(", "));
+            throw new NotDoneException(
+                    "The hosts of a fleet need the same election timeout, but " + timeouts + ". Nothing has changed.");
         }
     }
 
-    /** Asks the healthy host with the lowest id to form a fleet, so that callers who race mostly ask the same one. */
+    /**
+     * Asks the healthy host with the lowest id to form a fleet, so that callers who race mostly ask the same host.
+     *
+     * @param replaced the fleet to rebuild, or {@link ClusterId#UNKNOWN} to form one from hosts that have none
+     */
     public CompletableFuture<Boolean> bootstrap(ClusterId replaced) {
         List<HostInfo> members =
                 found().stream().filter(host -> host.fleet().equals(replaced)).toList();
-        HostInfo first = Collections.min(
-                members,
-                Comparator.<HostInfo, Boolean>comparing(
-                                host -> !host.condition().equals("ok"))
-                        .thenComparing(host -> !host.problem().isEmpty())
-                        .thenComparing(host -> Objects.requireNonNull(host.id())));
-        return call(
-                first,
-                new Request.Bootstrap(
-                        replaced,
-                        members.stream()
-                                .filter(host -> host.hasFleet()
-                                        || host.replicas() > 0
-                                        || !host.details().supportsLedger())
-                                .flatMap(host -> Stream.concat(
-                                        Stream.of(host.address()),
-                                        host.hasFleet() ? host.neighbours().stream() : Stream.empty()))
-                                .distinct()
-                                .toList()));
+        Comparator<HostInfo> bestFirst = Comparator.comparing(Census::isImpaired)
+                .thenComparing(host -> !host.problem().isEmpty())
+                .thenComparing(host -> Objects.requireNonNull(host.id()));
+        HostInfo first = Collections.min(members, bestFirst);
+        return call(first, new Request.Bootstrap(replaced, hostsToAwait(members)));
+    }
+
+    private static boolean isImpaired(HostInfo host) {
+        return !host.condition().equals(HostConditions.OK);
+    }
+
+    /** Returns the hosts that a new fleet must wait for: those that may have groups, or that cap its protocol level. */
+    private static List<String> hostsToAwait(List<HostInfo> members) {
+        Set<String> awaited = new LinkedHashSet<>();
+        for (HostInfo host : members) {
+            if (host.hasFleet()) {
+                awaited.add(host.address());
+                awaited.addAll(host.neighbours());
+            } else if (host.replicas() > 0 || !host.details().supportsLedger()) {
+                awaited.add(host.address());
+            }
+        }
+        return List.copyOf(awaited);
     }
 }

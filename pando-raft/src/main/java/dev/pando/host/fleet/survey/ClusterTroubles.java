@@ -4,13 +4,20 @@ import dev.pando.Trouble;
 import dev.pando.Trouble.Action;
 import dev.pando.Trouble.Kind;
 import dev.pando.Trouble.Remedy;
+import dev.pando.host.fleet.metadata.HostConditions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Finds the troubles of the one cluster that owns a name, and of its replicas. Pure. */
+/**
+ * The part of a {@link Diagnosis} that examines one Raft cluster: whether it can serve, and what is wrong with each
+ * replica. Each finding is a {@link Trouble}, with the commands that may resolve it, its <em>remedies</em>.
+ *
+ * <p>{@link NameTroubles} calls this class for a cluster that is the only owner of its group name. Pure. The
+ * {@linkplain dev.pando.host.fleet.survey package comment} defines the terms.
+ */
 record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
     /** Hosts do not report their last entries, so this order only estimates which log is the most complete. */
     private static final Comparator<ReplicaState> FRESHNESS = Comparator.comparing(ReplicaState::isRunning)
@@ -19,13 +26,15 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
             .thenComparingLong(ReplicaState::term);
 
     /**
-     * @param adoptions the remedies that give the name to another copy
+     * Returns the troubles of the cluster and of its replicas.
+     *
+     * @param replacements the remedies that replace the cluster by another copy or a backup, in case it is down
      * @param redundant the name's orphans that can be deleted without loss
      */
-    List<Trouble> find(List<Remedy> adoptions, List<GroupView> redundant) {
+    List<Trouble> find(List<Remedy> replacements, List<GroupView> redundant) {
         List<Trouble> troubles = new ArrayList<>();
         if (!group.listed().canServe()) {
-            troubles.add(down(adoptions));
+            troubles.add(groupDown(replacements));
         }
         for (ReplicaState replica : group.replicas()) {
             if (!replica.trouble().isEmpty() && !diagnosis.awaitsDecision(replica.host())) {
@@ -35,12 +44,13 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
         return troubles;
     }
 
-    private Trouble down(List<Remedy> adoptions) {
-        List<Remedy> remedies = new ArrayList<>(diagnosis.starting(group.unreachableHosts()));
-        group.hosts(replica -> replica.isDown() && !replica.isFenced()).forEach(host -> remedies.add(resuming(host)));
+    private Trouble groupDown(List<Remedy> replacements) {
+        List<Remedy> remedies = new ArrayList<>(diagnosis.startRemedies(group.unreachableHosts()));
+        group.hosts(replica -> replica.isDown() && !replica.isFenced())
+                .forEach(host -> remedies.add(resumeRemedy(host)));
         if (mayNeedRecovery()) {
-            remedies.addAll(recoveries());
-            remedies.addAll(adoptions);
+            remedies.addAll(recoveryRemedies());
+            remedies.addAll(replacements);
         }
         String impaired = group.replicas().stream()
                 .filter(replica -> !replica.isRunning())
@@ -50,10 +60,14 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
                 ? "The group has no healthy leader, or no healthy majority."
                 : "The group has no quorum.";
         String description = impaired.isEmpty() ? cause : cause + " Not running: " + impaired + ".";
-        return group.troubled(Kind.GROUP_DOWN, "", description, remedies);
+        return group.newTrouble(Kind.GROUP_DOWN, "", description, remedies);
     }
 
-    /** A majority of the voters is not enough if a replica was lost during a change of the members. */
+    /**
+     * Returns whether to offer a recovery, which may lose writes, for a group that is down. It is not offered while a
+     * gentler remedy may suffice: lifting a fence, resuming stopped replicas, or repairing unhealthy ones. A running
+     * majority does not rule it out, because a group in a joint configuration needs two majorities.
+     */
     private boolean mayNeedRecovery() {
         List<ReplicaState> replicas = group.replicas();
         if (replicas.stream().anyMatch(replica -> replica.isFenced() || diagnosis.awaitsDecision(replica.host()))) {
@@ -66,14 +80,15 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
         return !isOnlyStopped && !(group.hasQuorum() && hasUnhealthy);
     }
 
-    /** Without a survivor, removing the hosts makes the group a lost one, which can be restored. */
-    private List<Remedy> recoveries() {
+    /** Returns the remedies that recover the group from a surviving replica, the most promising survivor first. */
+    private List<Remedy> recoveryRemedies() {
         List<String> lost = group.unreachableHosts();
         List<ReplicaState> survivors = group.replicas().stream()
                 .filter(replica -> replica.report() != null)
                 .sorted(FRESHNESS.reversed())
                 .toList();
         if (survivors.isEmpty()) {
+            // Removing the hosts makes the group count as lost, and a lost group can be restored from a backup.
             return lost.stream()
                     .filter(host -> !survey.isGivenUp(host))
                     .map(Remedies::removing)
@@ -81,14 +96,15 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
         }
         List<String> remainingVoters = group.hosts(replica -> replica.isVoter() && !lost.contains(replica.host()));
         String best = survivors.get(0).host();
-        if (group.voters() > 1 && !lost.isEmpty() && remainingVoters.equals(List.of(best))) {
+        boolean isLastVoter = group.voters() > 1 && remainingVoters.equals(List.of(best));
+        if (isLastVoter && !lost.isEmpty()) {
             return List.of(Remedies.givingUp(lost, Action.RECOVER_HOST, best));
         }
         String condition = "if the group stays down because replicas are permanently lost"
                 + (survivors.size() > 1 ? ", and this survivor has the highest last term and index" : "");
         return survivors.stream()
-                .map(each ->
-                        new Remedy(Action.RECOVER_GROUP, condition, group.name(), group.id(), each.host(), lost, ""))
+                .map(survivor -> new Remedy(
+                        Action.RECOVER_GROUP, condition, group.name(), group.id(), survivor.host(), lost, ""))
                 .toList();
     }
 
@@ -98,16 +114,16 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
         }
         String host = replica.host();
         return switch (replica.state()) {
-            case STOPPED -> trouble(Kind.REPLICA_STOPPED, replica, restarting(host));
-            case FAILED -> trouble(Kind.REPLICA_FAILED, replica, restarting(host));
+            case STOPPED -> trouble(Kind.REPLICA_STOPPED, replica, restartRemedies(host));
+            case FAILED -> trouble(Kind.REPLICA_FAILED, replica, restartRemedies(host));
             case MISSING ->
                 group.leader() == null
                         ? Optional.empty()
-                        : trouble(Kind.REPLICA_MISSING, replica, rebuilding(host, redundant));
+                        : trouble(Kind.REPLICA_MISSING, replica, missingRemedies(host, redundant));
             case RUNNING ->
                 replica.problem().isEmpty()
                         ? Optional.empty()
-                        : trouble(Kind.REPLICA_UNHEALTHY, replica, healing(host));
+                        : trouble(Kind.REPLICA_UNHEALTHY, replica, unhealthyRemedies(host));
             case STARTING, UNREACHABLE -> Optional.empty(); // an unreachable host has one trouble for all its replicas
         };
     }
@@ -126,27 +142,27 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
         return trouble(Kind.REPLICA_SURPLUS, replica, remedies);
     }
 
-    private List<Remedy> restarting(String host) {
+    private List<Remedy> restartRemedies(String host) {
         return group.leader() == null
-                ? List.of(resuming(host))
+                ? List.of(resumeRemedy(host))
                 : List.of(
-                        resuming(host),
+                        resumeRemedy(host),
                         Remedies.onReplica(Action.REPLACE, "if its data is unusable", group.name(), host));
     }
 
-    private Remedy resuming(String host) {
+    private Remedy resumeRemedy(String host) {
         return Remedies.onReplica(Action.RESUME, "", group.name(), host);
     }
 
-    private List<Remedy> healing(String host) {
+    private List<Remedy> unhealthyRemedies(String host) {
         boolean isFull = survey.hostAt(host)
-                .filter(info -> info.condition().equals("full"))
+                .filter(info -> info.condition().equals(HostConditions.FULL))
                 .isPresent();
         return List.of(Remedies.onHost(isFull ? Action.FREE_SPACE : Action.RESTART_HOST, "", host));
     }
 
-    /** A host has one replica of each name, so an orphan there is in the way. */
-    private List<Remedy> rebuilding(String host, List<GroupView> redundant) {
+    /** Returns the remedies for a missing replica. A host has one replica of a name, so an orphan may be in the way. */
+    private List<Remedy> missingRemedies(String host, List<GroupView> redundant) {
         for (GroupView orphan : redundant) {
             if (orphan.holders().contains(host)) {
                 String condition = "to clear the rejected recovery that is in its place";
@@ -171,6 +187,6 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
 
     private Optional<Trouble> trouble(Kind kind, ReplicaState replica, List<Remedy> remedies) {
         String description = replica.trouble() + diagnosis.describeOccupied(group.name(), replica.host()::equals);
-        return Optional.of(group.troubled(kind, replica.host(), description, remedies));
+        return Optional.of(group.newTrouble(kind, replica.host(), description, remedies));
     }
 }

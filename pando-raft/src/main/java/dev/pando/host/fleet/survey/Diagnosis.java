@@ -19,10 +19,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Derives the {@linkplain Trouble troubles} from a survey, and holds the facts that several of them need. Pure.
+ * Works out what an operator should do about a fleet. A listing of the groups shows each problem as a {@link Trouble},
+ * with <em>remedies</em>: the commands that may resolve it. {@link HostTroubles}, {@link NameTroubles} and
+ * {@link ClusterTroubles} find the troubles in a {@link Survey}. This class runs them, and holds the facts that they
+ * share. Pure. The {@linkplain dev.pando.host.fleet.survey package comment} defines the terms.
  *
- * <p>A remedy is offered only if it can succeed once the earlier troubles are resolved. No remedy deletes a replica that
- * may hold the newest data.
+ * <p>A remedy is offered only if it can succeed once the troubles listed before it are resolved. No remedy deletes a
+ * replica that may hold the newest data.
  */
 final class Diagnosis {
     private final Survey survey;
@@ -33,6 +36,9 @@ final class Diagnosis {
     /** The hosts that can take a replica. */
     private final List<String> targets;
 
+    /**
+     * Whether a host that has replicas did not respond. A rebalance does not start then, unless that host is drained.
+     */
     private final boolean hasDeadHosts;
 
     /** The hosts with a voter that has no other host to move to. */
@@ -57,13 +63,18 @@ final class Diagnosis {
         }
     }
 
-    /** @param named further hosts to report if they did not respond */
+    /**
+     * Returns all troubles, sorted by kind and then by group.
+     *
+     * @param named further hosts to report if they did not respond
+     */
     static List<Trouble> of(Survey survey, Collection<String> named) {
         Diagnosis diagnosis = new Diagnosis(survey);
         List<Trouble> troubles = new ArrayList<>(new HostTroubles(survey, diagnosis).find(named));
-        survey.clustersByName()
-                .forEach((name, clusters) ->
-                        troubles.addAll(new NameTroubles(survey, diagnosis, name, clusters).find()));
+        survey.clustersByName().forEach((name, clusters) -> {
+            NameTroubles ofName = new NameTroubles(survey, diagnosis, name, clusters);
+            troubles.addAll(ofName.find());
+        });
         troubles.sort(Comparator.comparing(Trouble::kind).thenComparing(Trouble::group, GroupNames.ORDER));
         return troubles;
     }
@@ -72,7 +83,7 @@ final class Diagnosis {
         return members;
     }
 
-    /** Returns whether a host belongs to another rebuild of the listed fleet. */
+    /** Returns whether a host's fleet and the listed fleet are separate rebuilds of the same lost fleet. */
     boolean isSibling(HostInfo host) {
         return !isRelated(host)
                 && members.stream().anyMatch(member -> member.lineage().isSiblingOf(host.lineage()));
@@ -96,7 +107,7 @@ final class Diagnosis {
         return targets.stream().filter(host -> !occupied.contains(host)).count();
     }
 
-    /** Returns sentences, after a space, that name the hosts which a name's orphans occupy; empty if there are none. */
+    /** Returns text to append to a description, naming the hosts that hold orphans of a name; empty if none does. */
     String describeOccupied(String name, Predicate<String> isRelevant) {
         List<String> hosts = survey.clustersByName().getOrDefault(name, List.of()).stream()
                 .filter(GroupView::isOrphan)
@@ -130,8 +141,8 @@ final class Diagnosis {
                 .anyMatch(operation -> operation.state() == Fleet.Operation.State.RUNNING);
     }
 
-    /** Returns a remedy for each of these addresses at which nothing responds. */
-    List<Remedy> starting(List<String> hosts) {
+    /** Returns a remedy that starts the host, for each of these addresses at which nothing responds. */
+    List<Remedy> startRemedies(List<String> hosts) {
         return hosts.stream()
                 .filter(host -> !UnknownAddress.is(host) && survey.hostAt(host).isEmpty())
                 .distinct()

@@ -16,16 +16,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One cluster, merged from its replicas' reports. The roster is that of the most up-to-date running replica, or
- * else the fleet's record.
+ * One Raft cluster as a {@link Survey} sees it. Each host reports only its own replica, and the reports may disagree.
+ * This view takes the roster, leader and term from the most up-to-date report, and pairs each member with its own
+ * report. If no replica reports a roster, the members come from the fleet's record.
  *
  * @param cluster {@link ClusterId#UNKNOWN} if no replica knows it
- * @param clusters how many clusters have this name, not counting orphans
+ * @param clusters how many clusters own this name; more than one is a conflict
+ * @param isOrphan whether the cluster does not own its name, and is kept only for its data
  * @param leader the host of the leader, if that responded and still leads
  * @param replicas sorted by host
  */
@@ -56,7 +57,7 @@ public record GroupView(
                     && !replica.problem().isEmpty();
         }
 
-        /** A host that has lost a replica's files may not know its member id. */
+        /** Returns whether this replica is the entry's member. If the replica has lost its id, the address decides. */
         public boolean matches(HostPacket.RosterEntry entry) {
             MemberId member = replica.member();
             return member == null
@@ -65,7 +66,12 @@ public record GroupView(
         }
     }
 
-    /** Merges the reports that share a name into one view for each cluster. */
+    /**
+     * Merges the reports of one name into a view for each cluster. An orphan gets a view only if a host reports it.
+     *
+     * @param records the fleet's records of the name
+     * @param reachable the hosts that responded
+     */
     static List<GroupView> of(
             String name, List<Report> reports, List<GroupRecord> records, Collection<String> reachable) {
         Map<ClusterId, GroupRecord> recorded = new LinkedHashMap<>();
@@ -76,85 +82,92 @@ public record GroupView(
                 byCluster.put(record.cluster(), new ArrayList<>());
             }
         }
-        ClusterId only = byCluster.size() == 1 ? byCluster.keySet().iterator().next() : ClusterId.UNKNOWN;
+        ClusterId soleOwner =
+                byCluster.size() == 1 ? byCluster.keySet().iterator().next() : ClusterId.UNKNOWN;
         for (Report report : reports) {
-            ClusterId cluster = recordedClusterOf(report, records).orElseGet(() -> clusterOf(report, reports, only));
+            ClusterId cluster = report.replica.cluster();
+            if (cluster.equals(ClusterId.UNKNOWN)) {
+                cluster = clusterFromRecords(report, records)
+                        .or(() -> clusterFromPeers(report, reports))
+                        .orElse(soleOwner);
+            }
             byCluster.computeIfAbsent(cluster, unused -> new ArrayList<>()).add(report);
             recorded.putIfAbsent(cluster, GroupRecord.withoutMembers(name, cluster));
         }
-        int clusters = (int)
+        int owners = (int)
                 recorded.values().stream().filter(record -> !record.isOrphan()).count();
-        return byCluster.entrySet().stream()
-                .map(each -> merge(
-                        Objects.requireNonNull(recorded.get(each.getKey())), clusters, each.getValue(), reachable))
-                .toList();
+        List<GroupView> views = new ArrayList<>();
+        byCluster.forEach((cluster, clusterReports) -> {
+            GroupRecord record = Objects.requireNonNull(recorded.get(cluster));
+            views.add(merge(record, owners, clusterReports, reachable));
+        });
+        return List.copyOf(views);
     }
 
-    /** Returns the cluster whose record lists a replica that does not know its own; the owner if several do. */
-    private static Optional<ClusterId> recordedClusterOf(Report report, List<GroupRecord> records) {
-        if (!report.replica.cluster().equals(ClusterId.UNKNOWN)) {
-            return Optional.empty();
-        }
+    /** Returns the cluster whose record lists a replica. If several do, an owner comes before an orphan. */
+    private static Optional<ClusterId> clusterFromRecords(Report report, List<GroupRecord> records) {
         return records.stream()
                 .filter(record -> record.has(report.replica.member()))
                 .min(Comparator.comparing(GroupRecord::isOrphan))
                 .map(GroupRecord::cluster);
     }
 
-    /** A replica that does not know its cluster belongs to the one that lists it, or else to the only one. */
-    private static ClusterId clusterOf(Report report, List<Report> all, ClusterId recorded) {
-        if (!report.replica.cluster().equals(ClusterId.UNKNOWN)) {
-            return report.replica.cluster();
-        }
-        List<HostPacket.Replica> identified = all.stream()
+    /** Returns the cluster of a replica whose roster lists this one, or else the only cluster that was reported. */
+    private static Optional<ClusterId> clusterFromPeers(Report report, List<Report> reports) {
+        List<HostPacket.Replica> identified = reports.stream()
                 .map(Report::replica)
-                .filter(other -> !other.cluster().equals(ClusterId.UNKNOWN))
+                .filter(peer -> !peer.cluster().equals(ClusterId.UNKNOWN))
                 .toList();
+        for (HostPacket.Replica peer : identified) {
+            if (peer.roster().stream().anyMatch(report::matches)) {
+                return Optional.of(peer.cluster());
+            }
+        }
         List<ClusterId> ids =
                 identified.stream().map(HostPacket.Replica::cluster).distinct().toList();
-        return identified.stream()
-                .filter(other -> other.roster().stream().anyMatch(report::matches))
-                .map(HostPacket.Replica::cluster)
-                .findFirst()
-                .orElse(ids.size() == 1 ? ids.get(0) : recorded);
+        return ids.size() == 1 ? Optional.of(ids.get(0)) : Optional.empty();
     }
 
-    private static GroupView merge(
-            GroupRecord record, int clusters, List<Report> reports, Collection<String> reachable) {
+    private static GroupView merge(GroupRecord record, int owners, List<Report> reports, Collection<String> reachable) {
         Optional<Report> freshest = reports.stream()
                 .filter(report -> !report.replica.roster().isEmpty())
                 .max(FRESHNESS);
-        List<Report> unlisted = new ArrayList<>(reports);
+        List<HostPacket.RosterEntry> roster =
+                freshest.map(report -> report.replica.roster()).orElse(record.members());
+        String leader = freshest.filter(Report::leads).map(Report::host).orElse(null);
+        long term = freshest.map(report -> report.replica.term()).orElse(0L);
+        long commitIndex = freshest.map(report -> report.replica.commitIndex()).orElse(0L);
+        List<ReplicaState> replicas = replicasOf(roster, reports, reachable);
+        return new GroupView(
+                record.name(), record.cluster(), owners, record.isOrphan(), leader, term, commitIndex, replicas);
+    }
+
+    /** Pairs each member with its report, and adds the reported replicas that the roster does not list. */
+    private static List<ReplicaState> replicasOf(
+            List<HostPacket.RosterEntry> roster, List<Report> reports, Collection<String> reachable) {
+        List<Report> unmatched = new ArrayList<>(reports);
         List<ReplicaState> replicas = new ArrayList<>();
-        for (HostPacket.RosterEntry entry :
-                freshest.map(report -> report.replica.roster()).orElse(record.members())) {
+        for (HostPacket.RosterEntry entry : roster) {
             MemberId id = entry.server().id();
             String address = entry.server().address();
-            Report report = unlisted.stream()
-                    .filter(each -> each.matches(entry))
+            Report report = unmatched.stream()
+                    .filter(candidate -> candidate.matches(entry))
                     .findFirst()
                     .orElse(null);
             if (report == null) {
                 ReplicaState.State state =
                         reachable.contains(address) ? ReplicaState.State.MISSING : ReplicaState.State.UNREACHABLE;
-                replicas.add(new ReplicaState(address, id, entry.role(), state, null));
+                replicas.add(new ReplicaState(address, id, entry.role(), state, /* report= */ null));
             } else {
-                unlisted.remove(report);
+                unmatched.remove(report);
                 replicas.add(ReplicaState.reported(report.host, id, entry.role(), report.replica));
             }
         }
-        unlisted.forEach(report ->
-                replicas.add(ReplicaState.reported(report.host, report.replica.member(), null, report.replica)));
+        for (Report report : unmatched) {
+            replicas.add(ReplicaState.reported(report.host, report.replica.member(), /* role= */ null, report.replica));
+        }
         replicas.sort(Comparator.comparing(ReplicaState::host));
-        return new GroupView(
-                record.name(),
-                record.cluster(),
-                clusters,
-                record.isOrphan(),
-                freshest.filter(Report::leads).map(Report::host).orElse(null),
-                freshest.map(report -> report.replica.term()).orElse(0L),
-                freshest.map(report -> report.replica.commitIndex()).orElse(0L),
-                List.copyOf(replicas));
+        return List.copyOf(replicas);
     }
 
     public List<String> hosts(Predicate<ReplicaState> which) {
@@ -175,7 +188,7 @@ public record GroupView(
         return Optional.of(cluster).filter(id -> !id.equals(ClusterId.UNKNOWN));
     }
 
-    Trouble troubled(Trouble.Kind kind, String host, String description, List<Trouble.Remedy> remedies) {
+    Trouble newTrouble(Trouble.Kind kind, String host, String description, List<Trouble.Remedy> remedies) {
         return new Trouble(kind, name, id(), host, description, remedies);
     }
 
@@ -194,15 +207,18 @@ public record GroupView(
 
     /** Returns how many voters the group has, or is about to have. */
     public int voters() {
-        return hosts(replica ->
-                        replica.isVoter() || (replica.role() == HostPacket.Role.LEARNER && replica.isChanging()))
-                .size();
+        return hosts(replica -> replica.isVoter() || isBecomingVoter(replica)).size();
+    }
+
+    private static boolean isBecomingVoter(ReplicaState replica) {
+        return replica.role() == HostPacket.Role.LEARNER && replica.isChanging();
     }
 
     /** Whether a majority of the voters runs, so that the group has a leader or can elect one. */
     public boolean hasQuorum() {
-        return 2 * hosts(replica -> replica.isVoter() && replica.isRunning()).size()
-                > hosts(ReplicaState::isVoter).size();
+        int running = hosts(replica -> replica.isVoter() && replica.isRunning()).size();
+        int total = hosts(ReplicaState::isVoter).size();
+        return 2 * running > total;
     }
 
     /** Whether an election, a join or a leave is in progress. */
@@ -210,18 +226,24 @@ public record GroupView(
         return (leader == null && hasQuorum()) || replicas.stream().anyMatch(ReplicaState::isChanging);
     }
 
+    /** Returns what is wrong with the cluster and its replicas, in sentences; empty if nothing is. */
     public String trouble() {
         if (isOrphan) {
             return "Cluster " + cluster + " is an orphan, which clients cannot use. Its data is kept.";
         }
-        String duplicate = "The name was started more than once, and belongs to " + clusters + " clusters.";
-        return Stream.concat(
-                        Stream.of(clusters > 1 ? duplicate : "", leader == null ? "The group has no leader." : ""),
-                        replicas.stream().map(ReplicaState::trouble))
-                .filter(sentence -> !sentence.isEmpty())
-                .collect(Collectors.joining(" "));
+        List<String> sentences = new ArrayList<>();
+        if (clusters > 1) {
+            sentences.add("The name was started more than once, and belongs to " + clusters + " clusters.");
+        }
+        if (leader == null) {
+            sentences.add("The group has no leader.");
+        }
+        replicas.forEach(replica -> sentences.add(replica.trouble()));
+        sentences.removeIf(String::isEmpty);
+        return String.join(" ", sentences);
     }
 
+    /** Converts this view to the type of the public API. */
     GroupListing.Group listed() {
         return new GroupListing.Group(
                 name,

@@ -5,6 +5,7 @@ import dev.pando.Trouble;
 import dev.pando.Trouble.Action;
 import dev.pando.Trouble.Kind;
 import dev.pando.Trouble.Remedy;
+import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.Origin;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.storage.host.HostFence;
@@ -15,8 +16,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Finds the troubles of the fleet as a whole, and at most one for each host. Pure. */
+/**
+ * The part of a {@link Diagnosis} that examines the hosts, and the quorum of the fleet's metadata group. Each finding
+ * is a {@link Trouble}, with the commands that may resolve it, its <em>remedies</em>. A host gets at most one trouble:
+ * the first that applies. Pure. The {@linkplain dev.pando.host.fleet.survey package comment} defines the terms.
+ */
 record HostTroubles(Survey survey, Diagnosis diagnosis) {
+    /** @param named further addresses to examine, which the caller has given */
     List<Trouble> find(Collection<String> named) {
         Set<String> addresses = new TreeSet<>(survey.addresses());
         addresses.addAll(named);
@@ -36,19 +42,20 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
         return troubles;
     }
 
-    /** A fenced or unknown host is out of contact for a reason of its own, which a rebuild would not end. */
+    /** Returns whether the metadata group has lost its quorum, so that a rebuild of the fleet may be needed. */
     private boolean lacksQuorum() {
         List<HostInfo> members = diagnosis.members();
-        boolean hasOtherReason = members.stream()
-                        .anyMatch(host -> host.details().isUnknown())
-                || members.stream().allMatch(host -> host.details().fence().isPresent());
-        if (survey.isCurrent() || hasOtherReason) {
+        // A host that is fenced, or that the metadata group does not know, is out of contact even if there is a quorum.
+        boolean isAnyUnknown = members.stream().anyMatch(host -> host.details().isUnknown());
+        boolean areAllFenced =
+                members.stream().allMatch(host -> host.details().fence().isPresent());
+        if (survey.isCurrent() || isAnyUnknown || areAllFenced) {
             return false;
         }
         return members.stream().noneMatch(HostInfo::hasQuorum) || areMostVotersDown();
     }
 
-    /** The hosts take an election timeout to notice that. */
+    /** Detects a quorum that was lost just now. The hosts themselves take an election timeout to notice. */
     private boolean areMostVotersDown() {
         List<Fleet.HostState> voters =
                 survey.hosts().stream().filter(Fleet.HostState::isVoter).toList();
@@ -62,14 +69,15 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
         List<String> down = survey.addresses().stream()
                 .filter(host -> !survey.responds(host))
                 .toList();
-        List<Remedy> remedies = new ArrayList<>(diagnosis.starting(down));
+        List<Remedy> remedies = new ArrayList<>(diagnosis.startRemedies(down));
         diagnosis.members().stream()
-                .filter(host -> host.condition().equals("full"))
+                .filter(host -> host.condition().equals(HostConditions.FULL))
                 .forEach(host -> remedies.add(Remedies.onHost(Action.FREE_SPACE, "", host.address())));
-        remedies.add(
-                down.isEmpty()
-                        ? Remedies.of(Action.REBUILD_FLEET, "if a majority of its voters have lost their disks")
-                        : Remedies.givingUp(down, Action.REBUILD_FLEET, ""));
+        if (down.isEmpty()) {
+            remedies.add(Remedies.of(Action.REBUILD_FLEET, "if a majority of its voters have lost their disks"));
+        } else {
+            remedies.add(Remedies.givingUp(down, Action.REBUILD_FLEET, /* host= */ ""));
+        }
         return trouble(
                 Kind.NO_METADATA_QUORUM,
                 "",
@@ -78,7 +86,7 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
     }
 
     private Trouble unreachable(String address) {
-        List<Remedy> remedies = List.of(Remedies.onHost(Action.START_HOST, "", address), retiring(address));
+        List<Remedy> remedies = List.of(Remedies.onHost(Action.START_HOST, "", address), retireRemedy(address));
         if (survey.isGivenUp(address)) {
             boolean isRemoved =
                     survey.hosts().stream().noneMatch(host -> host.address().equals(address));
@@ -91,8 +99,8 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
         return trouble(Kind.HOST_UNREACHABLE, address, why, remedies);
     }
 
-    /** Returns the next of the steps that take a lost host out of the fleet. */
-    private Remedy retiring(String address) {
+    /** Returns the next step in taking a lost host out of the fleet: add a host if needed, drain, and then remove. */
+    private Remedy retireRemedy(String address) {
         boolean mayHaveHiddenReplicas = survey.census().isFiltered();
         if (!mayHaveHiddenReplicas && !survey.deadHosts().contains(address)) {
             return Remedies.removing(address);
@@ -107,59 +115,71 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
         HostFence fence = host.details().fence().orElse(null);
         if (fence != null) {
             Kind kind = fence.kind() == HostFence.Kind.REBUILT_COPY ? Kind.FLEET_IS_COPY : Kind.HOST_FENCED;
-            return Optional.of(trouble(kind, address, fence.explain(address), liftingFence(address, fence)));
+            return Optional.of(trouble(kind, address, fence.explain(address), fenceRemedies(address, fence)));
         }
-        if (survey.isTwin(host)) {
+        if (survey.duplicatesEnrolledHost(host)) {
             String description = "Host " + address + " runs on a copy of another host's data directory.";
-            return Optional.of(trouble(Kind.HOST_FENCED, address, description, List.of(stopping(address))));
+            return Optional.of(trouble(Kind.HOST_FENCED, address, description, List.of(stopCopyRemedy(address))));
         }
         if (diagnosis.isSibling(host)) {
             String description =
                     "Host " + address + " belongs to fleet " + host.fleet() + ", another rebuild of this fleet.";
-            return Optional.of(trouble(Kind.SECOND_REBUILD, address, description, List.of(merging("", address))));
+            return Optional.of(trouble(Kind.SECOND_REBUILD, address, description, List.of(mergeRemedy("", address))));
         }
-        if (!survey.responds(address) || (host.hasFleet() && !diagnosis.isRelated(host))) {
+        boolean isExcludedFromSurvey = !survey.responds(address);
+        boolean isInOtherFleet = host.hasFleet() && !diagnosis.isRelated(host);
+        if (isExcludedFromSurvey || isInOtherFleet) {
             return Optional.of(unrelated(address, host));
         }
-        if (host.condition().equals("full")) {
+        if (host.condition().equals(HostConditions.FULL)) {
             String description = "Host " + address + " has too little disk space, or as many replicas as it accepts.";
             return Optional.of(unhealthy(address, description, Action.FREE_SPACE));
         }
         boolean isShutOut = host.details().isUnknown() && !host.hasQuorum();
-        if (isShutOut || (survey.fleet().isPresent() && !host.isEnrolled() && !lacksQuorum())) {
+        boolean awaitsEnrolment = survey.fleet().isPresent() && !host.isEnrolled();
+        if (isShutOut || (awaitsEnrolment && !lacksQuorum())) {
             return Optional.of(unknown(host));
         }
-        if (host.condition().equals("unhealthy")) {
+        if (host.condition().equals(HostConditions.UNHEALTHY)) {
             String description = "Host " + address + " is unhealthy. Its log gives the cause.";
             return Optional.of(unhealthy(address, description, Action.RESTART_HOST));
         }
         return Optional.empty();
     }
 
-    private List<Remedy> liftingFence(String address, HostFence fence) {
+    private List<Remedy> fenceRemedies(String address, HostFence fence) {
         String other = fence.otherHost();
         return switch (fence.kind()) {
             case COPY ->
                 survey.responds(other)
-                        ? List.of(stopping(address))
-                        : List.of(stopping(address), unfencing(Remedies.ifLost(List.of(other)), address));
+                        ? List.of(stopCopyRemedy(address))
+                        : List.of(stopCopyRemedy(address), unfenceRemedy(Remedies.ifLost(List.of(other)), address));
             case REBUILT_COPY ->
-                List.of(stopping(address), unfencing("if the original fleet is permanently lost", address));
-            case DISPUTED -> endingDispute(address, other);
-            case UNREADABLE -> List.of(unfencing("if its data directory is no copy", address), stopping(address));
+                List.of(stopCopyRemedy(address), unfenceRemedy("if the original fleet is permanently lost", address));
+            case DISPUTED -> disputeRemedies(address, other);
+            case UNREADABLE ->
+                List.of(unfenceRemedy("if its data directory is no copy", address), stopCopyRemedy(address));
         };
     }
 
-    private List<Remedy> endingDispute(String address, String rebuilder) {
+    /**
+     * Returns the remedies for a host that has stopped because its fleet was rebuilt from a directory at a new address.
+     * Only the operator knows whether that was a real recovery, or a rehearsal on a copy (see {@link Origin}).
+     *
+     * @param rebuilder a host of the rebuilt fleet
+     */
+    private List<Remedy> disputeRemedies(String address, String rebuilder) {
         List<Remedy> remedies = new ArrayList<>();
-        survey.hostAt(rebuilder).stream()
-                .flatMap(host -> host.details().origin().relocations().stream())
-                .map(Origin.Relocation::formerAddress)
-                .filter(original -> survey.hostAt(original).isEmpty())
-                .forEach(original ->
-                        remedies.add(Remedies.onHost(Action.START_HOST, "if the rebuild was a rehearsal", original)));
+        Origin origin =
+                survey.hostAt(rebuilder).map(host -> host.details().origin()).orElse(Origin.NONE);
+        for (Origin.Relocation relocation : origin.relocations()) {
+            String original = relocation.formerAddress();
+            if (survey.hostAt(original).isEmpty()) {
+                remedies.add(Remedies.onHost(Action.START_HOST, "if the rebuild was a rehearsal", original));
+            }
+        }
         remedies.add(Remedies.through(rebuilder, Action.MERGE, "if the rebuild was a real recovery", address));
-        remedies.add(unfencing("if the rebuilt fleet is permanently gone", address));
+        remedies.add(unfenceRemedy("if the rebuilt fleet is permanently gone", address));
         return remedies;
     }
 
@@ -167,26 +187,28 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
         List<Remedy> remedies = new ArrayList<>();
         remedies.add(Remedies.onHost(Action.STOP_HOST, "if it was started at this address by mistake", address));
         if (!survey.responds(address)) {
-            remedies.add(retiring(address));
+            remedies.add(retireRemedy(address));
         }
         if (host.hasFleet()) {
-            remedies.add(merging("to make one fleet of both", address));
+            remedies.add(mergeRemedy("to make one fleet of both", address));
         }
         String description = "The host that now runs at " + address + " does not belong to this fleet.";
         return trouble(Kind.HOST_UNRELATED, address, description, remedies);
     }
 
-    /** A host that has a fleet, or is looking for one, keeps trying by itself. */
+    /** Describes a host that has not enrolled. It keeps trying by itself, unless it was started without a fleet. */
     private Trouble unknown(HostInfo host) {
         String address = host.address();
         boolean isStandalone = !host.hasFleet() && host.problem().isEmpty();
         Remedy restart = Remedies.onHost(Action.RESTART_HOST, "if it does not enter the fleet by itself", address);
         String cause = isStandalone ? "It was started without --join." : host.problem();
-        return trouble(
-                Kind.HOST_UNKNOWN,
-                address,
-                ("The fleet's metadata does not know host " + address + ". " + cause).strip(),
-                isStandalone ? List.of(restart, merging("to enrol it without a restart", address)) : List.of(restart));
+        String description = ("The fleet's metadata does not know host " + address + ". " + cause).strip();
+        List<Remedy> remedies = new ArrayList<>();
+        remedies.add(restart);
+        if (isStandalone) {
+            remedies.add(mergeRemedy("to enrol it without a restart", address));
+        }
+        return trouble(Kind.HOST_UNKNOWN, address, description, remedies);
     }
 
     private Trouble unhealthy(String address, String description, Action repair) {
@@ -197,18 +219,20 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
                 Kind.HOST_UNHEALTHY, address, description, List.of(Remedies.onHost(repair, "", address), moving));
     }
 
-    /** Names a host of this fleet, because the caller's own addresses may lead to both fleets. */
-    private Remedy merging(String condition, String address) {
+    /**
+     * The command is sent to a host of the listed fleet, because the caller's own addresses may lead to both fleets.
+     */
+    private Remedy mergeRemedy(String condition, String address) {
         String via =
                 diagnosis.members().stream().map(HostInfo::address).findFirst().orElse("");
         return Remedies.through(via, Action.MERGE, condition, address);
     }
 
-    private static Remedy stopping(String address) {
+    private static Remedy stopCopyRemedy(String address) {
         return Remedies.onHost(Action.STOP_HOST, "if the original still exists", address);
     }
 
-    private static Remedy unfencing(String condition, String address) {
+    private static Remedy unfenceRemedy(String condition, String address) {
         return Remedies.through(address, Action.UNFENCE, condition, address);
     }
 

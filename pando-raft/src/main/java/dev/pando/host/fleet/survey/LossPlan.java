@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a destructive command gives up, judging by a listing from just before it. Pure.
+ * Predicts what a destructive command would do to a fleet's groups, so that an operator can see that before confirming
+ * it. Each factory method covers one command, and works from a listing taken just before. Pure.
+ *
+ * <p>An <em>orphan</em> is a cluster that has lost its group name and is stopped, so only its own deletion affects it.
  *
  * @param hosts the hosts that the command declares lost
  * @param groups the clusters that the command affects, in the listing's order
@@ -54,14 +57,10 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
         return givingUp(listing, unreachable);
     }
 
-    /** Gives up nothing unless the listing has the host, in the same spelling. */
+    /** Predicts the removal of a host. The plan is empty unless the listing has exactly this address. */
     public static LossPlan ofHostRemoval(GroupListing listing, String host) {
-        return givingUp(
-                listing,
-                listing.hosts().stream()
-                        .map(HostLoad::address)
-                        .filter(host::equals)
-                        .toList());
+        boolean isListed = listing.hosts().stream().map(HostLoad::address).anyMatch(host::equals);
+        return givingUp(listing, isListed ? List.of(host) : List.of());
     }
 
     public static LossPlan ofDeletion(GroupListing listing, Set<String> names) {
@@ -71,11 +70,12 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
     }
 
     public static LossPlan ofDeletion(GroupListing listing, String name, ClusterId cluster) {
-        return of(named(listing, name).filter(group -> is(group, cluster)), Effect.DELETED);
+        return of(named(listing, name).filter(group -> hasId(group, cluster)), Effect.DELETED);
     }
 
+    /** An adoption gives a name to one cluster, so the name's other owners become orphans. */
     public static LossPlan ofAdoption(GroupListing listing, String name, ClusterId cluster) {
-        return of(named(listing, name).filter(group -> !group.isOrphan() && !is(group, cluster)), Effect.ORPHANED);
+        return of(named(listing, name).filter(group -> !group.isOrphan() && !hasId(group, cluster)), Effect.ORPHANED);
     }
 
     /** A merge stops both clusters of each name that the two fleets give to different ones. */
@@ -83,15 +83,18 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
         own.requireComplete();
         other.requireComplete();
         Map<String, Map<Optional<ClusterId>, Group>> byName = new LinkedHashMap<>();
-        Stream.concat(own.groups().stream(), other.groups().stream())
+        List<Group> owners = Stream.concat(own.groups().stream(), other.groups().stream())
                 .filter(group -> !group.isOrphan())
-                .forEach(group -> byName.computeIfAbsent(group.name(), unused -> new LinkedHashMap<>())
-                        .putIfAbsent(group.cluster(), group));
-        return of(
-                byName.values().stream()
-                        .filter(clusters -> clusters.size() > 1)
-                        .flatMap(clusters -> clusters.values().stream()),
-                Effect.CONFLICT);
+                .toList();
+        for (Group owner : owners) {
+            Map<Optional<ClusterId>, Group> clusters =
+                    byName.computeIfAbsent(owner.name(), unused -> new LinkedHashMap<>());
+            clusters.putIfAbsent(owner.cluster(), owner);
+        }
+        Stream<Group> conflicting = byName.values().stream()
+                .filter(clusters -> clusters.size() > 1)
+                .flatMap(clusters -> clusters.values().stream());
+        return of(conflicting, Effect.CONFLICT);
     }
 
     /** Returns whether clients can use one of the affected clusters now. */
@@ -99,31 +102,32 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
         return groups.stream().map(Loss::group).anyMatch(Group::canServe);
     }
 
+    /** Predicts the loss of these hosts, in addition to the hosts that were given up earlier. */
     private static LossPlan givingUp(GroupListing listing, List<String> hosts) {
         listing.requireComplete();
-        Set<String> gone = new HashSet<>(hosts);
+        Set<String> lostHosts = new HashSet<>(hosts);
         listing.troubles().stream()
                 .filter(trouble -> trouble.kind() == Trouble.Kind.HOST_LOST)
-                .forEach(trouble -> gone.add(trouble.host()));
-        Set<String> pending = listing.troubles().stream()
+                .forEach(trouble -> lostHosts.add(trouble.host()));
+        Set<String> namesInRecovery = listing.troubles().stream()
                 .filter(trouble -> trouble.kind() == Trouble.Kind.RECOVERY_PENDING)
                 .map(Trouble::group)
                 .collect(Collectors.toSet());
         List<Loss> losses = listing.groups().stream()
                 .filter(group -> !group.isOrphan())
                 .filter(group -> group.replicas().stream().anyMatch(replica -> hosts.contains(replica.host())))
-                .map(group -> new Loss(group, effectWithout(gone, pending, group)))
+                .map(group -> new Loss(group, effectWithout(lostHosts, namesInRecovery, group)))
                 .toList();
         return new LossPlan(hosts, losses);
     }
 
-    private static Effect effectWithout(Set<String> gone, Set<String> pending, Group group) {
-        if (!group.canServe() && pending.contains(group.name())) {
+    private static Effect effectWithout(Set<String> lostHosts, Set<String> namesInRecovery, Group group) {
+        if (!group.canServe() && namesInRecovery.contains(group.name())) {
             return Effect.RECOVERY_PENDING;
         }
         List<Replica> left = group.replicas().stream()
-                .filter(replica ->
-                        !gone.contains(replica.host()) && !replica.state().equals("missing"))
+                .filter(replica -> !lostHosts.contains(replica.host())
+                        && !replica.state().equals(ReplicaState.State.MISSING.label()))
                 .toList();
         if (left.isEmpty()) {
             return Effect.LOST;
@@ -149,7 +153,7 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
         return listing.groups().stream().filter(group -> group.name().equals(name));
     }
 
-    private static boolean is(Group group, ClusterId cluster) {
+    private static boolean hasId(Group group, ClusterId cluster) {
         return group.cluster().equals(Optional.of(cluster));
     }
 

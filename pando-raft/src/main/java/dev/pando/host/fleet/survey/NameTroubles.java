@@ -6,6 +6,7 @@ import dev.pando.Trouble.Action;
 import dev.pando.Trouble.Kind;
 import dev.pando.Trouble.Remedy;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.Succession;
 import dev.pando.storage.host.TrashEntry;
 import java.time.Instant;
@@ -18,12 +19,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the troubles of one group name: which cluster owns it, and which other copies exist. Pure.
+ * The part of a {@link Diagnosis} that examines one group name. A name should have exactly one Raft cluster, its
+ * <em>owner</em>. After a disaster it may have several owners, a lost owner, <em>orphans</em> (stopped clusters that do
+ * not own it), or deleted replicas in a host's trash. Each of these becomes a {@link Trouble}, with the commands that
+ * may resolve it, its <em>remedies</em>. To <em>adopt</em> a cluster is to make it the owner.
+ *
+ * <p>Pure. The {@linkplain dev.pando.host.fleet.survey package comment} defines the other terms.
  *
  * @param clusters the name's owners and orphans
  */
 record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupView> clusters) {
-    /** What the commands of {@link Action#RESTORE} and {@link Action#ENSURE} ask for. */
+    /** How many replicas the suggested restore and ensure commands create. */
     private static final int DEFAULT_REPLICAS = 3;
 
     List<Trouble> find() {
@@ -34,8 +40,11 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
         } else if (owners.size() == 1) {
             troubles.addAll(ofOwner(owners.get(0)));
         }
-        orphans().forEach(orphan -> troubles.add(isUndecided(orphan) ? pending(orphan) : orphan(orphan)));
-        survey.trashOf(name).forEach(trashed -> troubles.add(trash(trashed)));
+        for (GroupView orphan : orphans().toList()) {
+            Trouble trouble = isUndecided(orphan) ? recoveryPending(orphan) : ofOrphan(orphan);
+            troubles.add(trouble);
+        }
+        survey.trashOf(name).forEach(trashed -> troubles.add(ofTrashed(trashed)));
         return troubles;
     }
 
@@ -43,20 +52,19 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
         if (orphans().anyMatch(this::isUndecided)) {
             return List.of(); // the owner may be about to change, and a second recovery would fork the group
         }
-        if (survey.isLost(owner)
-                && owner.hosts(replica -> diagnosis.awaitsDecision(replica.host()))
-                        .isEmpty()) {
+        boolean mayHaveIntactReplica =
+                owner.replicas().stream().map(ReplicaState::host).anyMatch(diagnosis::awaitsDecision);
+        if (survey.isLost(owner) && !mayHaveIntactReplica) {
             return List.of(lost(owner));
         }
         List<Remedy> replacements = new ArrayList<>(adoptionsInPlaceOf(owner));
         if (survey.isRestorable(owner)) {
-            replacements.add(restoring());
+            replacements.add(restoreRemedy());
         }
-        List<Trouble> troubles = new ClusterTroubles(survey, diagnosis, owner)
-                .find(replacements, orphans().filter(this::isRedundant).toList());
-        if (troubles.isEmpty()
-                && owner.voters() == 1
-                && !successionOf(owner).lostHosts().isEmpty()) {
+        List<GroupView> redundant = orphans().filter(this::isRedundant).toList();
+        List<Trouble> troubles = new ClusterTroubles(survey, diagnosis, owner).find(replacements, redundant);
+        boolean wasRecovered = !successionOf(owner).lostHosts().isEmpty();
+        if (troubles.isEmpty() && wasRecovered && owner.voters() == 1) {
             return List.of(singleVoter(owner));
         }
         return troubles;
@@ -70,13 +78,13 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
         List<GroupView> present = owners.stream()
                 .filter(owner -> owner.id().isPresent() && !owner.holders().isEmpty())
                 .toList();
-        List<Remedy> remedies = new ArrayList<>(diagnosis.starting(down));
-        present.forEach(owner -> remedies.add(adopting(owner)));
+        List<Remedy> remedies = new ArrayList<>(diagnosis.startRemedies(down));
+        present.forEach(owner -> remedies.add(adoptRemedy(owner)));
         if (present.isEmpty()) {
             down.stream()
                     .filter(host -> !survey.isGivenUp(host))
                     .forEach(host -> remedies.add(Remedies.removing(host)));
-            owners.stream().filter(survey::isLost).forEach(owner -> remedies.add(deletingLost(owner)));
+            owners.stream().filter(survey::isLost).forEach(owner -> remedies.add(deleteLostRemedy(owner)));
         }
         String all = owners.stream()
                 .map(owner -> "cluster " + owner.cluster() + " on " + String.join(", ", owner.hosts(replica -> true)))
@@ -86,22 +94,25 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
     }
 
     private Trouble lost(GroupView owner) {
-        List<Remedy> remedies = new ArrayList<>(diagnosis.starting(owner.unreachableHosts()));
+        List<Remedy> remedies = new ArrayList<>(diagnosis.startRemedies(owner.unreachableHosts()));
         remedies.addAll(adoptionsInPlaceOf(owner));
-        remedies.add(restoring());
-        remedies.add(deletingLost(owner));
-        return owner.troubled(Kind.GROUP_LOST, "", "The group is lost: no replica has survived.", remedies);
+        remedies.add(restoreRemedy());
+        remedies.add(deleteLostRemedy(owner));
+        return owner.newTrouble(Kind.GROUP_LOST, "", "The group is lost: no replica has survived.", remedies);
     }
 
-    private Remedy deletingLost(GroupView owner) {
+    private Remedy deleteLostRemedy(GroupView owner) {
         return Remedies.onCluster(Action.DELETE, "if neither a disk nor a backup of it remains", name, owner.cluster());
     }
 
-    /** Returns the next of the steps that restore a backup. The fleet creates no group while it awaits a host. */
-    private Remedy restoring() {
+    /**
+     * Returns the next step towards restoring a backup. The fleet creates no group until all its hosts have enrolled,
+     * so a host that is down and has not enrolled must be removed first.
+     */
+    private Remedy restoreRemedy() {
         Optional<String> awaited = survey.fleet().stream()
                 .flatMap(fleet -> fleet.hosts().stream())
-                .filter(host -> host.condition().equals("enrolling") && !host.isDrained())
+                .filter(host -> host.condition().equals(HostConditions.ENROLLING) && !host.isDrained())
                 .map(Fleet.HostState::address)
                 .filter(host -> !survey.responds(host))
                 .findFirst();
@@ -120,22 +131,22 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
                 : Remedies.onGroup(Action.ENSURE, "", name);
         String occupied = lacksHosts ? diagnosis.describeOccupied(name, host -> true) : "";
         String description = "The group was recovered, and has one voter." + occupied;
-        return owner.troubled(Kind.SINGLE_VOTER, "", description, List.of(remedy));
+        return owner.newTrouble(Kind.SINGLE_VOTER, "", description, List.of(remedy));
     }
 
-    private Trouble pending(GroupView claimant) {
+    private Trouble recoveryPending(GroupView claimant) {
         String hosts = String.join(", ", claimant.holders());
         String description = "The recovered or returned replica on " + hosts + " is stopped until the metadata group"
                 + " decides whether it gets the name. That needs the metadata group's quorum.";
-        return claimant.troubled(Kind.RECOVERY_PENDING, "", description, List.of());
+        return claimant.newTrouble(Kind.RECOVERY_PENDING, "", description, List.of());
     }
 
-    private Trouble orphan(GroupView orphan) {
+    private Trouble ofOrphan(GroupView orphan) {
         String subject = "Cluster " + orphan.cluster() + " on " + String.join(", ", orphan.holders());
         if (isRedundant(orphan)) {
             String description = subject + " is a recovery that was rejected, and has never served. The group works.";
             Remedy deletion = Remedies.onCluster(Action.DELETE, "", name, orphan.cluster());
-            return orphan.troubled(Kind.ORPHAN, "", description, List.of(deletion));
+            return orphan.newTrouble(Kind.ORPHAN, "", description, List.of(deletion));
         }
         String description =
                 subject + " does not own the name. It is kept, because it may have writes that no other has.";
@@ -147,10 +158,10 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
                 orphan.holders().get(0),
                 List.of(),
                 "");
-        return orphan.troubled(Kind.ORPHAN, "", description, List.of(backup, adopting(orphan)));
+        return orphan.newTrouble(Kind.ORPHAN, "", description, List.of(backup, adoptRemedy(orphan)));
     }
 
-    private Trouble trash(Survey.Trashed trashed) {
+    private Trouble ofTrashed(Survey.Trashed trashed) {
         TrashEntry entry = trashed.entry();
         Instant expiry = Instant.ofEpochMilli(entry.expiresAtMs()).truncatedTo(ChronoUnit.SECONDS);
         String description = "Host " + trashed.host() + " keeps a replica of " + entry.bytes()
@@ -158,40 +169,44 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
         Optional<ClusterId> cluster = Optional.of(entry.cluster()).filter(id -> !id.equals(ClusterId.UNKNOWN));
         List<Remedy> remedies = new ArrayList<>();
         remedies.add(new Remedy(Action.BACKUP, "to save its data", name, cluster, trashed.host(), List.of(), ""));
-        adopting(trashed).ifPresent(remedies::add);
+        adoptFromTrashRemedy(trashed).ifPresent(remedies::add);
         return new Trouble(Kind.TRASH, name, cluster, trashed.host(), description, remedies);
     }
 
     /** Returns a remedy for each other copy of the group. The owner's own replicas in a trash come first. */
     private List<Remedy> adoptionsInPlaceOf(GroupView owner) {
-        return Stream.concat(
-                        orphans().map(this::adopting),
-                        survey.trashOf(name).stream().flatMap(trashed -> adopting(trashed).stream()))
+        Stream<Remedy> ofOrphans = orphans().map(this::adoptRemedy);
+        Stream<Remedy> fromTrash =
+                survey.trashOf(name).stream().flatMap(trashed -> adoptFromTrashRemedy(trashed).stream());
+        return Stream.concat(ofOrphans, fromTrash)
                 .sorted(Comparator.comparing(remedy -> !remedy.cluster().equals(owner.id())))
                 .toList();
     }
 
-    private Remedy adopting(GroupView cluster) {
+    private Remedy adoptRemedy(GroupView cluster) {
         String condition =
-                "to serve the data on " + String.join(", ", cluster.holders()) + consentToAdopt(cluster.cluster());
+                "to serve the data on " + String.join(", ", cluster.holders()) + confirmationNote(cluster.cluster());
         return Remedies.onCluster(Action.ADOPT, condition, name, cluster.cluster());
     }
 
-    /** A replica in the trash stays there while its cluster has others, or another replica is in its place. */
-    private Optional<Remedy> adopting(Survey.Trashed trashed) {
+    /** Offers to adopt a replica from the trash, unless its cluster has other replicas, or its host is occupied. */
+    private Optional<Remedy> adoptFromTrashRemedy(Survey.Trashed trashed) {
         ClusterId cluster = trashed.entry().cluster();
-        boolean hasOthers = clusters.stream().anyMatch(each -> each.cluster().equals(cluster) && !survey.isLost(each));
+        boolean hasOthers = clusters.stream().anyMatch(view -> view.cluster().equals(cluster) && !survey.isLost(view));
         boolean isOccupied =
                 survey.reports(name).stream().anyMatch(report -> report.host().equals(trashed.host()));
         if (hasOthers || isOccupied || cluster.equals(ClusterId.UNKNOWN)) {
             return Optional.empty();
         }
-        String condition = "to serve the data in the trash of " + trashed.host() + consentToAdopt(cluster);
+        String condition = "to serve the data in the trash of " + trashed.host() + confirmationNote(cluster);
         return Optional.of(Remedies.onCluster(Action.ADOPT, condition, name, cluster));
     }
 
-    /** The command itself has no {@code --yes}, so that pasting it cannot stop a working group. */
-    private String consentToAdopt(ClusterId cluster) {
+    /**
+     * Returns a note if adopting a cluster would stop one that serves; otherwise an empty string. The suggested command
+     * lacks {@code --yes}, so that pasting it cannot stop a working group.
+     */
+    private String confirmationNote(ClusterId cluster) {
         boolean stopsOwner = survey.named(name).stream()
                 .anyMatch(owner ->
                         !owner.cluster().equals(cluster) && owner.listed().canServe());
@@ -202,6 +217,7 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
         return clusters.stream().filter(GroupView::isOrphan);
     }
 
+    /** Returns whether the metadata has yet to decide about a cluster. The survey shows it as an orphan until then. */
     private boolean isUndecided(GroupView orphan) {
         return !survey.isRecorded(name, orphan.cluster());
     }

@@ -6,7 +6,13 @@ import dev.pando.core.membership.ClusterId;
 import java.util.List;
 import java.util.Optional;
 
-/** Builds {@link Remedy} values from the arguments that each action needs. */
+/**
+ * Builds the {@link Remedy} values of a {@link Diagnosis}. A remedy is a command that a listing suggests to an
+ * operator. Each method takes the arguments that one kind of command needs, and leaves the others empty.
+ *
+ * <p>A {@code condition} tells the operator when to choose the remedy, such as "if you have a backup". It is empty for
+ * a remedy that always applies.
+ */
 final class Remedies {
     private Remedies() {}
 
@@ -18,6 +24,7 @@ final class Remedies {
         return through("", action, condition, host);
     }
 
+    /** Returns a remedy whose command must be sent to the host {@code via}, instead of the caller's usual hosts. */
     static Remedy through(String via, Action action, String condition, String host) {
         return new Remedy(action, condition, "", Optional.empty(), host, List.of(), via);
     }

@@ -53,7 +53,7 @@ public record ReplicaState(
         return report != null && new GroupView.Report(host, report).isFenced();
     }
 
-    /** Whether this is a read replica that the application did not ask for, and thus the target of an unfinished move. */
+    /** Whether this is a read replica that the application did not ask for: the target of an unfinished move. */
     public boolean isUnfinishedMove() {
         return role == Role.READ_REPLICA && report != null && !report.wantsNoVote();
     }
@@ -67,10 +67,12 @@ public record ReplicaState(
                     && report != null
                     && report.cluster().equals(cluster);
         }
-        return !isVoter()
-                && (state == State.MISSING
-                        || (role == Role.LEARNER && (isDown() || UnknownAddress.is(host)))
-                        || (isUnfinishedMove() && !isChanging()));
+        if (isVoter()) {
+            return false;
+        }
+        boolean isAbandonedLearner = role == Role.LEARNER && (isDown() || UnknownAddress.is(host));
+        boolean isIdleMoveTarget = isUnfinishedMove() && !isChanging();
+        return state == State.MISSING || isAbandonedLearner || isIdleMoveTarget;
     }
 
     /** Whether the replica is joining, starting or leaving, which normally ends by itself. */

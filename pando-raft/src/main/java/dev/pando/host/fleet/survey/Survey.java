@@ -1,9 +1,11 @@
 package dev.pando.host.fleet.survey;
 
+import dev.pando.AccessStatus;
 import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.GroupRecord;
+import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.Ledger;
 import dev.pando.host.fleet.placement.Topology;
 import dev.pando.host.fleet.protocol.HostInfo;
@@ -28,15 +30,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups and hosts at about one time. In a fleet, the metadata decides which groups exist, and the hosts add their
- * state. A host is named by its advertised address.
+ * A picture of the hosts and groups at about one time. The controller plans from it, and a client turns it into a
+ * {@linkplain #listing listing}. {@link Surveyor} collects the inputs.
+ *
+ * <p>It merges two sources. The fleet's metadata decides which groups exist, and the hosts' <em>reports</em> add the
+ * state of each replica. Hosts without a fleet have only reports. A host is identified by its advertised address. The
+ * {@linkplain dev.pando.host.fleet.survey package comment} defines the terms.
  */
 public final class Survey {
     private final Census census;
+
+    /** The fleet as its metadata records it; null if the hosts have none. */
     private final @Nullable Fleet fleet;
+
     private final Optional<Ledger> ledger;
     private final boolean isCurrent;
+
+    /** By address, the hosts that responded, except copies and unrelated hosts. */
     private final Map<String, HostInfo> responding = new TreeMap<>();
+
+    // The keys of these four maps are group names.
     private final Map<String, List<GroupView.Report>> reports = new TreeMap<>();
     private final Map<String, List<GroupView>> byName = new TreeMap<>();
     private final Map<String, List<GroupRecord>> records;
@@ -54,55 +67,60 @@ public final class Survey {
         this.census = census;
         this.fleet = directory == null ? null : directory.fleet();
         this.ledger = Optional.ofNullable(directory).flatMap(Request.Directory::ledger);
+        this.isCurrent = directory != null && directory.isCurrent();
+        List<GroupRecord> recorded = directory == null ? List.of() : directory.groups();
+        this.records = recorded.stream().collect(Collectors.groupingBy(GroupRecord::name));
         for (HostInfo host : census.found()) {
-            if (host.details().isCopy() || isTwin(host)) {
-                census.exclude(
-                        host.address(),
-                        host,
-                        "Host " + host.address()
-                                + " runs on a copy of another host's data directory. Restart it with an empty one.");
-                continue;
-            }
-            if (isUnrelated(host)) {
-                census.excludeAsUnrelated(host.address(), host);
-                continue;
-            }
-            responding.put(host.address(), host);
-            for (HostPacket.Replica replica : replicas.getOrDefault(host.address(), List.of())) {
-                reports.computeIfAbsent(replica.group(), unused -> new ArrayList<>())
-                        .add(new GroupView.Report(host.address(), replica));
-            }
-            for (TrashEntry entry : trashByHost.getOrDefault(host.address(), List.of())) {
-                trash.computeIfAbsent(entry.group(), unused -> new ArrayList<>())
-                        .add(new Trashed(host.address(), entry));
+            String address = host.address();
+            if (host.details().isCopy() || duplicatesEnrolledHost(host)) {
+                String reason = "Host " + address
+                        + " runs on a copy of another host's data directory. Restart it with an empty one.";
+                census.exclude(address, host, reason);
+            } else if (isUnrelated(host)) {
+                census.excludeAsUnrelated(address, host);
+            } else {
+                addHost(host, replicas.getOrDefault(address, List.of()), trashByHost.getOrDefault(address, List.of()));
             }
         }
-        this.records = directory == null
-                ? Map.of()
-                : directory.groups().stream().collect(Collectors.groupingBy(GroupRecord::name));
-        this.isCurrent = directory != null && directory.isCurrent();
         Stream.of(reports.keySet(), records.keySet(), trash.keySet())
                 .flatMap(Set::stream)
                 .filter(isWanted)
                 .distinct()
-                .forEach(name -> {
-                    List<GroupRecord> recorded = new ArrayList<>(records.getOrDefault(name, List.of()));
-                    recorded.addAll(undecided(name));
-                    List<GroupView.Report> shown = reports(name).stream()
-                            .filter(report -> !isCurrent || mayExist(report, recorded))
-                            .toList();
-                    byName.put(name, GroupView.of(name, shown, recorded, responding.keySet()));
-                });
+                .forEach(name -> byName.put(name, viewsOf(name)));
+    }
+
+    private void addHost(HostInfo host, List<HostPacket.Replica> replicas, List<TrashEntry> trashEntries) {
+        responding.put(host.address(), host);
+        for (HostPacket.Replica replica : replicas) {
+            reports.computeIfAbsent(replica.group(), unused -> new ArrayList<>())
+                    .add(new GroupView.Report(host.address(), replica));
+        }
+        for (TrashEntry entry : trashEntries) {
+            trash.computeIfAbsent(entry.group(), unused -> new ArrayList<>()).add(new Trashed(host.address(), entry));
+        }
+    }
+
+    private List<GroupView> viewsOf(String name) {
+        List<GroupRecord> recorded = new ArrayList<>(records.getOrDefault(name, List.of()));
+        recorded.addAll(undecided(name));
+        // Only current metadata can show that a reported cluster does not exist.
+        List<GroupView.Report> shown = reports(name).stream()
+                .filter(report -> !isCurrent || mayExist(report, recorded))
+                .toList();
+        return GroupView.of(name, shown, recorded, responding.keySet());
     }
 
     /** Returns whether a host that is not enrolled has the id of one that is. */
-    boolean isTwin(HostInfo host) {
+    boolean duplicatesEnrolledHost(HostInfo host) {
         return !host.isEnrolled()
                 && census.found().stream()
                         .anyMatch(other -> other.isEnrolled() && Objects.equals(other.id(), host.id()));
     }
 
-    /** Returns the fenced clusters that the metadata lacks, as after a recovery. They count as orphans until it decides. */
+    /**
+     * Returns a record for each cluster that is fenced and that the metadata lacks. A recovered cluster is in that
+     * state until the metadata group decides whether it gets the name. It counts as an orphan meanwhile.
+     */
     private List<GroupRecord> undecided(String name) {
         return reports(name).stream()
                 .filter(report -> report.isFenced() && !isFenced(report.host()))
@@ -147,17 +165,30 @@ public final class Survey {
         return trash.getOrDefault(name, List.of());
     }
 
-    /** Finds a host with groups or a fleet of its own at an enrolled host's address. No plan may touch its groups. */
+    /** Returns whether a foreign host has taken an enrolled host's address. No plan may touch that host's groups. */
     private boolean isUnrelated(HostInfo host) {
-        Fleet own = fleet;
-        return own != null
-                && (host.hasFleet() || host.replicas() > 0)
-                && own.hosts().stream()
-                        .anyMatch(each -> each.address().equals(host.address())
-                                && !each.condition().equals("enrolling"))
-                && !own.id().equals(Optional.of(host.fleet()))
-                && census.found().stream()
-                        .noneMatch(other -> own.id().equals(Optional.of(other.fleet())) && other.sharesFleetWith(host));
+        boolean isEmpty = !host.hasFleet() && host.replicas() == 0;
+        if (isEmpty || !isRecordedAsEnrolled(host.address()) || hasFleetId(host)) {
+            return false;
+        }
+        // A host that a merge or a rebuild has not reached yet has another fleet id, but is related.
+        return census.found().stream().filter(this::hasFleetId).noneMatch(member -> member.sharesFleetWith(host));
+    }
+
+    /** Returns whether a host reports that it is in the surveyed fleet. */
+    private boolean hasFleetId(HostInfo host) {
+        return fleet != null && fleet.id().equals(Optional.of(host.fleet()));
+    }
+
+    private boolean isRecordedAsEnrolled(String address) {
+        if (fleet == null) {
+            return false;
+        }
+        return fleet.hosts().stream().anyMatch(host -> host.address().equals(address) && !isEnrolling(host));
+    }
+
+    private static boolean isEnrolling(Fleet.HostState host) {
+        return host.condition().equals(HostConditions.ENROLLING);
     }
 
     /** Rules out the replicas of clusters that the fleet has deleted, or is still creating. */
@@ -170,12 +201,7 @@ public final class Survey {
 
     private boolean isInFleet(String address) {
         HostInfo host = responding.get(address);
-        return host != null
-                && fleet != null
-                && fleet.id().equals(Optional.of(host.fleet()))
-                && fleet.hosts().stream()
-                        .anyMatch(each -> each.address().equals(address)
-                                && !each.condition().equals("enrolling"));
+        return host != null && hasFleetId(host) && isRecordedAsEnrolled(address);
     }
 
     public Census census() {
@@ -190,7 +216,7 @@ public final class Survey {
                 .toList();
     }
 
-    /** Returns the clusters of a name that are no orphans: normally one, or none. */
+    /** Returns the clusters that own a name: normally one, or none. */
     public List<GroupView> named(String name) {
         return byName.getOrDefault(name, List.of()).stream()
                 .filter(group -> !group.isOrphan())
@@ -212,7 +238,7 @@ public final class Survey {
         return group.replicas().stream().allMatch(this::isGone);
     }
 
-    /** Returns whether a backup may replace a group, because each replica is lost or has failed. Their files are kept. */
+    /** Returns whether a backup may replace a group: each replica is lost or has failed. Their files are kept. */
     public boolean isRestorable(GroupView group) {
         return ledger.isPresent()
                 && group.replicas().stream()
@@ -229,11 +255,14 @@ public final class Survey {
         if (fleet == null || fleet.hosts().isEmpty()) {
             return false;
         }
-        boolean isDeclaredLost =
-                ledger.filter(known -> known.listsAsLost(address)).isPresent();
-        return fleet.hosts().stream()
+        Optional<Fleet.HostState> recorded = fleet.hosts().stream()
                 .filter(host -> host.address().equals(address))
-                .allMatch(host -> isDeclaredLost && host.condition().equals("enrolling"));
+                .findFirst();
+        if (recorded.isEmpty()) {
+            return true;
+        }
+        boolean isDeclaredLost = ledger.isPresent() && ledger.get().listsAsLost(address);
+        return isDeclaredLost && isEnrolling(recorded.get());
     }
 
     public boolean responds(String host) {
@@ -242,47 +271,48 @@ public final class Survey {
 
     /** Returns the fleet's hosts in their present condition. */
     public List<Fleet.HostState> hosts() {
-        return fleet == null
-                ? List.of()
-                : fleet.hosts().stream()
-                        .map(host -> new Fleet.HostState(
-                                host.address(),
-                                host.zone(),
-                                host.isDrained(),
-                                host.isVoter(),
-                                conditionOf(host.address())))
-                        .toList();
+        if (fleet == null) {
+            return List.of();
+        }
+        return fleet.hosts().stream().map(this::withPresentCondition).toList();
+    }
+
+    private Fleet.HostState withPresentCondition(Fleet.HostState host) {
+        String condition = conditionOf(host.address());
+        return new Fleet.HostState(host.address(), host.zone(), host.isDrained(), host.isVoter(), condition);
     }
 
     private String conditionOf(String address) {
         HostInfo info = responding.get(address);
         if (info == null) {
-            return "unreachable";
+            return HostConditions.UNREACHABLE;
         }
         if (isFenced(address)) {
-            return "fenced";
+            return HostConditions.FENCED;
         }
-        return isInFleet(address) && info.isEnrolled() ? info.condition() : "enrolling";
+        return isInFleet(address) && info.isEnrolled() ? info.condition() : HostConditions.ENROLLING;
     }
 
-    /** Returns the hosts that are not drained, and are down, stalled or not enrolled. */
+    /** Returns the hosts that are not drained, and are unreachable, unhealthy, fenced or not enrolled. */
     public List<Fleet.HostState> impaired() {
         return hosts().stream()
-                .filter(host -> !host.isDrained() && !List.of("ok", "full").contains(host.condition()))
+                .filter(host -> !host.isDrained()
+                        && !List.of(HostConditions.OK, HostConditions.FULL).contains(host.condition()))
                 .toList();
     }
 
-    /** Returns where replicas may go. A host that is not the fleet's yet appears only in a client's dry run. */
+    /** Returns where replicas may go. In a client's dry run, that includes hosts that are not in the fleet yet. */
     public Topology topology(Collection<String> excluded) {
         Map<String, String> zones = new TreeMap<>();
         Map<String, Integer> slots = new TreeMap<>();
         responding.forEach((address, host) -> {
             zones.put(address, host.zone());
-            slots.put(address, host.condition().equals("ok") ? host.freeSlots() : 0);
+            slots.put(address, host.condition().equals(HostConditions.OK) ? host.freeSlots() : 0);
         });
         for (Fleet.HostState host : hosts()) {
             zones.put(host.address(), host.zone());
-            if (host.isDrained() || List.of("enrolling", "fenced").contains(host.condition())) {
+            if (host.isDrained()
+                    || List.of(HostConditions.ENROLLING, HostConditions.FENCED).contains(host.condition())) {
                 slots.remove(host.address());
             }
         }
@@ -293,7 +323,7 @@ public final class Survey {
     /** Names the hosts that cannot take replicas, in sentences that each start with a space. */
     public String describeUnavailable() {
         return hosts().stream()
-                .filter(host -> host.isDrained() || !host.condition().equals("ok"))
+                .filter(host -> host.isDrained() || !host.condition().equals(HostConditions.OK))
                 .map(host ->
                         " Host " + host.address() + " is " + (host.isDrained() ? "drained" : host.condition()) + ".")
                 .collect(Collectors.joining());
@@ -302,16 +332,19 @@ public final class Survey {
     /** Returns the hosts that have replicas and did not respond, sorted. */
     public List<String> deadHosts() {
         return groups().stream()
-                .flatMap(group ->
-                        group
-                                .hosts(replica -> !responds(replica.host()) && !UnknownAddress.is(replica.host()))
-                                .stream())
+                .flatMap(group -> group.replicas().stream())
+                .map(ReplicaState::host)
+                .filter(host -> !responds(host) && !UnknownAddress.is(host))
                 .distinct()
                 .sorted()
                 .toList();
     }
 
-    /** @param named further hosts to list, although they have no replicas and did not respond */
+    /**
+     * Converts the survey to the type of the public API, and adds a {@link Diagnosis}.
+     *
+     * @param named further hosts to list, although they have no replicas and did not respond
+     */
     public GroupListing listing(Collection<String> named) {
         Map<String, Integer> replicas = new TreeMap<>();
         Map<String, Integer> leaders = new TreeMap<>();
@@ -321,33 +354,32 @@ public final class Survey {
                 leaders.merge(group.leader(), 1, Integer::sum);
             }
         }
-        return new GroupListing(
-                byName.values().stream()
-                        .flatMap(List::stream)
-                        .map(GroupView::listed)
-                        .sorted(Comparator.comparing(GroupListing.Group::name, GroupNames.ORDER))
-                        .toList(),
-                Stream.concat(addresses().stream(), named.stream())
-                        .distinct()
-                        .sorted()
-                        .map(host -> new GroupListing.HostLoad(
-                                host,
-                                replicas.getOrDefault(host, 0),
-                                leaders.getOrDefault(host, 0),
-                                responds(host)
-                                        ? ""
-                                        : census.failures().getOrDefault(host, "Host " + host + " was not reached."),
-                                hostAt(host).map(info -> info.details().access())))
-                        .toList(),
-                Optional.ofNullable(fleet)
-                        .map(known -> new Fleet(
-                                known.id(),
-                                known.controller().filter(this::responds),
-                                known.problem(),
-                                hosts(),
-                                known.operations())),
-                Diagnosis.of(this, named),
-                census.isFiltered());
+        List<GroupListing.Group> groups = byName.values().stream()
+                .flatMap(List::stream)
+                .map(GroupView::listed)
+                .sorted(Comparator.comparing(GroupListing.Group::name, GroupNames.ORDER))
+                .toList();
+        List<GroupListing.HostLoad> loads = Stream.concat(addresses().stream(), named.stream())
+                .distinct()
+                .sorted()
+                .map(host -> loadOf(host, replicas.getOrDefault(host, 0), leaders.getOrDefault(host, 0)))
+                .toList();
+        Optional<Fleet> presentFleet = fleet().map(this::withPresentHosts);
+        return new GroupListing(groups, loads, presentFleet, Diagnosis.of(this, named), census.isFiltered());
+    }
+
+    private GroupListing.HostLoad loadOf(String host, int replicas, int leaders) {
+        String problem = "";
+        if (!responds(host)) {
+            problem = census.failures().getOrDefault(host, "Host " + host + " was not reached.");
+        }
+        Optional<AccessStatus> access = hostAt(host).map(info -> info.details().access());
+        return new GroupListing.HostLoad(host, replicas, leaders, problem, access);
+    }
+
+    private Fleet withPresentHosts(Fleet recorded) {
+        Optional<String> controller = recorded.controller().filter(this::responds);
+        return new Fleet(recorded.id(), controller, recorded.problem(), hosts(), recorded.operations());
     }
 
     /** Returns the hosts that respond, belong to the fleet, or have replicas. */

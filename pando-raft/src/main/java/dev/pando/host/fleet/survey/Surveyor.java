@@ -22,12 +22,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the replicas of hosts and the groups of a fleet, page by page. Runs on the caller's loop. */
+/**
+ * Sends the requests from which a {@link Survey} is made. Once a {@link Census} has found the hosts, this class reads
+ * each host's replicas, page by page. It also reads the <em>directory</em>, the fleet's own record of its groups.
+ *
+ * <p>Clients, hosts and the controller call it, each on its own event loop.
+ */
 public final class Surveyor {
     private static final int MAX_REPLICAS_PER_HOST = 1_000_000;
     private static final int NAMES_PER_PAGE = 4_096;
 
-    private Surveyor() {}
+    private final Census census;
+    private final Request.@Nullable Directory directory;
+
+    /** The groups of interest; empty for all. */
+    private final Set<String> names;
+
+    private final Map<String, List<HostPacket.Replica>> replicasByHost = new TreeMap<>();
+    private final Map<String, List<TrashEntry>> trashByHost = new TreeMap<>();
+
+    private Surveyor(Census census, Request.@Nullable Directory directory, Set<String> names) {
+        this.census = census;
+        this.directory = directory;
+        this.names = names;
+    }
 
     /**
      * Asks each host of a census for its replicas.
@@ -37,26 +55,37 @@ public final class Surveyor {
      */
     public static CompletableFuture<Survey> survey(
             Census census, Request.@Nullable Directory directory, Set<String> names) {
-        List<String> few =
-                names.size() <= HostPacket.ReplicaPage.MAX_REPLICAS ? List.copyOf(new TreeSet<>(names)) : List.of();
-        Map<String, List<HostPacket.Replica>> replicas = new TreeMap<>();
-        return Async.forAll(census.found(), host -> replicas(census, host, few, new ArrayList<>())
-                        .thenCompose(all -> confirmAbsences(census, host, directory, names, all))
-                        .handle((all, failure) -> {
-                            if (failure == null) {
-                                replicas.put(host.address(), all);
-                            } else {
-                                onFailure(census, host, names, Failures.unchecked(failure));
-                            }
-                            return true;
-                        }))
-                .thenCompose(done -> trash(census))
-                .thenApply(trash -> new Survey(
-                        census, directory, replicas, trash, name -> names.isEmpty() || names.contains(name)));
+        return new Surveyor(census, directory, names).run();
     }
 
-    /** A denial fails a survey of named groups, because its caller is about to act on them. */
-    private static void onFailure(Census census, HostInfo host, Set<String> names, RuntimeException failure) {
+    private CompletableFuture<Survey> run() {
+        // With more names than fit in a page, the hosts send all their replicas, and the survey filters them.
+        boolean fitsInPage = names.size() <= HostPacket.ReplicaPage.MAX_REPLICAS;
+        List<String> requested = fitsInPage ? List.copyOf(new TreeSet<>(names)) : List.of();
+        return Async.forAll(census.found(), host -> readHost(host, requested))
+                .thenCompose(done -> readTrashes())
+                .thenApply(done -> new Survey(census, directory, replicasByHost, trashByHost, this::isWanted));
+    }
+
+    private boolean isWanted(String name) {
+        return names.isEmpty() || names.contains(name);
+    }
+
+    private CompletableFuture<Boolean> readHost(HostInfo host, List<String> requested) {
+        return readReplicas(host, requested, new ArrayList<>())
+                .thenCompose(listed -> confirmAbsences(host, listed))
+                .handle((replicas, failure) -> {
+                    if (failure == null) {
+                        replicasByHost.put(host.address(), replicas);
+                    } else {
+                        onFailure(host, Failures.unchecked(failure));
+                    }
+                    return true;
+                });
+    }
+
+    /** Counts a host as down. A denial instead fails a survey of named groups, whose caller is about to act on them. */
+    private void onFailure(HostInfo host, RuntimeException failure) {
         if (failure instanceof AccessDeniedException && !names.isEmpty()) {
             throw failure;
         }
@@ -64,15 +93,12 @@ public final class Surveyor {
     }
 
     /**
-     * While hosts have different policies, one may hide a group that the directory shows. The replica would count as
-     * lost, and a restore could replace the group. A host denies a request that names a hidden group, so this asks by name.
+     * Makes sure that a host really lacks the groups that it did not list. Its access policy may hide a group from this
+     * caller. That replica would count as lost, and a restore could then replace a working group. This method therefore
+     * asks for the absent groups by name: a host denies such a request if it hides one of them.
      */
-    private static CompletableFuture<List<HostPacket.Replica>> confirmAbsences(
-            Census census,
-            HostInfo host,
-            Request.@Nullable Directory directory,
-            Set<String> names,
-            List<HostPacket.Replica> listed) {
+    private CompletableFuture<List<HostPacket.Replica>> confirmAbsences(
+            HostInfo host, List<HostPacket.Replica> listed) {
         if (!host.details().isFiltered()) {
             return completedFuture(listed);
         }
@@ -84,38 +110,52 @@ public final class Surveyor {
         if (absent.isEmpty()) {
             return completedFuture(listed);
         }
-        return replicas(census, host, List.copyOf(absent), new ArrayList<>())
+        return readReplicas(host, List.copyOf(absent), new ArrayList<>())
                 .thenApply(more -> Stream.concat(listed.stream(), more.stream()).toList());
     }
 
     /** Reads each trash that is not empty. A host that fails now is left out, because no plan depends on its trash. */
-    private static CompletableFuture<Map<String, List<TrashEntry>>> trash(Census census) {
+    private CompletableFuture<List<Boolean>> readTrashes() {
         List<HostInfo> hosts = census.found().stream()
                 .filter(host -> host.details().trashEntries() > 0)
                 .toList();
-        Map<String, List<TrashEntry>> trash = new TreeMap<>();
-        return Async.forAll(
-                        hosts,
-                        host -> Async.succeeds(census.call(host, new Request.ListTrash())
-                                .thenAccept(listing -> trash.put(host.address(), listing.entries()))))
-                .thenApply(done -> trash);
+        return Async.forAll(hosts, host -> Async.succeeds(readTrash(host)));
     }
 
-    private static CompletableFuture<List<HostPacket.Replica>> replicas(
-            Census census, HostInfo host, List<String> names, List<HostPacket.Replica> all) {
-        return census.call(host, new Request.Inspect(names, lastName(all))).thenCompose(page -> {
-            boolean isValid = page.isLast() || (!page.replicas().isEmpty() && all.size() < MAX_REPLICAS_PER_HOST);
-            for (HostPacket.Replica replica : page.replicas()) {
-                isValid &=
-                        GroupNames.isValid(replica.group()) && replica.group().compareTo(lastName(all)) > 0;
-                all.add(replica);
-            }
-            if (!isValid) {
+    private CompletableFuture<Void> readTrash(HostInfo host) {
+        return census.call(host, new Request.ListTrash())
+                .thenAccept(listing -> trashByHost.put(host.address(), listing.entries()));
+    }
+
+    /** Reads the pages that follow the replicas received so far, and adds them to that list. */
+    private CompletableFuture<List<HostPacket.Replica>> readReplicas(
+            HostInfo host, List<String> requested, List<HostPacket.Replica> received) {
+        Request.Inspect request = new Request.Inspect(requested, lastName(received));
+        return census.call(host, request).thenCompose(page -> {
+            if (!isValid(page, received)) {
                 throw new NotDoneException(
                         "Host " + host.address() + " sent an invalid list of replicas. Check its version.");
             }
-            return page.isLast() ? completedFuture(all) : replicas(census, host, names, all);
+            received.addAll(page.replicas());
+            if (page.isLast()) {
+                return completedFuture(received);
+            }
+            return readReplicas(host, requested, received);
         });
+    }
+
+    /** Checks that the names are valid and ascending, and that a faulty host cannot keep the paging going forever. */
+    private static boolean isValid(HostPacket.ReplicaPage page, List<HostPacket.Replica> received) {
+        String previous = lastName(received);
+        for (HostPacket.Replica replica : page.replicas()) {
+            String name = replica.group();
+            if (!GroupNames.isValid(name) || name.compareTo(previous) <= 0) {
+                return false;
+            }
+            previous = name;
+        }
+        boolean mayHaveNextPage = !page.replicas().isEmpty() && received.size() < MAX_REPLICAS_PER_HOST;
+        return page.isLast() || mayHaveNextPage;
     }
 
     private static String lastName(List<HostPacket.Replica> replicas) {
@@ -124,21 +164,22 @@ public final class Surveyor {
 
     /** Reads all groups of a host's fleet. */
     public static CompletableFuture<Request.Directory> directory(Census census, HostInfo host) {
-        return directory(census, host, new ArrayList<>(), true);
+        return readDirectory(census, host, new ArrayList<>(), /* wasCurrent= */ true);
     }
 
-    private static CompletableFuture<Request.Directory> directory(
-            Census census, HostInfo host, List<GroupRecord> all, boolean wasCurrent) {
-        return census.call(
-                        host,
-                        new Request.Read(
-                                all.isEmpty() ? "" : all.get(all.size() - 1).name(), NAMES_PER_PAGE))
-                .thenCompose(page -> {
-                    all.addAll(page.groups());
-                    boolean isCurrent = wasCurrent && page.isCurrent();
-                    return page.groups().size() < NAMES_PER_PAGE
-                            ? completedFuture(new Request.Directory(page.fleet(), isCurrent, all, page.ledger()))
-                            : directory(census, host, all, isCurrent);
-                });
+    /** @param wasCurrent whether every earlier page came from a linearizable read */
+    private static CompletableFuture<Request.Directory> readDirectory(
+            Census census, HostInfo host, List<GroupRecord> received, boolean wasCurrent) {
+        String after =
+                received.isEmpty() ? "" : received.get(received.size() - 1).name();
+        return census.call(host, new Request.Read(after, NAMES_PER_PAGE)).thenCompose(page -> {
+            received.addAll(page.groups());
+            boolean isCurrent = wasCurrent && page.isCurrent();
+            boolean isLastPage = page.groups().size() < NAMES_PER_PAGE;
+            if (isLastPage) {
+                return completedFuture(new Request.Directory(page.fleet(), isCurrent, received, page.ledger()));
+            }
+            return readDirectory(census, host, received, isCurrent);
+        });
     }
 }
