@@ -7,39 +7,52 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the call into application code that one event loop is making, so that other threads can name and interrupt it.
- * No interrupt outlasts its call, whether it came from here or from the application. Calls do not nest.
+ * Application code, such as a state machine's {@code apply()}, runs on Pando's event loops and may never return. A
+ * tracker records the call that one loop is making, so that other threads can name that call in a report, and interrupt
+ * it. Calls do not nest. The loop's interrupt status is cleared after each call, whether this class or the application
+ * has set it.
  *
- * <p>The loop reads no clock and allocates nothing for a call. Each call has a number instead, and an observer that
- * sees the same number twice knows that the call has lasted since.
+ * <p>Every command makes several calls, so tracking must be cheap:
  *
- * <p>Every command makes several calls, so the loop also avoids storing references. With the G1 garbage collector, each
- * such store into a long-lived object costs a memory fence.
+ * <ul>
+ *   <li>The loop reads no clock and allocates nothing. It numbers its calls instead. An observer that sees the same
+ *       number twice knows that the call has lasted since the first observation.
+ *   <li>The loop avoids storing references. With the G1 garbage collector, each such store into a long-lived object
+ *       costs a memory fence.
+ * </ul>
  */
 public final class CallTracker {
     private static final MachineCall[] CALLS = MachineCall.values();
     private static final int NONE = -1;
 
+    /** Whether the calls run on one of Pando's threads, whose interrupt status the tracker may clear. */
     private final boolean ownsThread;
-    private final AtomicLong number = new AtomicLong();
+
+    private final AtomicLong latestNumber = new AtomicLong();
 
     /** The ordinal of the current call, or {@link #NONE}. */
-    private final AtomicInteger running = new AtomicInteger(NONE);
+    private final AtomicInteger currentOrdinal = new AtomicInteger(NONE);
 
-    // Published by the write to running, and kept after the call.
+    // The write to currentOrdinal makes these two visible to other threads. They keep their values after the call.
     private @Nullable String machine;
-    private @Nullable Thread runner;
+    private @Nullable Thread loopThread;
 
     /** The ordinal of the current or last call. Used only by the loop. */
-    private int last;
+    private int lastOrdinal;
 
-    /** Set under the lock before an interrupt. The call then takes the lock to end, and so waits for the interrupt. */
+    /**
+     * Keeps an interrupt from arriving after its call has ended. {@link #interrupt} sets this flag under the lock
+     * before it looks at the call. If {@link #exit} sees the flag, it takes the lock, and so waits for the interrupt
+     * before it clears the thread's status.
+     */
     private volatile boolean isInterrupting;
 
+    /** The number of the last call that was interrupted; -1 if none was. */
     private volatile long interruptedNumber = -1;
+
     private volatile @Nullable Runnable onNextCall;
 
-    // Guarded by this.
+    // The call that observe() last saw, and when it first saw that call. Guarded by this.
     private long observedNumber;
     private long observedSinceNanos;
 
@@ -62,13 +75,13 @@ public final class CallTracker {
     public record Running(long number, @Nullable String machine, MachineCall call, long nanos) {
         /** Returns a sentence that names the call. */
         public String describe() {
-            return (machine == null ? "The application" : "State machine '" + machine + "'") + " has been in " + call
-                    + " for " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s.";
+            String subject = machine == null ? "The application" : "State machine '" + machine + "'";
+            return subject + " has been in " + call + " for " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s.";
         }
     }
 
     public CallTracker() {
-        this(true);
+        this(/* ownsThread= */ true);
     }
 
     private CallTracker(boolean ownsThread) {
@@ -77,15 +90,15 @@ public final class CallTracker {
 
     /** Returns a tracker for calls on one of the application's threads, whose interrupt status must stay as it is. */
     public static CallTracker onCallerThread() {
-        return new CallTracker(false);
+        return new CallTracker(/* ownsThread= */ false);
     }
 
     // Called by the loop
 
     /** Makes a call. What it throws is {@linkplain Failures#contained contained}. */
     public <T extends @Nullable Object, E extends Exception> T call(
-            @Nullable String name, MachineCall what, Code<T, E> code) throws E {
-        enter(name, what);
+            @Nullable String name, MachineCall kind, Code<T, E> code) throws E {
+        enter(name, kind);
         try {
             return code.run();
         } catch (Throwable thrown) {
@@ -96,8 +109,8 @@ public final class CallTracker {
     }
 
     /** Like {@link #call}, without a result. */
-    public <E extends Exception> void run(@Nullable String name, MachineCall what, Action<E> action) throws E {
-        call(name, what, () -> {
+    public <E extends Exception> void run(@Nullable String name, MachineCall kind, Action<E> action) throws E {
+        call(name, kind, () -> {
             action.run();
             return true;
         });
@@ -105,15 +118,15 @@ public final class CallTracker {
 
     /** Begins a call, on a path that must not allocate. {@link #exit} must follow. */
     @SuppressWarnings("ReferenceEquality") // only avoids a store
-    public void enter(@Nullable String name, MachineCall what) {
+    public void enter(@Nullable String name, MachineCall kind) {
         if (machine != name) {
             machine = name;
         }
-        if (runner != Thread.currentThread()) {
-            runner = Thread.currentThread();
+        if (loopThread != Thread.currentThread()) {
+            loopThread = Thread.currentThread();
         }
-        number.setRelease(number.getPlain() + 1);
-        moveTo(what);
+        latestNumber.setRelease(latestNumber.getPlain() + 1);
+        moveTo(kind);
         Runnable task = onNextCall;
         if (task != null) {
             onNextCall = null;
@@ -123,19 +136,20 @@ public final class CallTracker {
 
     /** Notes that the current call continues in another of the application's methods. */
     @SuppressWarnings("EnumOrdinal") // never leaves the process; storing a reference costs a GC barrier
-    public void moveTo(MachineCall what) {
+    public void moveTo(MachineCall kind) {
         clearInterrupt();
-        last = what.ordinal();
-        running.setRelease(last);
+        lastOrdinal = kind.ordinal();
+        currentOrdinal.setRelease(lastOrdinal);
     }
 
     /** Returns whether {@link #interrupt} has reached the current call, whose result then cannot be trusted. */
     public boolean wasInterrupted() {
-        return interruptedNumber == number.getPlain();
+        return interruptedNumber == latestNumber.getPlain();
     }
 
+    /** Ends the call that {@link #enter} has begun. */
     public void exit() {
-        running.set(NONE);
+        currentOrdinal.set(NONE);
         if (isInterrupting) {
             synchronized (this) {
                 isInterrupting = false;
@@ -151,23 +165,23 @@ public final class CallTracker {
     }
 
     public MachineCall lastCall() {
-        return CALLS[last];
+        return CALLS[lastOrdinal];
     }
 
     // Called by any thread
 
     /** Returns the number of the current or last call. */
     public long number() {
-        return number.get();
+        return latestNumber.get();
     }
 
     /** Returns the current call, or null if there is none. */
     public synchronized @Nullable Running observe(long nowNanos) {
-        int call = running.get();
+        int call = currentOrdinal.get();
         if (call == NONE) {
             return null;
         }
-        long current = number.get();
+        long current = latestNumber.get();
         if (current != observedNumber) {
             observedNumber = current;
             observedSinceNanos = nowNanos;
@@ -179,8 +193,8 @@ public final class CallTracker {
     public synchronized void interrupt(long callNumber) {
         boolean wasInterrupting = isInterrupting;
         isInterrupting = true;
-        Thread thread = running.get() == NONE ? null : runner;
-        if (thread != null && number.get() == callNumber) {
+        Thread thread = currentOrdinal.get() == NONE ? null : loopThread;
+        if (thread != null && latestNumber.get() == callNumber) {
             interruptedNumber = callNumber;
             thread.interrupt();
         } else {

@@ -1,4 +1,4 @@
-/** How the application's threads wait for a member or client. */
+/** Calls between the application and Pando: waiting for a member or client, and tracking application code. */
 @NullMarked
 package dev.pando.internal.call;
 

@@ -6,8 +6,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the appends that one thread makes back to back in one batch. An idle {@link AppendBatcher} wakes its loop for
- * the first append, which then takes a commit of its own. During a burst, that wake-up is postponed to the burst's end.
+ * Keeps the appends that one thread makes back to back in one batch.
+ *
+ * <p>An idle {@link AppendBatcher} wakes its event loop for the first append that arrives, so that append is committed
+ * alone while the next ones wait. A thread that is about to make several appends, such as the HTTP server's, can run
+ * them as a <em>burst</em>. The wake-up is then postponed until the burst ends. Called by any thread.
  */
 public final class AppendBurst {
     /** The postponed wake-ups of the current thread; null outside a burst. */

@@ -6,9 +6,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Admits asynchronous commands past the limits of one client or member. {@linkplain dev.pando.Codec#isUrgent Urgent}
- * commands, those of a {@linkplain dev.pando.Machine#withReserve handle with a reserve}, and those that are both each have
- * their own reserve, so a flood of one kind does not reject another. Thread-safe.
+ * A client or member limits its pending commands, and rejects further asynchronous ones as overloaded. Some commands
+ * must get through even then. A <em>reserve</em> is extra memory for such commands, outside that limit.
+ *
+ * <p>There are three reserves, so that a flood of one kind of command does not cause another kind to be rejected: one
+ * for {@linkplain dev.pando.Codec#isUrgent urgent} commands, one for the commands of a
+ * {@linkplain dev.pando.Machine#withReserve handle with a reserve}, and one for commands that are both. Each client or
+ * member has its own three, which draw on three budgets of the whole process. Thread-safe.
  */
 public final class CommandReserves {
     /** The approximate memory of a pending command, in addition to its payload. */
@@ -18,30 +22,55 @@ public final class CommandReserves {
     private static final long MIN_BYTES = 16 << 10;
 
     private static final long MAX_BYTES = 16 << 20;
+
+    // The kinds of reserve, which are indexes into PROCESS_BUDGETS and heldBytes.
+    private static final int URGENT = 0;
+    private static final int HANDLE = 1;
+    private static final int URGENT_AND_HANDLE = 2;
     private static final int KINDS = 3;
 
-    private static final List<SharedBudget> OF_PROCESS = Stream.generate(
-                    () -> new SharedBudget(Runtime.getRuntime().maxMemory() / 32))
+    /** Each budget of the process is the heap's size divided by this. */
+    private static final int HEAP_DIVISOR = 32;
+
+    private static final List<SharedBudget> PROCESS_BUDGETS = Stream.generate(
+                    () -> new SharedBudget(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR))
             .limit(KINDS)
             .toList();
 
     /** By kind. Guarded by this. */
     private final long[] heldBytes = new long[KINDS];
 
-    /** Holds capacity for a command until its future completes. Returns false if it has no reserve, or a full one. */
+    /**
+     * Holds space in a command's reserve until its result completes.
+     *
+     * @param hasReserve whether the command was submitted through a handle with a reserve
+     * @return false if the command may use no reserve, or its reserve is full. The usual limit then applies
+     */
     public boolean tryHold(InflightWindow.Item command, boolean hasReserve, CompletableFuture<?> result) {
-        int kind = (hasReserve ? 2 : 0) + (command.isUrgent() ? 1 : 0) - 1;
-        long bytes = (long) command.payload().length + OVERHEAD_BYTES;
-        if (kind < 0 || !tryAdd(kind, bytes)) {
+        boolean isUrgent = command.isUrgent();
+        if (!isUrgent && !hasReserve) {
             return false;
         }
-        CompletableFuture<?> unused = result.whenComplete((value, failure) -> add(kind, -bytes));
-        return true;
+        int kind = kindOf(isUrgent, hasReserve);
+        long bytes = (long) command.payload().length + OVERHEAD_BYTES;
+        boolean isHeld = tryAdd(kind, bytes);
+        if (isHeld) {
+            CompletableFuture<?> unused = result.whenComplete((value, failure) -> add(kind, -bytes));
+        }
+        return isHeld;
+    }
+
+    private static int kindOf(boolean isUrgent, boolean hasReserve) {
+        if (isUrgent && hasReserve) {
+            return URGENT_AND_HANDLE;
+        }
+        return isUrgent ? URGENT : HANDLE;
     }
 
     private synchronized boolean tryAdd(int kind, long bytes) {
-        boolean fits = heldBytes[kind]
-                < Math.max(MIN_BYTES, Math.min(MAX_BYTES, OF_PROCESS.get(kind).freeBytes()));
+        long freeInProcessBytes = PROCESS_BUDGETS.get(kind).freeBytes();
+        long limitBytes = Math.max(MIN_BYTES, Math.min(MAX_BYTES, freeInProcessBytes));
+        boolean fits = heldBytes[kind] < limitBytes;
         if (fits) {
             add(kind, bytes);
         }
@@ -50,6 +79,6 @@ public final class CommandReserves {
 
     private synchronized void add(int kind, long bytes) {
         heldBytes[kind] += bytes;
-        OF_PROCESS.get(kind).add(bytes);
+        PROCESS_BUDGETS.get(kind).add(bytes);
     }
 }

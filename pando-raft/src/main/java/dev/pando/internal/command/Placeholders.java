@@ -5,9 +5,13 @@ import dev.pando.transport.Packet;
 import java.util.Collections;
 
 /**
- * A placeholder takes the sequence number of a payload that must not enter the log. It is an empty command for the
- * built-in state machine, which every leader replaces by a rejection entry. The session's other payloads keep their
- * numbers. If an earlier attempt of the payload is in the log, the placeholder is a duplicate, and gets that result.
+ * A client session numbers its payloads without gaps. Sometimes a payload that already has its sequence number must not
+ * enter the log, for example because access control has denied it. A <em>placeholder</em> then takes that number, so
+ * that the session's later payloads can keep theirs.
+ *
+ * <p>A placeholder is an empty command for the built-in state machine, {@link OperatorEntries#MACHINE}. Every leader
+ * replaces such a command by a rejection entry. If an earlier attempt of the payload is already in the log, the
+ * placeholder counts as a duplicate, and gets that attempt's result. Stateless.
  */
 public final class Placeholders {
     private static final byte[] PAYLOAD = {};
@@ -20,12 +24,13 @@ public final class Placeholders {
                 append.session(),
                 append.opened(),
                 append.firstSequence(),
-                false,
+                /* forwarded= */ false,
                 OperatorEntries.MACHINE,
                 Collections.nCopies(append.payloads().size(), PAYLOAD),
                 append.target());
     }
 
+    /** Returns whether an append holds nothing but placeholders. */
     public static boolean areIn(Packet.Append append) {
         return append.machine() == OperatorEntries.MACHINE
                 && append.payloads().stream().allMatch(payload -> payload.length == 0);

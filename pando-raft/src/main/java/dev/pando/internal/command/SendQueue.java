@@ -9,47 +9,67 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The appends of one session that have no sequence number yet. They leave in arrival order, except that an
- * {@linkplain dev.pando.Codec#isUrgent urgent} command overtakes the others if its thread has none among them. Runs on the
- * event loop of the client or member that sends the appends.
+ * The appends of one session that wait to be sent, and have no sequence number yet. They leave in arrival order, except
+ * that an {@linkplain dev.pando.Codec#isUrgent urgent} command may overtake the ordinary ones. The appends of one
+ * thread must stay in order, so a command does not overtake while its own thread has an ordinary append in the queue.
+ *
+ * <p>Runs on the event loop of the client or member that sends the appends.
  */
 public final class SendQueue<T extends InflightWindow.Item> extends AbstractQueue<T> {
     /** How often the first ordinary append may be overtaken, so that a flood of urgent commands cannot starve it. */
     static final int MAX_OVERTAKES = 4096;
 
+    /** The appends that leave before all ordinary ones: urgent commands, and appends that were put back. */
     private final ArrayDeque<T> front = new ArrayDeque<>(0);
+
     private final ArrayDeque<T> ordinary = new ArrayDeque<>(0);
 
-    /** The number of ordinary appends by thread. Null until an urgent command meets a backlog. */
-    private @Nullable Map<Integer, Integer> callers;
+    /**
+     * How many ordinary appends each thread has queued. Null while they are not counted: counting starts only when an
+     * urgent command finds ordinary appends ahead of it.
+     */
+    private @Nullable Map<Integer, Integer> ordinaryCountByCaller;
 
+    /** How many urgent commands have overtaken the first ordinary append. */
     private int overtakes;
 
     @Override
     public boolean offer(T append) {
-        if (append.isUrgent() && mayOvertake(append)) {
-            overtakes++;
-            return front.add(append);
+        if (append.isUrgent()) {
+            addUrgent(append);
+        } else {
+            addOrdinary(append);
         }
-        count(append, 1);
-        return ordinary.add(append);
+        return true;
     }
 
-    private boolean mayOvertake(T append) {
+    private void addUrgent(T append) {
         if (ordinary.isEmpty()) {
             overtakes = 0;
-            return true;
+        } else if (ordinaryCountByCaller == null) {
+            ordinaryCountByCaller = new HashMap<>();
+            ordinary.forEach(queued -> count(queued, 1));
         }
-        if (callers == null) {
-            callers = new HashMap<>();
-            ordinary.forEach(each -> count(each, 1));
+        boolean followsOwnAppend = ordinaryCountByCaller != null && ordinaryCountByCaller.containsKey(append.caller());
+        boolean mayOvertake = ordinary.isEmpty() || (overtakes < MAX_OVERTAKES && !followsOwnAppend);
+        if (mayOvertake) {
+            overtakes++;
+            front.add(append);
+        } else {
+            addOrdinary(append);
         }
-        return overtakes < MAX_OVERTAKES && !callers.containsKey(append.caller());
     }
 
+    private void addOrdinary(T append) {
+        count(append, 1);
+        ordinary.add(append);
+    }
+
+    /** Adjusts the count of an append's thread, and removes a count that reaches 0. */
     private void count(T append, int change) {
-        if (callers != null) {
-            callers.merge(append.caller(), change, (count, more) -> count + more == 0 ? null : count + more);
+        if (ordinaryCountByCaller != null) {
+            ordinaryCountByCaller.merge(
+                    append.caller(), change, (count, more) -> count + more == 0 ? null : count + more);
         }
     }
 
@@ -72,7 +92,7 @@ public final class SendQueue<T extends InflightWindow.Item> extends AbstractQueu
         overtakes = 0;
         count(append, -1);
         if (ordinary.isEmpty()) {
-            callers = null;
+            ordinaryCountByCaller = null;
         }
         return append;
     }
@@ -85,40 +105,42 @@ public final class SendQueue<T extends InflightWindow.Item> extends AbstractQueu
     /** Takes linear time, unlike removal through the iterator. */
     @Override
     public boolean removeIf(Predicate<? super T> filter) {
-        boolean isChanged = ordinary.removeIf(filter);
-        if (isChanged) {
-            callers = null;
+        boolean hasRemovedOrdinary = ordinary.removeIf(filter);
+        if (hasRemovedOrdinary) {
+            ordinaryCountByCaller = null;
         }
-        return front.removeIf(filter) || isChanged;
+        boolean hasRemovedFront = front.removeIf(filter);
+        return hasRemovedFront || hasRemovedOrdinary;
     }
 
     @Override
     public Iterator<T> iterator() {
         return new Iterator<>() {
-            private final Iterator<T> first = front.iterator();
-            private final Iterator<T> second = ordinary.iterator();
+            private final Iterator<T> frontIterator = front.iterator();
+            private final Iterator<T> ordinaryIterator = ordinary.iterator();
+            /** Null while the iteration is still in the front queue. */
             private @Nullable T lastOrdinary;
 
             @Override
             public boolean hasNext() {
-                return first.hasNext() || second.hasNext();
+                return frontIterator.hasNext() || ordinaryIterator.hasNext();
             }
 
             @Override
             public T next() {
-                if (first.hasNext()) {
-                    return first.next();
+                if (frontIterator.hasNext()) {
+                    return frontIterator.next();
                 }
-                lastOrdinary = second.next();
+                lastOrdinary = ordinaryIterator.next();
                 return lastOrdinary;
             }
 
             @Override
             public void remove() {
                 if (lastOrdinary == null) {
-                    first.remove();
+                    frontIterator.remove();
                 } else {
-                    second.remove();
+                    ordinaryIterator.remove();
                     count(lastOrdinary, -1);
                 }
             }

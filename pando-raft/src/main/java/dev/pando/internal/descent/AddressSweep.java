@@ -16,14 +16,18 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Connects once to each of some addresses, in parallel and as a client, to learn which clusters run there. Runs on the
- * given event loop, including the callbacks.
+ * Finds out which clusters run at a set of addresses. A recovery creates a cluster with a new id, while members of the
+ * old cluster may still be running. Callers such as {@link ClusterChoice} use a sweep to look for both.
+ *
+ * <p>The sweep connects once to each address, in parallel and as a client. It reports each handshake to a
+ * {@link Listener}, and requests the member's status if the listener wants it. Runs on the given event loop, as does
+ * the listener.
  */
 public final class AddressSweep {
     private static final int MAX_ADDRESSES = 100;
 
     /** Marked as forwarded, so that the member responds without asking its leader. */
-    private static final Packet STATUS = new Packet.Status(1, true);
+    private static final Packet STATUS = new Packet.Status(/* requestId= */ 1, /* forwarded= */ true);
 
     private final EventLoop loop;
     private final Transport transport;
@@ -38,6 +42,7 @@ public final class AddressSweep {
         /** Called for each member that belongs to a cluster. */
         default void onMember(String address, Verdict.Welcome welcome) {}
 
+        /** Returns whether to request the status of this cluster's members, for {@link #onStatus}. */
         default boolean wantsStatusOf(ClusterId cluster) {
             return false;
         }
@@ -59,10 +64,8 @@ public final class AddressSweep {
     /** Probes the addresses that are new to this sweep. If nothing is left to wait for, the sweep ends at once. */
     public void visit(Collection<String> addresses) {
         for (String address : addresses) {
-            if (!isOver
-                    && visited.size() < MAX_ADDRESSES
-                    && !visited.contains(address)
-                    && !UnknownAddress.is(address)) {
+            boolean acceptsMore = !isOver && visited.size() < MAX_ADDRESSES;
+            if (acceptsMore && !visited.contains(address) && !UnknownAddress.is(address)) {
                 visited.add(address);
                 probes.add(new Probe(address));
             }
@@ -83,6 +86,7 @@ public final class AddressSweep {
         }
     }
 
+    /** The connection to one address. Creating a probe starts the connection and its timeout. */
     private final class Probe implements ConnectionHandler {
         private final String address;
         private final EventLoop.Timer timeout;
@@ -103,21 +107,23 @@ public final class AddressSweep {
 
         @Override
         public void opened(Connection opened, Verdict.Welcome welcome) {
-            unlessEnded(() -> {
-                if (!welcome.cluster().equals(ClusterId.UNKNOWN)) {
-                    listener.onMember(address, welcome);
-                }
-                if (listener.wantsStatusOf(welcome.cluster())) {
-                    opened.send(0, STATUS);
-                } else {
-                    end();
-                }
-            });
+            onLoopUnlessEnded(() -> onHandshake(opened, welcome));
+        }
+
+        private void onHandshake(Connection opened, Verdict.Welcome welcome) {
+            if (!welcome.cluster().equals(ClusterId.UNKNOWN)) {
+                listener.onMember(address, welcome);
+            }
+            if (listener.wantsStatusOf(welcome.cluster())) {
+                opened.send(/* group= */ 0, STATUS);
+            } else {
+                end();
+            }
         }
 
         @Override
         public void received(Connection from, long group, Packet packet) {
-            unlessEnded(() -> {
+            onLoopUnlessEnded(() -> {
                 if (packet instanceof Packet.StatusReply status) {
                     listener.onStatus(address, status);
                 }
@@ -127,10 +133,10 @@ public final class AddressSweep {
 
         @Override
         public void closed(Connection closed, ConnectionHandler.CloseReason reason) {
-            unlessEnded(this::end);
+            onLoopUnlessEnded(this::end);
         }
 
-        private void unlessEnded(Runnable task) {
+        private void onLoopUnlessEnded(Runnable task) {
             loop.execute(() -> {
                 if (probes.contains(this)) {
                     task.run();

@@ -14,8 +14,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.ZipFile;
 
 /**
- * A checksum of the build that a class belongs to: its own jar or directory, the class path and the module path. Any
- * class in them may shape a result. Locations and timestamps do not count. Each path is read once. Thread-safe.
+ * A checksum of the build that a class belongs to. Members compare it, through {@link MachineCode}, to find out whether
+ * they run the same code.
+ *
+ * <p>Any class may affect a state machine's results, so the checksum covers the class's own jar or directory, the class
+ * path and the module path. It does not depend on where the files are, or on their timestamps. It is a sum, to which
+ * anything unreadable adds 0.
+ *
+ * <p>The static methods are thread-safe, and read each path once. An instance is one walk through one path.
  */
 final class BuildFingerprint {
     private static final ClassValue<Long> BY_CLASS = new ClassValue<>() {
@@ -31,7 +37,7 @@ final class BuildFingerprint {
     /** Bounds the search, because a directory on the class path may hold much more than classes. */
     private static final int MAX_FILES = 50_000;
 
-    private int visited;
+    private int visitedFiles;
 
     private BuildFingerprint() {}
 
@@ -63,17 +69,24 @@ final class BuildFingerprint {
         return BY_PATH.computeIfAbsent(path.getAbsoluteFile(), root -> new BuildFingerprint().visit(root, 0));
     }
 
+    /** @param depth 0 for the path itself, 1 for the files directly in it, and so on */
     private long visit(File file, int depth) {
-        visited++;
+        visitedFiles++;
         String name = file.getName();
+        boolean isRoot = depth == 0;
+        boolean isSourceProgram = isRoot && name.endsWith(".java"); // started with `java Main.java`
+        boolean isJarInRoot = depth == 1 && name.endsWith(".jar"); // the module path may name a directory of jars
         try {
-            if (name.endsWith(".class") || (depth == 0 && name.endsWith(".java"))) {
+            if (name.endsWith(".class") || isSourceProgram) {
                 return ofContent(file);
             }
             if (file.isDirectory()) {
                 return ofDirectory(file, depth);
             }
-            return depth == 0 || (depth == 1 && name.endsWith(".jar")) ? ofArchive(file) : 0;
+            if (isRoot || isJarInRoot) {
+                return ofArchive(file);
+            }
+            return 0;
         } catch (IOException e) { // the JVM cannot load code from it either
             return 0;
         }
@@ -86,7 +99,7 @@ final class BuildFingerprint {
         }
         Arrays.sort(files);
         long sum = 0;
-        for (int i = 0; i < files.length && visited < MAX_FILES; i++) {
+        for (int i = 0; i < files.length && visitedFiles < MAX_FILES; i++) {
             sum += visit(files[i], depth + 1);
         }
         return sum;

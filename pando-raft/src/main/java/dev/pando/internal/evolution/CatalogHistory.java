@@ -8,13 +8,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions and random seeds along a log, from a snapshot on. A state machine that replays entries needs the values
- * at those entries, not the latest ones. Only changes take memory. Not thread-safe.
+ * Each configuration entry holds a <em>catalog</em>, which lists the cluster's state machines with the active version
+ * and the random seed of each. A state machine that replays old entries must see the values that were in force at those
+ * entries, not the latest ones. This class therefore keeps every change of these values since a snapshot. Not
+ * thread-safe.
  */
 public final class CatalogHistory {
     /** The latest change of each state machine, by id. */
     private final LongMap<Change> latest = new LongMap<>();
 
+    /** The values of one state machine from a log index on. The changes form a list from the newest to the oldest. */
     private record Change(
             long index, int version, long seed, @Nullable Change previous) {
         static final Change NONE = new Change(0, 0, 0, null);
@@ -30,7 +33,7 @@ public final class CatalogHistory {
     public void add(long index, Configuration configuration) {
         for (CatalogEntry entry : configuration.machines()) {
             int machine = MachineIds.of(entry.name());
-            Change previous = at(machine, index);
+            Change previous = inForceAt(machine, index);
             if (previous.version != entry.version() || previous.seed != entry.seed()) {
                 latest.put(machine, new Change(index, entry.version(), entry.seed(), previous));
             }
@@ -38,15 +41,15 @@ public final class CatalogHistory {
     }
 
     public int versionAt(int machine, long index) {
-        return at(machine, index).version;
+        return inForceAt(machine, index).version;
     }
 
     /** Returns a new generator for an entry. */
     public RandomGenerator randomAt(int machine, long index, long term) {
-        return CommandRandom.of(at(machine, index).seed, index, term, machine);
+        return CommandRandom.of(inForceAt(machine, index).seed, index, term, machine);
     }
 
-    private Change at(int machine, long index) {
+    private Change inForceAt(int machine, long index) {
         Change change = latest.get(machine);
         while (change != null && change.index > index) {
             change = change.previous;

@@ -16,6 +16,7 @@ public final class CommandRandom implements RandomGenerator {
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
     private static final int MIXING_ROUNDS = 3;
 
+    // The 256 bits of state. The names, and the constants in nextLong(), are those of the published algorithm.
     private long s0;
     private long s1;
     private long s2;
@@ -52,14 +53,18 @@ public final class CommandRandom implements RandomGenerator {
         return seed != 0 ? seed : 1;
     }
 
-    /** Returns the catalog with which a restored or recovered cluster continues. */
+    /**
+     * Returns the list of state machines for a restored or recovered cluster, with seeds derived from the new cluster's
+     * id. A seed of 0 stays, because it selects the older generator.
+     */
     public static List<CatalogEntry> reseed(List<CatalogEntry> catalog, ClusterId cluster) {
         return catalog.stream()
-                .map(entry -> entry.seed() == 0
-                        ? entry
-                        : new CatalogEntry(
-                                entry.name(), entry.kind(), entry.isRetired(), entry.version(), seedOf(cluster)))
+                .map(entry -> entry.seed() == 0 ? entry : withSeed(entry, seedOf(cluster)))
                 .toList();
+    }
+
+    private static CatalogEntry withSeed(CatalogEntry entry, long seed) {
+        return new CatalogEntry(entry.name(), entry.kind(), entry.isRetired(), entry.version(), seed);
     }
 
     @Override
@@ -85,6 +90,7 @@ public final class CommandRandom implements RandomGenerator {
         if (origin >= bound) {
             throw invalidRange(origin, bound);
         }
+        // Rejection sampling: take just enough random bits for the range, and retry while they exceed it.
         long maxOffset = bound - origin - 1; // unsigned
         long mask = -1L >>> Long.numberOfLeadingZeros(maxOffset | 1);
         long offset;

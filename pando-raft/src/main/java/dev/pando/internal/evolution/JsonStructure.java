@@ -8,8 +8,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checksums of the structure of a result that is a JSON object or array, as opposed to its values. Members compare them,
- * so changing one needs a new protocol level. Accepts any bytes. Not thread-safe.
+ * Members compare checksums of their command results to detect a state machine that has diverged. During an upgrade,
+ * JSON results can also differ harmlessly, for example because the new code adds a field. To tell the two cases apart,
+ * this class computes checksums of a result's structure, separately from its values.
+ *
+ * <p>For example, <code>{"a":1}</code> and <code>{"a":2}</code> have the same {@link #shape}, and
+ * <code>{"a":1,"b":2}</code> has another one. {@link #fieldsOf} shows that the first and the last still agree on
+ * {@code a}.
+ *
+ * <p>The class is a recursive-descent parser that builds no tree. Names, paths and values are all represented by
+ * checksums. Malformed input throws nothing, and only clears {@code isValid}. Members exchange these checksums, so
+ * changing one needs a new protocol level. Not thread-safe.
  */
 public final class JsonStructure {
     /** The most values that {@link #fieldsOf} returns. */
@@ -21,17 +30,27 @@ public final class JsonStructure {
     /** The path of the values in an array, which are not fields. */
     private static final long IN_ARRAY = 0;
 
+    // The types of scalars. The type of any other number is its last '.', 'e' or 'E'.
+    private static final int STRING_TYPE = '"';
+    private static final int NULL_TYPE = 'n';
+    private static final int BOOLEAN_TYPE = 't';
+    private static final int INTEGER_TYPE = '0';
+
     private final byte[] json;
 
     /** Whether the result's checksum depends on the order of fields and on white space, so that the shape must too. */
     private final boolean isLiteral;
 
+    /** Collects the result of {@link #fieldsOf}; null if only the structure is wanted. */
     private final @Nullable Map<Long, Long> fields;
+
     private int position;
     private boolean isValid = true;
     private long shape;
-    private long topNames;
-    private long topEmpties;
+    /** The sum of a checksum for each top-level value, of its name and of whether it is an array. */
+    private long topLevelNames;
+    /** The sum of the names of the top-level values that are null or an empty array. */
+    private long topLevelEmpties;
 
     private JsonStructure(byte[] json, ResultFormat.Kind kind, @Nullable Map<Long, Long> fields) {
         this.json = json;
@@ -39,9 +58,13 @@ public final class JsonStructure {
         this.fields = fields;
     }
 
-    /** Returns null, usually without allocating, unless the result is a JSON object or array. */
+    /**
+     * Returns the structure of a JSON object or array. Returns null, usually without allocating, for any other result
+     * and for a format that never changes.
+     */
     public static @Nullable JsonStructure of(byte[] result, ResultFormat format) {
-        if (format.kind() == ResultFormat.Kind.STABLE || result.length < 2 || (result[0] != '{' && result[0] != '[')) {
+        boolean startsLikeJson = result.length >= 2 && (result[0] == '{' || result[0] == '[');
+        if (format.kind() == ResultFormat.Kind.STABLE || !startsLikeJson) {
             return null;
         }
         JsonStructure structure = new JsonStructure(result, format.kind(), null);
@@ -49,7 +72,10 @@ public final class JsonStructure {
         return structure.isValid ? structure : null;
     }
 
-    /** Returns checksums of the first scalars outside arrays, by a checksum of their path and type. */
+    /**
+     * Returns the first {@link #MAX_FIELDS} strings, numbers, booleans and nulls that are not inside an array. Each key
+     * is a checksum of a field's path and type, and each value a checksum of the field's content.
+     */
     public static Map<Long, Long> fieldsOf(byte[] result, ResultFormat format) {
         Map<Long, Long> fields = new TreeMap<>();
         if (format.kind() != ResultFormat.Kind.OWN_CHECKSUM) { // that checksum may leave out fields that vary
@@ -58,14 +84,20 @@ public final class JsonStructure {
         return fields;
     }
 
-    /** The upper half covers the names and types of all fields, and the lower half the names at the top level. */
+    /**
+     * Returns two checksums in one. The upper 32 bits cover the names and types of all fields, and the lower 32 bits
+     * only the names at the top level.
+     */
     public long shape() {
-        return (shape << Integer.SIZE) | (topNames & LOW_HALF);
+        return (shape << Integer.SIZE) | (topLevelNames & LOW_HALF);
     }
 
-    /** The upper half covers which top-level values are null or an empty array. The lower half is 1, to count results. */
+    /**
+     * Returns, in the upper 32 bits, a checksum of which top-level values are null or an empty array. The lower 32 bits
+     * are 1, so that a sum of outlines also counts the JSON results.
+     */
     public long outline() {
-        return (topEmpties << Integer.SIZE) | 1;
+        return (topLevelEmpties << Integer.SIZE) | 1;
     }
 
     private void scan(ResultFormat format) {
@@ -74,84 +106,111 @@ public final class JsonStructure {
             salt = Checksums.extend(salt, format.id()); // another version may have another checksum
         }
         noteTopLevel(salt);
-        shape = Checksums.extend(salt, value(salt, 0));
+        long rootShape = readValue(/* path= */ salt, /* depth= */ 0);
+        shape = Checksums.extend(salt, rootShape);
         isValid &= position == json.length;
     }
 
+    /**
+     * Adds the next value to the top-level sums, without consuming it. That value is the whole result, or one of its
+     * direct fields.
+     */
     private void noteTopLevel(long name) {
         int start = position;
         skipSpace();
         int first = next();
         skipSpace();
-        topNames += Checksums.extend(name, first == '[' ? 1 : 0);
-        if (first == 'n' || (first == '[' && peek() == ']')) {
-            topEmpties += name;
+        boolean isArray = first == '[';
+        boolean isEmptyArray = isArray && peek() == ']';
+        boolean isNull = first == 'n';
+        topLevelNames += Checksums.extend(name, isArray ? 1 : 0);
+        if (isNull || isEmptyArray) {
+            topLevelEmpties += name;
         }
         position = start;
     }
 
     /** Reads a value with the white space around it, and returns its shape. */
-    private long value(long path, int depth) {
+    private long readValue(long path, int depth) {
         isValid &= depth <= MAX_DEPTH;
         long space = skipSpace();
-        long found =
+        long valueShape =
                 switch (peek()) {
-                    case '{' -> object(path, depth);
-                    case '[' -> array(depth);
-                    default -> scalar(path);
+                    case '{' -> readObject(path, depth);
+                    case '[' -> readArray(depth);
+                    default -> readScalar(path);
                 };
         space += skipSpace();
-        return Checksums.extend(found, space);
+        return Checksums.extend(valueShape, space);
     }
 
-    private long object(long path, int depth) {
-        position++;
-        long found = Checksums.extend('{', skipSpace());
+    private long readObject(long path, int depth) {
+        position++; // the opening brace
+        long space = skipSpace();
+        long objectShape = Checksums.extend('{', space);
         while (isValid && peek() != '}') {
-            long space = skipSpace();
-            long name = string();
-            space += skipSpace();
-            expect(':');
-            if (depth == 0) {
-                noteTopLevel(name);
+            long fieldShape = readField(path, depth);
+            if (isLiteral) {
+                objectShape = Checksums.extend(objectShape, fieldShape);
+            } else {
+                objectShape += fieldShape; // a sum does not depend on the order of the fields
             }
-            long child = value(path == IN_ARRAY ? IN_ARRAY : Checksums.extend(path, name), depth + 1);
-            long field = Checksums.extend(name + space, child);
-            found = isLiteral ? Checksums.extend(found, field) : found + field;
             if (peek() != '}') {
                 expect(',');
             }
         }
-        position++;
-        return found;
+        position++; // the closing brace
+        return objectShape;
+    }
+
+    /** Reads a name, a colon and a value, and returns their shape. */
+    private long readField(long objectPath, int depth) {
+        long space = skipSpace();
+        long name = readString();
+        space += skipSpace();
+        expect(':');
+        if (depth == 0) {
+            noteTopLevel(name);
+        }
+        long fieldPath = objectPath == IN_ARRAY ? IN_ARRAY : Checksums.extend(objectPath, name);
+        long valueShape = readValue(fieldPath, depth + 1);
+        return Checksums.extend(name + space, valueShape);
     }
 
     /** Counts each distinct shape of an element once, so that an array's length is a value and not structure. */
-    private long array(int depth) {
-        position++;
-        long found = Checksums.extend('[', skipSpace());
-        Set<Long> elements = new HashSet<>();
+    private long readArray(int depth) {
+        position++; // the opening bracket
+        long space = skipSpace();
+        long arrayShape = Checksums.extend('[', space);
+        Set<Long> elementShapes = new HashSet<>();
         while (isValid && peek() != ']') {
-            elements.add(value(IN_ARRAY, depth + 1));
+            long elementShape = readValue(IN_ARRAY, depth + 1);
+            elementShapes.add(elementShape);
             if (peek() != ']') {
                 expect(',');
             }
         }
-        position++;
-        for (long element : elements) {
-            found += element;
+        position++; // the closing bracket
+        for (long elementShape : elementShapes) {
+            arrayShape += elementShape;
         }
-        return found;
+        return arrayShape;
     }
 
-    private long scalar(long path) {
+    private long readScalar(long path) {
         int start = position;
         int first = peek();
-        long content = first == '"' ? string() : word();
+        long content;
+        if (first == '"') {
+            content = readString();
+        } else {
+            content = readWord();
+        }
         int type =
                 switch (first) {
-                    case '"', 'n' -> first;
-                    case 't', 'f' -> 't';
+                    case '"' -> STRING_TYPE;
+                    case 'n' -> NULL_TYPE;
+                    case 't', 'f' -> BOOLEAN_TYPE;
                     default -> numberType(start);
                 };
         if (fields != null && path != IN_ARRAY && fields.size() < MAX_FIELDS) {
@@ -162,7 +221,7 @@ public final class JsonStructure {
 
     /** Tells integers, decimals and exponents apart, because they can encode the same number. */
     private int numberType(int start) {
-        int type = '0';
+        int type = INTEGER_TYPE;
         for (int i = start; i < position; i++) {
             if (json[i] == '.' || json[i] == 'e' || json[i] == 'E') {
                 type = json[i];
@@ -173,23 +232,26 @@ public final class JsonStructure {
         return type;
     }
 
-    private long word() {
+    /** Reads a number, {@code true}, {@code false} or {@code null}, and returns a checksum of its text. */
+    private long readWord() {
         int start = position;
         long checksum = 1;
         while (peek() > ' ' && peek() != ',' && peek() != '}' && peek() != ']') {
-            checksum = Checksums.extend(checksum, next());
+            int unit = next();
+            checksum = Checksums.extend(checksum, unit);
         }
         isValid &= position > start;
         return checksum;
     }
 
-    private long string() {
+    /** Reads a quoted string, and returns a checksum of its text. */
+    private long readString() {
         expect('"');
         long checksum = 1;
         while (peek() >= 0 && peek() != '"') {
             int unit = next();
             if (unit == '\\') {
-                unit = -next();
+                unit = -next(); // negated, so that an escaped character differs from the plain one
             }
             checksum = Checksums.extend(checksum, unit);
         }

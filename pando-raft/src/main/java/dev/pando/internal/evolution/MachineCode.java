@@ -10,9 +10,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the code that produces a state machine's results. One build may contain two encodings and choose between
- * them with a flag, so the settings of the new instance and its codec are identified too. Calls no code of the
- * application. Thread-safe once it is built.
+ * When two members return different JSON for one command, either their states have diverged or their code differs. This
+ * class identifies the code, with two checksums that the members exchange.
+ *
+ * <p>{@link #build} covers the class files. One build may contain two encodings and choose between them with a flag, so
+ * {@link #settings} covers the fields of the new state machine instance and of its result codec. The fields are read by
+ * reflection, so no code of the application runs. Thread-safe once it is built.
  */
 public final class MachineCode {
     /** Stands for a build or settings that cannot be identified. It matches nothing, not even itself. */
@@ -21,7 +24,7 @@ public final class MachineCode {
     /** Reaches the fields of an instance, and those of the objects that it holds. */
     private static final int DEPTH = 2;
 
-    /** Packages whose fields hold no settings, or none that {@link ResultFormat} lacks. */
+    /** The packages whose fields are not read. They hold no settings, or only ones that {@link ResultFormat} covers. */
     private static final List<String> LIBRARIES =
             List.of("java.", "jdk.", "sun.", "org.rocksdb.", "dev.pando.rocksdb.", "dev.pando.json.");
 
@@ -32,10 +35,15 @@ public final class MachineCode {
     /** @param machine an instance that its factory has just returned */
     public MachineCode(Object machine, Codec<?> results) {
         Codec<?> codec = ForwardingCodec.unwrap(results);
-        this.type = machine.getClass().isHidden() ? machine.getClass().getNestHost() : machine.getClass();
-        this.settings = Checksums.extend(ofValue(machine, DEPTH), ofValue(codec, DEPTH));
+        Class<?> machineClass = machine.getClass();
+        // A hidden class, such as a lambda's, has no class file, so the class that defines it is used instead.
+        this.type = machineClass.isHidden() ? machineClass.getNestHost() : machineClass;
+        long machineSettings = ofValue(machine, DEPTH);
+        long codecSettings = ofValue(codec, DEPTH);
+        this.settings = Checksums.extend(machineSettings, codecSettings);
         if (codec.getClass().getPackageName().equals("dev.pando.json")) {
-            long unused = BuildFingerprint.of(type); // now, because an upgrade may replace the files before a restart
+            // Cache the checksum now, because an upgrade may replace the files while this process still runs.
+            long unused = BuildFingerprint.of(type);
         }
     }
 
@@ -49,6 +57,10 @@ public final class MachineCode {
         return hasUnknownSettings ? UNKNOWN : settings;
     }
 
+    /**
+     * Returns a checksum of a value and of {@code depth} levels of its fields. Sets {@link #hasUnknownSettings} if a
+     * part cannot be identified.
+     */
     private long ofValue(@Nullable Object value, int depth) {
         if (value == null) {
             return 0;
@@ -64,7 +76,11 @@ public final class MachineCode {
             return 0;
         }
         long name = value.getClass().getName().hashCode();
-        return depth == 0 ? name : Checksums.extend(name, ofFields(value, depth - 1));
+        if (depth == 0) {
+            return name;
+        }
+        long fields = ofFields(value, depth - 1);
+        return Checksums.extend(name, fields);
     }
 
     private long ofFields(Object owner, int depth) {
@@ -72,7 +88,8 @@ public final class MachineCode {
         try {
             for (Field field : fieldsOf(owner.getClass())) {
                 field.setAccessible(true);
-                sum += Checksums.extend(field.getName().hashCode(), ofValue(field.get(owner), depth));
+                long content = ofValue(field.get(owner), depth);
+                sum += Checksums.extend(field.getName().hashCode(), content);
             }
         } catch (IllegalAccessException | LinkageError | RuntimeException e) { // such as a module that is not open
             hasUnknownSettings = true;
@@ -82,7 +99,7 @@ public final class MachineCode {
 
     private static List<Field> fieldsOf(Class<?> owner) {
         return Stream.<Class<?>>iterate(owner, MachineCode::mayHaveSettings, Class::getSuperclass)
-                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                .flatMap(declaring -> Stream.of(declaring.getDeclaredFields()))
                 .filter(field -> !Modifier.isStatic(field.getModifiers()))
                 .toList();
     }

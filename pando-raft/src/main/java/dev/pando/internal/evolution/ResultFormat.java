@@ -10,21 +10,27 @@ import java.util.Objects;
 import java.util.WeakHashMap;
 
 /**
- * What Pando knows about the code that encodes a state machine's results. Members use it to tell another encoding from
- * another result. Immutable.
+ * Describes how a state machine's results are encoded. Members compare checksums of their encoded results to detect
+ * divergence. During an upgrade, two members may encode the same result differently, so they compare their formats too.
+ * Immutable.
  *
- * @param id differs between members whose codec or declared version differs; 0 if nothing sets the codec apart
+ * @param id a checksum that differs between members whose codec or declared version differs; 0 if nothing sets the
+ *     codec apart
  * @param isClosed whether members with this id always encode equal results with the same JSON fields
  */
 public record ResultFormat(long id, Kind kind, boolean isClosed) {
     /** The format of results whose encoding never changes. */
-    public static final ResultFormat STABLE = new ResultFormat(0, Kind.STABLE, true);
+    public static final ResultFormat STABLE = new ResultFormat(0, Kind.STABLE, /* isClosed= */ true);
 
-    /** Pando's JSON codecs. They are public, so an accessor for their types would become part of the API. */
+    /**
+     * What each of Pando's JSON codecs encodes. The codecs register here, because they are public, and an accessor on
+     * them would become part of the API.
+     */
     private static final Map<Codec<?>, JsonSource> JSON_CODECS = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** How results are written and checksummed. JSON values of two kinds cannot be compared. */
     public enum Kind {
+        /** The encoding never changes, as with Pando's own state machines. */
         STABLE(0),
         /** The checksum covers all bytes. */
         BYTES(1),
@@ -48,7 +54,8 @@ public record ResultFormat(long id, Kind kind, boolean isClosed) {
     /**
      * Records what one of Pando's JSON codecs encodes.
      *
-     * @param settings describes the generic type, and the mapper unless it is the default, alike in every process
+     * @param settings a description of the generic type, and of the mapper unless that is the default. It must be the
+     *     same in every process
      */
     public static void registerJson(
             Codec<?> codec, Class<?> type, Kind kind, boolean hasDefaultMapper, String settings) {
@@ -64,23 +71,29 @@ public record ResultFormat(long id, Kind kind, boolean isClosed) {
     public static ResultFormat of(MachineType<?, ?> type) {
         Codec<?> results = ForwardingCodec.unwrap(type.results());
         Class<?> codec = results.getClass();
-        if (type.kind().startsWith("pando/") || codec == Codec.longs().getClass()) {
+        boolean isBuiltIn = type.kind().startsWith("pando/");
+        if (isBuiltIn || codec == Codec.longs().getClass()) {
             return STABLE;
         }
         JsonSource json = codec.getPackageName().equals("dev.pando.json") ? JSON_CODECS.get(results) : null;
         if (json != null) {
-            TypeFingerprint result = TypeFingerprint.of(json.type());
-            long id = Checksums.extend(result.value(), json.hasDefaultMapper() ? 0 : json.kind().code);
-            id = Checksums.extend(id, json.settings());
-            return new ResultFormat(id + type.version(), json.kind(), json.hasDefaultMapper() && result.isClosed());
+            return ofJson(json, type.version());
         }
         if (overridesChecksum(codec)) {
-            return new ResultFormat(type.version(), Kind.OWN_CHECKSUM, false);
+            return new ResultFormat(type.version(), Kind.OWN_CHECKSUM, /* isClosed= */ false);
         }
-        long id = codec.getNestHost() == Codec.class
-                ? 0
-                : TypeFingerprint.of(codec).value();
-        return new ResultFormat(id + type.version(), Kind.BYTES, false);
+        boolean isBuiltInCodec = codec.getNestHost() == Codec.class;
+        long id = isBuiltInCodec ? 0 : TypeFingerprint.of(codec).value();
+        return new ResultFormat(id + type.version(), Kind.BYTES, /* isClosed= */ false);
+    }
+
+    private static ResultFormat ofJson(JsonSource json, int version) {
+        TypeFingerprint resultType = TypeFingerprint.of(json.type());
+        int mapperCode = json.hasDefaultMapper() ? 0 : json.kind().code;
+        long id = Checksums.extend(resultType.value(), mapperCode);
+        id = Checksums.extend(id, json.settings());
+        boolean isClosed = json.hasDefaultMapper() && resultType.isClosed();
+        return new ResultFormat(id + version, json.kind(), isClosed);
     }
 
     private static boolean overridesChecksum(Class<?> codec) {

@@ -26,7 +26,14 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** A checksum of the class files of a type and of the types in its fields. Thread-safe once it is built. */
+/**
+ * A checksum of the class files of a type, and of the types that it reaches through its fields, getters and supertypes.
+ * {@link ResultFormat} uses it to notice that two members have different code for a result type or a codec.
+ *
+ * <p>The search also finds out whether the type is <em>closed</em>: whether these class files alone decide which JSON
+ * fields a value has. A record of strings and numbers is closed. A type with an {@code Object} or {@code Map} field is
+ * not, and neither is a type that could not be searched completely. Thread-safe once it is built.
+ */
 final class TypeFingerprint {
     private static final ClassValue<TypeFingerprint> CACHE = new ClassValue<>() {
         @Override
@@ -51,6 +58,7 @@ final class TypeFingerprint {
             BigInteger.class,
             BigDecimal.class,
             UUID.class);
+    /** The types that become JSON arrays, so that only their element type matters. */
     private static final Set<Type> SEQUENCES = Set.of(List.class, Set.class, Collection.class);
 
     private final Set<Class<?>> seen = new HashSet<>();
@@ -61,8 +69,9 @@ final class TypeFingerprint {
     private TypeFingerprint(Class<?> root) {
         unvisited.add(root);
         while (!unvisited.isEmpty() && seen.size() < MAX_CLASSES) {
+            Type next = unvisited.remove();
             try {
-                visit(unvisited.remove());
+                visit(next);
             } catch (IOException | LinkageError | RuntimeException e) { // such as a missing optional dependency
                 isClosed = false;
             }
@@ -91,9 +100,13 @@ final class TypeFingerprint {
             if (!SEQUENCES.contains(generic.getRawType())) {
                 unvisited.add(generic.getRawType());
             }
-        } else if (!(type instanceof Class<?> plain)) {
-            isClosed = false;
-        } else if (plain.isArray()) {
+            return;
+        }
+        if (!(type instanceof Class<?> plain)) {
+            isClosed = false; // a type variable, wildcard or generic array
+            return;
+        }
+        if (plain.isArray()) {
             unvisited.add(plain.getComponentType());
         } else if (!seen.contains(plain)) {
             seen.add(plain);
@@ -140,7 +153,7 @@ final class TypeFingerprint {
         unvisited.addAll(reached);
     }
 
-    /** Notes the annotations with which Jackson leaves the encoding to other code. */
+    /** Marks the type as not closed if an annotation makes Jackson leave the encoding to other code. */
     private void checkAnnotations(AnnotatedElement element) {
         for (Annotation annotation : element.getAnnotations()) {
             String name = annotation.annotationType().getName();
