@@ -11,7 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Finds the diverged state in a stopped member's data, which must not become the origin of a cluster unnoticed. */
+/**
+ * A state machine has <em>diverged</em> if its results differ from those on the other members. Its member then records
+ * in its {@link Identity} up to which index its snapshots are wrong. A recovery or an offline backup would pass that
+ * wrong state on to a new cluster, so both first check the stopped member's data with this class. Stateless.
+ */
 final class DivergedData {
     private DivergedData() {}
 
@@ -19,13 +23,15 @@ final class DivergedData {
     static List<String> machines(Identity identity, LogStore store) {
         StoredLog log = store.recoveredLog();
         Map<Integer, CatalogEntry> catalog = new TreeMap<>();
-        for (StoredLog.ConfigurationAt each : log.configurations()) {
-            each.configuration().machines().forEach(entry -> catalog.put(MachineIds.of(entry.name()), entry));
+        for (StoredLog.ConfigurationAt stored : log.configurations()) {
+            stored.configuration().machines().forEach(entry -> catalog.put(MachineIds.of(entry.name()), entry));
         }
         List<String> names = new ArrayList<>();
-        identity.wrongSnapshots().forEach((id, index) -> {
+        identity.wrongSnapshots().forEach((id, wrongUpToIndex) -> {
             CatalogEntry entry = catalog.get(id);
-            if (log.snapshot().index() <= index && (entry == null || !entry.isRetired())) {
+            boolean isRepaired = log.snapshot().index() > wrongUpToIndex;
+            boolean isRetired = entry != null && entry.isRetired();
+            if (!isRepaired && !isRetired) {
                 names.add(entry == null ? "#" + id : entry.name());
             }
         });

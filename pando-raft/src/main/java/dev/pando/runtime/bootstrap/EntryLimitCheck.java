@@ -13,8 +13,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Keeps a member from starting with entries that it could not send, because its maximum entry size also limits its
- * frames. Runs on the thread that starts the member.
+ * A member's {@code maxEntryBytes} also limits the size of its network frames. If an operator lowers that limit, or
+ * restores a backup under a lower one, the log may hold an entry that the member cannot replicate. This class finds the
+ * largest entry, and fails the start in that case. Runs on the thread that starts the member.
  */
 final class EntryLimitCheck {
     /** By how much a stored entry may exceed a lowered limit: half of what a frame allows for a batch. */
@@ -25,6 +26,7 @@ final class EntryLimitCheck {
     private int largestBytes;
     private long largestIndex;
 
+    /** Notes the size of an entry. The limit applies only to the application's entries. */
     void record(LogEntry entry) {
         boolean isLimited = entry.kind() == EntryKind.DATA && entry.machine() != OperatorEntries.MACHINE;
         if (isLimited && entry.payloadLength() >= largestBytes) {
@@ -40,9 +42,13 @@ final class EntryLimitCheck {
         }
     }
 
-    /** Records the limit for the next start's {@link #checkLog}. Entries within the default are always tolerated. */
+    /**
+     * Returns the identity with the limit that the next start's {@link #checkLog} compares with. A limit up to the
+     * default is stored as 0, because entries of that size are always tolerated.
+     */
     static Identity withLimit(Identity identity, int maxEntryBytes) {
-        return identity.withRaisedEntryLimit(maxEntryBytes > Raft.options().maxEntryBytes() ? maxEntryBytes : 0);
+        boolean isAboveDefault = maxEntryBytes > Raft.options().maxEntryBytes();
+        return identity.withRaisedEntryLimit(isAboveDefault ? maxEntryBytes : 0);
     }
 
     /**
@@ -59,7 +65,8 @@ final class EntryLimitCheck {
             List<LogEntry> entries = store.readOnce(store.baseIndex() + 1, Long.MAX_VALUE, READ_BYTES);
             while (!entries.isEmpty()) {
                 entries.forEach(sizes::record);
-                entries = store.readOnce(entries.get(entries.size() - 1).index() + 1, Long.MAX_VALUE, READ_BYTES);
+                long nextIndex = entries.get(entries.size() - 1).index() + 1;
+                entries = store.readOnce(nextIndex, Long.MAX_VALUE, READ_BYTES);
             }
         } catch (IOException e) {
             throw new InvalidDataException(Failures.messageOf(e), e);

@@ -25,19 +25,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a failover among three members in a {@link VirtualEnvironment}, once per JVM, on a short-lived thread. A
- * follower would otherwise load and link the code of candidates and leaders while its cluster has no leader, which
- * takes several times as long as the election. Loading classes is not enough: only running a lambda's call site links it.
+ * Warms up the JVM for a failover. A follower has never run the code of candidates and leaders. It would load and link
+ * that code just when its cluster has no leader, which takes several times as long as the election. Loading the classes
+ * early is not enough, because the JVM links a lambda only when its call site runs.
+ *
+ * <p>This class therefore runs a whole failover among three throwaway members in a {@link VirtualEnvironment}. It does
+ * so once per JVM, on a short-lived thread.
  */
 public final class FailoverRehearsal {
-    /** Leaves the CPUs to a ready member's first requests. A peer discovery that lasts this long is idle. */
+    /**
+     * The delay before the rehearsal, which leaves the CPUs to the real member's first requests. A member that is still
+     * discovering its peers after this long is only waiting for them.
+     */
     private static final long DELAY_NANOS = 500_000_000;
 
     /** Just over an election timeout, during which a new member would not campaign. */
     private static final long SETTLE_NANOS = 1_100_000_000;
 
     private static final String LEADER = "127.0.0.1:1";
+    private static final int SEGMENT_BYTES = 64 << 10;
     private static final int MAX_TASKS_PER_STEP = 5_000;
+    /** Whether a member of this JVM has started the rehearsal. */
     private static final AtomicBoolean IS_CLAIMED = new AtomicBoolean();
 
     private final MachineType<byte[], byte[]> type = new MachineType<>("echo", Codec.bytes(), Codec.bytes());
@@ -57,15 +65,21 @@ public final class FailoverRehearsal {
         if (!options.rehearsesFailover() || threads == null) {
             return;
         }
-        loop.schedule(DELAY_NANOS, () -> {
-            if (IS_CLAIMED.compareAndSet(false, true)) {
-                attempt(() -> {
-                    Thread thread = threads.newThread(() -> attempt(() -> new FailoverRehearsal(isCancelled).run()));
-                    thread.setName("pando-rehearsal");
-                    thread.start();
-                });
-            }
-        });
+        loop.schedule(DELAY_NANOS, () -> startOnce(threads, isCancelled));
+    }
+
+    private static void startOnce(ThreadFactory threads, BooleanSupplier isCancelled) {
+        boolean isFirst = IS_CLAIMED.compareAndSet(false, true);
+        if (isFirst) {
+            attempt(() -> startThread(threads, isCancelled));
+        }
+    }
+
+    private static void startThread(ThreadFactory threads, BooleanSupplier isCancelled) {
+        Runnable rehearsal = () -> new FailoverRehearsal(isCancelled).run();
+        Thread thread = threads.newThread(() -> attempt(rehearsal));
+        thread.setName("pando-rehearsal");
+        thread.start();
     }
 
     /** The rehearsal is optional, so a failure only leaves it to the next member that starts. */
@@ -80,10 +94,14 @@ public final class FailoverRehearsal {
 
     void run() {
         LocalMember leader = start(Intent.START, LEADER);
-        List<LocalMember> followers = List.of(start(Intent.JOIN, "127.0.0.1:2"), start(Intent.JOIN, "127.0.0.1:3"));
+        LocalMember second = start(Intent.JOIN, "127.0.0.1:2");
+        LocalMember third = start(Intent.JOIN, "127.0.0.1:3");
+        List<LocalMember> followers = List.of(second, third);
         CompletableFuture<Boolean> settled = new CompletableFuture<>();
         environment.schedule(SETTLE_NANOS, () -> settled.complete(true));
         await(settled);
+
+        // Stop the leader, and send requests to both followers. One of them will lead, and the other will forward.
         leader.stopAsync(null);
         followers.forEach(member -> member.machine(type).submitAsync(new byte[1]));
         for (LocalMember member : followers) {
@@ -94,12 +112,13 @@ public final class FailoverRehearsal {
     }
 
     private LocalMember start(Intent intent, String address) {
-        RaftOptions options = Raft.options().segmentBytes(64 << 10).machine(type, Echo::new);
+        RaftOptions options = Raft.options().segmentBytes(SEGMENT_BYTES).machine(type, Echo::new);
         Started started = new MemberBootstrap(environment, options).start(intent, address, List.of(LEADER));
         await(started.ready());
         return started.member();
     }
 
+    /** Runs the virtual environment's tasks on this thread until a step has completed. */
     private <T> T await(CompletableFuture<T> step) {
         for (int tasks = 0; !step.isDone(); tasks++) {
             if (tasks == MAX_TASKS_PER_STEP || isCancelled.getAsBoolean()) {

@@ -22,16 +22,23 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recovers those groups of a stopped host that have lost their majority. Runs on the caller's thread.
+ * A host runs replicas of many Raft groups. When other hosts are lost permanently, some of these groups lose their
+ * majority. The operator then stops a surviving host and runs {@code pando recover} on its data, which uses this class.
+ * Recovering a group makes this host's replica the only voter of a new cluster; see {@link LocalRecovery}.
  *
- * <p>Recovering a group that still has a majority, or recovering it on two survivors, would fork it. Each replica's
- * latest configuration therefore decides. A recovered group has no lost voter, so a second run leaves it alone.
+ * <p>Recovering a group that still has a majority, or recovering it on two survivors, would fork it. This class
+ * therefore chooses an {@link Action} for each replica from that replica's latest configuration. A recovered group has
+ * no lost voter, so a second run leaves it alone. The metadata group, in which the hosts record their groups, is only
+ * checked.
+ *
+ * <p>An instance holds the results of one {@link #plan} or {@link #run}. Runs on the caller's thread.
  */
 public final class HostRecovery {
     /** What the run does with a group. */
     public enum Action {
         /** The group has a majority without the lost hosts. */
         KEEP,
+        /** The group has no majority, and this host recovers it. */
         RECOVER,
         /** An earlier run has recovered the group, which still has one voter. */
         DONE,
@@ -74,11 +81,15 @@ public final class HostRecovery {
     private final Request request;
     private final LostHosts lost;
     private final RandomGenerator random;
+    /** False for a plan, which changes nothing. */
     private final boolean isConfirmed;
+
     private final SortedMap<String, Outcome> outcomes = new TreeMap<>(GroupNames.ORDER);
     private final SortedMap<String, Exception> failures = new TreeMap<>(GroupNames.ORDER);
     private final Set<String> knownHosts = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    /** This host's address. It is a placeholder for messages until a replica has been read. */
     private String ownAddress = "HOST";
+
     private boolean isMetadataLost;
 
     private HostRecovery(Request request, RandomGenerator random, boolean isConfirmed) {
@@ -94,15 +105,15 @@ public final class HostRecovery {
      * @throws IllegalArgumentException if the request declares the directory's own host lost
      */
     public static HostRecovery plan(Disk disk, RandomGenerator random, Path host, Request request) throws IOException {
-        HostRecovery plan = new HostRecovery(request, random, false);
-        OfflineHost.forEachReplica(disk, host, true, plan::visit);
+        HostRecovery plan = new HostRecovery(request, random, /* isConfirmed= */ false);
+        OfflineHost.forEachReplica(disk, host, /* isInMemory= */ true, plan::visit);
         return plan;
     }
 
     /** Recovers the groups in a host's data directory. A replica that fails does not stop the others. */
     public static HostRecovery run(Disk disk, RandomGenerator random, Path host, Request request) throws IOException {
-        HostRecovery recovery = new HostRecovery(request, random, true);
-        OfflineHost.forEachReplica(disk, host, false, recovery::visit);
+        HostRecovery recovery = new HostRecovery(request, random, /* isConfirmed= */ true);
+        OfflineHost.forEachReplica(disk, host, /* isInMemory= */ false, recovery::visit);
         return recovery;
     }
 
@@ -111,10 +122,11 @@ public final class HostRecovery {
         try (LocalRecovery recovery = LocalRecovery.ofReplica(replica, random)) {
             learnAddresses(recovery);
             if (isMetadata) {
-                isMetadataLost = lost.breakQuorumOf(configuration(recovery, 0));
+                isMetadataLost = lost.breakQuorumOf(latestConfiguration(recovery));
             } else {
                 Action action = isFenced.test(recovery.cluster()) ? Action.FENCED : actionFor(group, recovery);
-                outcomes.put(group, process(action, recovery));
+                Outcome outcome = process(action, recovery);
+                outcomes.put(group, outcome);
             }
         } catch (IOException | InvalidDataException | StorageFailedException e) {
             if (!isMetadata) { // `pando groups list` also reports a metadata group without a quorum
@@ -124,7 +136,7 @@ public final class HostRecovery {
     }
 
     private void learnAddresses(LocalRecovery recovery) {
-        Server self = configuration(recovery, 0)
+        Server self = latestConfiguration(recovery)
                 .server(recovery.member())
                 .orElseThrow(() -> new InvalidDataException("The replica is not a member of its group."));
         if (lost.contains(self)) {
@@ -132,13 +144,15 @@ public final class HostRecovery {
                     "--lost names " + self.address() + ", whose data this is; name only other hosts");
         }
         ownAddress = self.address();
-        recovery.configurations().forEach(each -> each.servers().forEach(server -> knownHosts.add(server.address())));
+        for (Configuration configuration : recovery.configurations()) {
+            configuration.servers().forEach(server -> knownHosts.add(server.address()));
+        }
     }
 
     private Outcome process(Action action, LocalRecovery recovery) {
-        Configuration members = configuration(recovery, action == Action.DONE ? 1 : 0);
+        Configuration members = action == Action.DONE ? previousConfiguration(recovery) : latestConfiguration(recovery);
         if (action == Action.RECOVER) {
-            recovery.checkStateIsAccepted(); // so that the plan shows it
+            recovery.checkStateIsAccepted(); // throws for a diverged state, so that even a plan reports it
         }
         Recovered recovered = null;
         if (action == Action.RECOVER && isConfirmed) {
@@ -156,13 +170,22 @@ public final class HostRecovery {
     }
 
     private Action actionFor(String group, LocalRecovery recovery) {
-        Configuration members = configuration(recovery, 0);
-        Configuration previous = configuration(recovery, 1);
+        Configuration members = latestConfiguration(recovery);
+        Configuration previous = previousConfiguration(recovery);
         if (recovery.isAlreadyRecovered() && !previous.isEmpty() && lost.breakQuorumOf(previous)) {
             return Action.DONE;
         }
         Action action = decide(lost, request.includesShared(), members, ownAddress);
-        return action != Action.KEEP && request.except().contains(group) ? Action.EXCEPTED : action;
+        boolean isExcepted = action != Action.KEEP && request.except().contains(group);
+        return isExcepted ? Action.EXCEPTED : action;
+    }
+
+    private static Configuration latestConfiguration(LocalRecovery recovery) {
+        return configuration(recovery, /* changesAgo= */ 0);
+    }
+
+    private static Configuration previousConfiguration(LocalRecovery recovery) {
+        return configuration(recovery, /* changesAgo= */ 1);
     }
 
     private static Configuration configuration(LocalRecovery recovery, int changesAgo) {
@@ -170,12 +193,17 @@ public final class HostRecovery {
         return position < 0 ? Configuration.EMPTY : recovery.configurations().get(position);
     }
 
+    /**
+     * Chooses the action for a group on the host with the address {@code self}. All survivors sort the candidates
+     * alike, so only the first one recovers the group.
+     */
     static Action decide(LostHosts lost, boolean includesShared, Configuration members, String self) {
         if (!lost.breakQuorumOf(members)) {
             return Action.KEEP;
         }
         List<String> candidates = lost.candidatesIn(members);
-        if (candidates.size() > 1 && candidates.contains(self) && !includesShared) {
+        boolean isOneOfSeveral = candidates.size() > 1 && candidates.contains(self);
+        if (isOneOfSeveral && !includesShared) {
             return Action.SHARED;
         }
         return candidates.get(0).equals(self) ? Action.RECOVER : Action.ELSEWHERE;
@@ -183,7 +211,7 @@ public final class HostRecovery {
 
     public long count(Action action) {
         return outcomes.values().stream()
-                .filter(each -> each.action() == action)
+                .filter(outcome -> outcome.action() == action)
                 .count();
     }
 

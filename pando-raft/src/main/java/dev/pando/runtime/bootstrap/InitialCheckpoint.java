@@ -13,14 +13,21 @@ import dev.pando.storage.LogStore;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Bootstraps a cluster whose state machines keep files. If a factory has written any, they may hold data that is not in
- * the log. The first member then takes a checkpoint and compacts its log before it lets others join, so that every
- * other member and every backup starts from those files.
+ * Starts the first member of a cluster whose state machines keep files.
+ *
+ * <p>A state machine's factory may write files into its empty directory. Their data is not in the log, so a member that
+ * only replayed the log would lack it. If there are such files, the first member takes a checkpoint (a snapshot that
+ * includes the files) and compacts its log before it lets others join. Every other member and every backup then starts
+ * from that checkpoint.
+ *
+ * <p>{@link MemberBootstrap} calls one of {@link #bootstrap}, {@link #bootstrapWith} and {@link #resume}. Other members
+ * can connect once the node is attached to the {@link ConnectionAcceptor}.
  */
 final class InitialCheckpoint {
-    /** Bounds the search for a command. Each start adds about one entry. */
+    /** A longer log is assumed to hold a command, and is not searched for one. Each start adds about one entry. */
     private static final int MAX_UNUSED_ENTRIES = 1_000;
 
     private final RaftNode node;
@@ -28,7 +35,8 @@ final class InitialCheckpoint {
     private final ConnectionAcceptor acceptor;
     private final LocalMember member;
     private final StateMachineRunner machines;
-    private volatile boolean isNeeded;
+    /** Whether a factory has written files. Set on the state machine loop, once the factories have run. */
+    private volatile boolean needsCheckpoint;
 
     InitialCheckpoint(RaftNode node, NodeResources resources, ConnectionAcceptor acceptor, LocalMember member) {
         this.node = node;
@@ -42,37 +50,47 @@ final class InitialCheckpoint {
         return DirectoryFactory.isUsedBy(config.options()) && config.highestLevel() >= FeatureLevel.CHECKPOINTS;
     }
 
-    /** Returns whether a member has bootstrapped a cluster, and has had no command, compaction or peer since. */
+    /**
+     * Returns whether a member may have stopped between its bootstrap and its initial checkpoint: its log is not empty,
+     * and shows no compaction, no other member and no command.
+     */
     static boolean mayBeUnfinished(LogStore store, MemberId self) {
-        return store.baseIndex() == 0
-                && store.lastIndex() > 0
-                && store.lastIndex() <= MAX_UNUSED_ENTRIES
-                && store.recoveredLog().configurations().stream()
-                        .flatMap(stored -> stored.configuration().servers().stream())
-                        .allMatch(server -> server.id().equals(self))
-                && ContentSurvey.of(store).commandIds().isEmpty();
+        boolean isCompacted = store.baseIndex() != 0;
+        if (isCompacted || store.lastIndex() == 0 || store.lastIndex() > MAX_UNUSED_ENTRIES) {
+            return false;
+        }
+        boolean wasAlwaysAlone = store.recoveredLog().configurations().stream()
+                .flatMap(stored -> stored.configuration().servers().stream())
+                .allMatch(server -> server.id().equals(self));
+        return wasAlwaysAlone && ContentSurvey.of(store).commandIds().isEmpty();
     }
 
-    /** Starts the node. The result completes when the member is ready. */
+    /** Starts the node as a cluster of one. The result completes when the member is ready. */
     CompletableFuture<Void> bootstrap() {
-        node.executeUnlessStopped(() -> startNode(() -> {
-            if (!isNeeded) {
-                acceptor.attach(node);
-            }
-            node.components().bootstrap.start(List.of());
-        }));
-        return resources
-                .voting()
-                .thenCompose(done -> isNeeded
-                        ? takeCheckpoint().thenRun(() -> node.executeUnlessStopped(() -> acceptor.attach(node)))
-                        : resources.voting());
+        node.executeUnlessStopped(() -> startNode(this::bootstrapAlone));
+        return resources.voting().thenCompose(voting -> checkpointAndAttachIfNeeded());
+    }
+
+    private void bootstrapAlone() {
+        if (!needsCheckpoint) {
+            acceptor.attach(node);
+        }
+        node.components().bootstrap.start(List.of());
+    }
+
+    private CompletableFuture<Void> checkpointAndAttachIfNeeded() {
+        if (!needsCheckpoint) {
+            return resources.voting(); // already complete
+        }
+        Runnable attach = () -> acceptor.attach(node);
+        return takeCheckpoint().thenRun(() -> node.executeUnlessStopped(attach));
     }
 
     /** Starts the node of a group's first replica, and runs a task once the others can join. Called on its loop. */
     void bootstrapWith(List<String> others, Runnable then) {
         acceptor.attach(node);
         startNode(() -> {
-            if (isNeeded) {
+            if (needsCheckpoint) {
                 node.components().bootstrap.startAhead(others, this::takeCheckpointOrStop);
             } else {
                 node.components().bootstrap.start(others);
@@ -88,7 +106,7 @@ final class InitialCheckpoint {
             then.run();
         };
         startNode(() -> {
-            if (isNeeded) {
+            if (needsCheckpoint) {
                 CompletableFuture<?> unused = takeCheckpointOrStop().thenRun(open);
             } else {
                 open.run();
@@ -96,10 +114,11 @@ final class InitialCheckpoint {
         });
     }
 
+    /** Starts the node, waits for the factories on the state machine loop, and then runs a task on the node's loop. */
     private void startNode(Runnable afterFactories) {
         node.start();
         resources.loops().machines.execute(() -> {
-            isNeeded = machines.keepInitialFiles();
+            needsCheckpoint = machines.keepInitialFiles();
             node.executeUnlessStopped(afterFactories);
         });
     }
@@ -108,16 +127,19 @@ final class InitialCheckpoint {
     private CompletableFuture<Void> takeCheckpointOrStop() {
         CompletableFuture<Void> taken = new CompletableFuture<>();
         CompletableFuture<?> unused = takeCheckpoint()
-                .whenComplete((done, failure) -> node.executeUnlessStopped(() -> {
-                    if (failure == null) {
-                        taken.complete(null);
-                    } else {
-                        node.fail(failure);
-                    }
-                }));
+                .whenComplete((done, failure) -> node.executeUnlessStopped(() -> completeOrStop(taken, failure)));
         return taken;
     }
 
+    private void completeOrStop(CompletableFuture<Void> taken, @Nullable Throwable failure) {
+        if (failure == null) {
+            taken.complete(null);
+        } else {
+            node.fail(failure);
+        }
+    }
+
+    /** Waits until the whole log is applied, and then compacts it, which takes the checkpoint. */
     private CompletableFuture<?> takeCheckpoint() {
         CompletableFuture<Boolean> applied = new CompletableFuture<>();
         node.executeUnlessStopped(() -> machines.whenApplied(node.core().lastIndex(), () -> applied.complete(true)));
@@ -125,6 +147,9 @@ final class InitialCheckpoint {
     }
 
     private CompletableFuture<?> compactIfSupported() {
-        return machines.initialFiles().canShare() ? member.compactAsync() : CompletableFuture.completedFuture(true);
+        if (!machines.initialFiles().canShare()) {
+            return CompletableFuture.completedFuture(true); // the cluster's protocol level has no checkpoints
+        }
+        return member.compactAsync();
     }
 }

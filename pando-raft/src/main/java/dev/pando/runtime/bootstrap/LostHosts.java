@@ -4,7 +4,10 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import java.util.List;
 
-/** The hosts that an operator has declared permanently lost, and what their loss means for a group. */
+/**
+ * The hosts that an operator has declared permanently lost. {@link HostRecovery} asks what their loss means for each
+ * Raft group. Addresses are compared without regard to case.
+ */
 record LostHosts(List<String> addresses) {
     boolean contains(Server server) {
         return addresses.stream().anyMatch(server.address()::equalsIgnoreCase);
@@ -16,7 +19,8 @@ record LostHosts(List<String> addresses) {
     }
 
     private boolean breakMajorityOf(List<Server> voters) {
-        return 2 * voters.stream().filter(this::contains).count() >= voters.size();
+        long lostVoters = voters.stream().filter(this::contains).count();
+        return 2 * lostVoters >= voters.size();
     }
 
     /** Returns the sorted addresses to recover from: the surviving voters, or else the other surviving members. */
@@ -24,20 +28,24 @@ record LostHosts(List<String> addresses) {
         List<Server> survivors = survivorsIn(group);
         List<Server> voters =
                 survivors.stream().filter(server -> group.isVoter(server.id())).toList();
-        return (voters.isEmpty() ? survivors : voters)
-                .stream().map(Server::address).distinct().sorted().toList();
+        List<Server> candidates = voters.isEmpty() ? survivors : voters;
+        return candidates.stream().map(Server::address).distinct().sorted().toList();
     }
 
-    /** Returns the lost hosts, each spelled as the group's configuration does if it has a member there. */
+    /** Returns the lost addresses. Those that occur in a group's configuration get its upper and lower case. */
     List<String> spelledAsIn(Configuration group) {
         return addresses.stream()
-                .map(given -> group.servers().stream()
-                        .map(Server::address)
-                        .filter(given::equalsIgnoreCase)
-                        .findFirst()
-                        .orElse(given))
+                .map(address -> spellingOf(address, group))
                 .distinct()
                 .toList();
+    }
+
+    private static String spellingOf(String address, Configuration group) {
+        return group.servers().stream()
+                .map(Server::address)
+                .filter(address::equalsIgnoreCase)
+                .findFirst()
+                .orElse(address);
     }
 
     private List<Server> survivorsIn(Configuration group) {

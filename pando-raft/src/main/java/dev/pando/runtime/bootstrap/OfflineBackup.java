@@ -48,6 +48,7 @@ public final class OfflineBackup {
         }
     }
 
+    /** Starts the backup with the member's snapshot, if it has one. */
     private static BackupWriter begin(LogStore store, ClusterId cluster, OutputStream out) throws IOException {
         try (FileSnapshotReader snapshot = FileSnapshotStore.of(store).open()) {
             if (snapshot == null) {

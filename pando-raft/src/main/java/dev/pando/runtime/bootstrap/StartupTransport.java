@@ -9,10 +9,13 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a member's port bound from one phase of its start to the next: discovery, repair and the member itself. A port
- * that is closed in between may not be free in time, or be taken by another process. Each phase listens and closes as
- * usual, but closing takes effect only after {@link #unpin}. Until then, a phase must end its own connections, and its
- * acceptor must reject new ones. Thread-safe.
+ * A member starts in up to three phases: peer discovery, repair of its data, and the member itself. Each phase listens
+ * on the member's port, and closes it when it ends. A port that is really closed in between may not be free again in
+ * time, or another process may take it.
+ *
+ * <p>This wrapper therefore starts out <em>pinned</em>: it keeps the port and the transport open when a phase closes
+ * them. While it is pinned, a phase that ends must close its own connections, and its acceptor must reject new ones.
+ * After {@link #unpin}, closing works as usual. Thread-safe.
  */
 final class StartupTransport implements Transport {
     private final Transport transport;
@@ -21,7 +24,7 @@ final class StartupTransport implements Transport {
     private @Nullable Listening bound;
     private @Nullable CurrentAcceptor current;
     private boolean isPinned = true;
-    private boolean isInUse;
+    private boolean isPhaseListening;
 
     StartupTransport(Transport transport) {
         this.transport = transport;
@@ -35,7 +38,7 @@ final class StartupTransport implements Transport {
             bound = transport.listen(address, current);
         }
         current.acceptor = acceptor;
-        isInUse = true;
+        isPhaseListening = true;
         Listening listening = bound;
         return new Listening() {
             @Override
@@ -45,7 +48,8 @@ final class StartupTransport implements Transport {
 
             @Override
             public void close() {
-                if (endPhase()) {
+                boolean wasLastPhase = endPhase();
+                if (wasLastPhase) {
                     listening.close();
                 }
             }
@@ -64,14 +68,15 @@ final class StartupTransport implements Transport {
 
     @Override
     public void close() {
-        if (endPhase()) {
+        boolean wasLastPhase = endPhase();
+        if (wasLastPhase) {
             transport.close();
         }
     }
 
     /** Returns whether the phase was the last one. */
     private synchronized boolean endPhase() {
-        isInUse = false;
+        isPhaseListening = false;
         return !isPinned;
     }
 
@@ -79,14 +84,17 @@ final class StartupTransport implements Transport {
     void unpin() {
         synchronized (this) {
             isPinned = false;
-            if (isInUse) {
+            if (isPhaseListening) {
                 return;
             }
         }
         transport.close();
     }
 
-    /** A connection that one phase has welcomed may be accepted by the next. */
+    /**
+     * Passes each call to the current phase's acceptor. The phase can change during a handshake, so {@code greet} and
+     * {@code accepted} may reach different acceptors for one connection.
+     */
     private static final class CurrentAcceptor implements Acceptor {
         volatile Acceptor acceptor;
 

@@ -6,7 +6,11 @@ import dev.pando.internal.FailureCause;
 import dev.pando.storage.directory.Identity;
 import java.nio.file.Path;
 
-/** Rejects the starts that do not fit a member's role, before anything is written. Stateless. */
+/**
+ * A <em>witness</em> is a member that votes but runs no state machines; the other members are <em>full</em> members. A
+ * member keeps that role once it has joined. These checks reject a start that does not fit the role, before anything is
+ * written. Stateless.
+ */
 public final class WitnessChecks {
 
     private WitnessChecks() {}
@@ -25,12 +29,16 @@ public final class WitnessChecks {
         }
     }
 
-    /** Returns whether the options correct the role of a member that never joined. Its log must also be empty. */
+    /**
+     * Returns whether the options ask for another role than the stored one, and may change it because the member has
+     * never finished joining. The caller must also check that the log is empty.
+     */
     static boolean correctsRole(RaftOptions options, Identity stored) {
-        return stored.admission().isWitness() != options.isWitness()
-                && stored.state() == Identity.State.JOINING
-                && !stored.admission().isReplica()
-                && options.logStore() == null;
+        boolean isRoleDifferent = stored.admission().isWitness() != options.isWitness();
+        boolean hasNeverJoined = stored.state() == Identity.State.JOINING;
+        boolean isOnHost = stored.admission().isReplica();
+        boolean usesDefaultStore = options.logStore() == null;
+        return isRoleDifferent && hasNeverJoined && !isOnHost && usesDefaultStore;
     }
 
     static void checkStoredRole(RaftOptions options, Identity stored, Path directory) {
