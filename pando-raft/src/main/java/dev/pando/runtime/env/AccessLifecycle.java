@@ -12,7 +12,10 @@ import dev.pando.internal.loop.EventLoop;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** Creates the {@link AccessControl} of a member or host, and keeps it current. Called by any thread. */
+/**
+ * Creates the {@link AccessControl} of a member or host from its options. An operator may edit the access file while
+ * the process runs, so this class also schedules the periodic refresh that reloads it. Called by any thread.
+ */
 public final class AccessLifecycle {
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(AccessControl.REFRESH_INTERVAL_MS);
 
@@ -33,9 +36,15 @@ public final class AccessLifecycle {
         return authorizer == null ? AccessControl.off(audit) : AccessControl.byAuthorizer(authorizer, audit);
     }
 
-    /** Keeps the deny list current while discovery or repair has the member's port, on the loop of that phase. */
+    /**
+     * Keeps the access file's deny list current before the member runs. Peer discovery and repair already accept
+     * connections on the member's port.
+     *
+     * @param loop the loop of the discovery or repair, whose closing ends the refreshes
+     */
     public static void refreshDuringStart(EventLoop loop, RaftOptions options, Environment environment) {
-        if (options.accessFile() != null && environment.groupName() == null) {
+        boolean isOnHost = environment.groupName() != null; // a host refreshes for all its replicas
+        if (options.accessFile() != null && !isOnHost) {
             refreshOn(loop, environment.access(options));
         }
     }
@@ -61,7 +70,10 @@ public final class AccessLifecycle {
         }
     }
 
-    /** Refreshes until the loop is closed. Other work on the loop delays a withdrawal. */
+    /**
+     * Refreshes periodically until the loop is closed. While other work holds the loop, a right that has been withdrawn
+     * stays in force.
+     */
     public static void refreshOn(EventLoop loop, AccessControl access) {
         loop.schedule(INTERVAL_NANOS, () -> {
             access.refresh();

@@ -14,21 +14,31 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the logs of a host, or the log of a single member, to a quarter of the space that they could use: their own
- * and the free space. Beyond that, the largest are compacted. Beyond half, compaction is <i>urgent</i>: it keeps no
- * entries for others, and the logs that await it accept no entries, because a full disk has no space for a snapshot.
+ * Compacts logs before they fill their disk. A compaction first writes a snapshot, so it is no longer possible once the
+ * disk is full. One budget covers all logs of a host, or the log of a single member. Each log has an {@link Account}.
+ *
+ * <p>The space that the logs could use is their own size plus the free space. There are two thresholds:
+ *
+ * <ul>
+ *   <li>If the logs take more than a quarter of that space, the largest are compacted.
+ *   <li>If they take more than half, compaction is <em>urgent</em>. It then keeps no entries for lagging members, and
+ *       the logs that await it are <em>paused</em>: they accept no entries.
+ * </ul>
  *
  * <p>Thread-safe. Checks read the free space, so they run on threads that may wait for the disk.
  */
 public final class DiskBudget {
     private static final int LOG_SPACE_DIVISOR = 4;
 
-    /** A compaction must free this fraction of the snapshot that it writes, and at least the size below. */
+    /** A compaction must free its snapshot's size divided by this, and at least {@link #MIN_GAIN_BYTES}. */
     private static final int MIN_GAIN_DIVISOR = 4;
 
     private static final long MIN_GAIN_BYTES = 64 << 10;
 
-    /** The logs may write this fraction of the free space between two checks, and at most the size below. */
+    /**
+     * Between two checks, the logs may write the free space divided by this, and at most {@link #CHECK_BYTES_PER_LOG}
+     * for each log.
+     */
     private static final int CHECK_DIVISOR = 64;
 
     private static final long CHECK_BYTES_PER_LOG = 1 << 20;
@@ -41,10 +51,16 @@ public final class DiskBudget {
 
     private static final long MARGIN_BYTES = 16 << 20;
 
-    /** With less free space, a log may be unable to create its next segment. A full disk needs twice as much to recover. */
+    /**
+     * With less free space, the disk counts as full, because a log may be unable to create its next segment. It stops
+     * counting as full at twice as much.
+     */
     private static final long FULL_BYTES = 1 << 20;
 
+    /** After this long, an urgent compaction tries again to free what the previous urgent one could not. */
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final long UNMEASURED = -1;
 
     private final Disk disk;
     private final Path directory;
@@ -56,7 +72,7 @@ public final class DiskBudget {
     // Guarded by this.
     private final Set<Account> accounts = new LinkedHashSet<>();
 
-    /** The size of all logs at the last check; -1 if it must be measured again. */
+    /** The size of all logs at the last check, or {@link #UNMEASURED} if the next check must measure them. */
     private long logBytes;
 
     /** A log that a snapshot can replace. Any thread calls these methods, which must not block. */
@@ -80,32 +96,58 @@ public final class DiskBudget {
     public synchronized Account open(Compactable log) {
         Account account = new Account(log);
         accounts.add(account);
-        logBytes = -1;
+        logBytes = UNMEASURED;
         return account;
     }
 
     /** Records a write to any log on the disk, and checks the space if that is due. */
     public void wrote(long bytes) {
-        if (uncheckedBytes.addAndGet(bytes) > checkAfterBytes) {
+        long bytesSinceCheck = uncheckedBytes.addAndGet(bytes);
+        if (bytesSinceCheck > checkAfterBytes) {
             check();
         }
     }
 
     /** Starts the compactions that are needed. Also called periodically, because other files may fill the disk. */
     public void check() {
-        boolean hasWritten = uncheckedBytes.getAndSet(0) > 0;
+        long writtenBytes = uncheckedBytes.getAndSet(0);
         long freeBytes = measureFreeSpace();
         synchronized (this) {
-            checkAfterBytes = Math.min(
-                    CHECK_BYTES_PER_LOG * Math.max(1, accounts.size()),
-                    Math.max(MIN_GAIN_BYTES, freeBytes / CHECK_DIVISOR));
-            if (hasWritten || logBytes < 0 || logBytes > limitBytes(freeBytes)) {
-                logBytes = accounts.stream().mapToLong(Account::measure).sum();
-                Set<Account> awaited = logBytes > limitBytes(freeBytes) ? compactLargest(freeBytes) : Set.of();
-                boolean isUrgent = logBytes > freeBytes;
-                accounts.forEach(account -> account.isPaused = isUrgent && awaited.contains(account));
-                logBytes = isUrgent ? -1 : logBytes;
+            checkAfterBytes = bytesBetweenChecks(freeBytes);
+            boolean isSizeOutdated = writtenBytes > 0 || logBytes == UNMEASURED;
+            if (isSizeOutdated || logBytes > limitBytes(freeBytes)) {
+                measureLogs();
+                enforceLimit(freeBytes);
             }
+        }
+    }
+
+    private long bytesBetweenChecks(long freeBytes) {
+        long shareOfFreeBytes = Math.max(MIN_GAIN_BYTES, freeBytes / CHECK_DIVISOR);
+        long maxBytes = CHECK_BYTES_PER_LOG * Math.max(1, accounts.size());
+        return Math.min(maxBytes, shareOfFreeBytes);
+    }
+
+    private void measureLogs() {
+        long totalBytes = 0;
+        for (Account account : accounts) {
+            account.measure();
+            totalBytes += account.bytes;
+        }
+        logBytes = totalBytes;
+    }
+
+    private void enforceLimit(long freeBytes) {
+        Set<Account> awaited = Set.of();
+        if (logBytes > limitBytes(freeBytes)) {
+            awaited = compactLargest(freeBytes);
+        }
+        boolean isUrgent = logBytes > freeBytes;
+        for (Account account : accounts) {
+            account.isPaused = isUrgent && awaited.contains(account);
+        }
+        if (isUrgent) {
+            logBytes = UNMEASURED; // a paused log writes nothing, but the next check must still be able to resume it
         }
     }
 
@@ -145,41 +187,63 @@ public final class DiskBudget {
         return logBytes / LOG_SPACE_DIVISOR + freeBytes / LOG_SPACE_DIVISOR;
     }
 
-    /** Returns the logs that are being compacted, or wait for their turn. */
+    /** Starts compactions, largest log first. Returns the logs that are being compacted, or wait for their turn. */
     private Set<Account> compactLargest(long freeBytes) {
         long nowNanos = nanoTime.getAsLong();
         boolean isUrgent = logBytes > freeBytes;
-        long fairBytes = limitBytes(freeBytes) / accounts.size();
-        long excessBytes = logBytes - limitBytes(freeBytes);
-        long spareBytes = freeBytes;
-        int running = 0;
+        long equalShareBytes = limitBytes(freeBytes) / accounts.size();
+        RunningCompactions running = new RunningCompactions(logBytes - limitBytes(freeBytes), freeBytes);
         Set<Account> awaited = new HashSet<>();
         List<Account> due = new ArrayList<>();
         for (Account account : accounts) {
             if (account.isRunning) {
                 awaited.add(account);
                 if (nowNanos - account.startedNanos < SLOW_NANOS) {
-                    running++;
-                    excessBytes -= account.bytes;
-                    spareBytes -= account.neededBytes();
+                    running.add(account);
                 }
-            } else if (account.bytes >= fairBytes
-                    && account.isWorthCompacting(isUrgent, nowNanos)
-                    && account.neededBytes() <= freeBytes) {
+                continue;
+            }
+            boolean isWanted = account.bytes >= equalShareBytes && account.isWorthCompacting(isUrgent, nowNanos);
+            if (isWanted && account.neededBytes() <= freeBytes) {
                 due.add(account);
             }
         }
+
         due.sort(Comparator.comparingLong(account -> -account.bytes));
         for (Account account : due) {
-            if (running < MAX_RUNNING && excessBytes > 0 && account.neededBytes() <= spareBytes) {
-                running++;
-                excessBytes -= account.bytes;
-                spareBytes -= account.neededBytes();
+            if (running.mayAdd(account)) {
+                running.add(account);
                 account.start(isUrgent, nowNanos);
             }
         }
         awaited.addAll(due);
         return awaited;
+    }
+
+    /** Adds up, during one check, what the running compactions will free and what they need meanwhile. */
+    private static final class RunningCompactions {
+        private int count;
+
+        /** By how much the logs will still exceed their limit after these compactions. */
+        private long excessBytes;
+
+        /** The free space that the snapshots of these compactions leave. */
+        private long spareBytes;
+
+        RunningCompactions(long excessBytes, long spareBytes) {
+            this.excessBytes = excessBytes;
+            this.spareBytes = spareBytes;
+        }
+
+        boolean mayAdd(Account account) {
+            return count < MAX_RUNNING && excessBytes > 0 && account.neededBytes() <= spareBytes;
+        }
+
+        void add(Account account) {
+            count++;
+            excessBytes -= account.bytes;
+            spareBytes -= account.neededBytes();
+        }
     }
 
     /** One log's part in the budget. Guarded by the budget. */
@@ -199,10 +263,11 @@ public final class DiskBudget {
             this.log = log;
         }
 
-        private long measure() {
+        private void measure() {
             bytes = log.reclaimableBytes();
-            keptBytes = bytes < keptBytes ? 0 : keptBytes;
-            return bytes;
+            if (bytes < keptBytes) {
+                keptBytes = 0; // the log has shrunk since, so the old value says nothing about it
+            }
         }
 
         /** Estimates the space for the next snapshot and segment. */
@@ -210,12 +275,19 @@ public final class DiskBudget {
             return log.snapshotBytes() + MIN_GAIN_BYTES;
         }
 
+        /**
+         * Returns whether a compaction would free enough. What the last one failed to free counts as a gain only for an
+         * urgent retry, so that a futile compaction does not repeat at once.
+         */
         private boolean isWorthCompacting(boolean isUrgent, long nowNanos) {
-            boolean retries = isUrgent && (!wasUrgent || nowNanos - startedNanos >= RETRY_NANOS);
-            long gainBytes = retries ? bytes : bytes - keptBytes;
-            return gainBytes >= MIN_GAIN_BYTES
-                    && gainBytes >= Math.max(log.snapshotBytes(), keptBytes) / MIN_GAIN_DIVISOR
-                    && log.canCompact();
+            boolean wasRecentlyUrgent = wasUrgent && nowNanos - startedNanos < RETRY_NANOS;
+            boolean retriesKeptBytes = isUrgent && !wasRecentlyUrgent;
+            long gainBytes = retriesKeptBytes ? bytes : bytes - keptBytes;
+            if (gainBytes < MIN_GAIN_BYTES) {
+                return false;
+            }
+            long requiredGainBytes = Math.max(log.snapshotBytes(), keptBytes) / MIN_GAIN_DIVISOR;
+            return gainBytes >= requiredGainBytes && log.canCompact();
         }
 
         private void start(boolean isUrgent, long nowNanos) {
@@ -235,7 +307,7 @@ public final class DiskBudget {
             synchronized (DiskBudget.this) {
                 isRunning = false;
                 keptBytes = isComplete ? 0 : log.reclaimableBytes();
-                logBytes = -1;
+                logBytes = UNMEASURED;
             }
             check();
         }

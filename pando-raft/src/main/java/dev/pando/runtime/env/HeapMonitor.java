@@ -8,12 +8,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Warns before the state machines of a process exhaust its heap, and estimates the heap that they need. A process may
- * exit at its first {@link OutOfMemoryError}, so catching that would be too late. Nothing is rejected, because an
- * estimate may be wrong. Thread-safe.
+ * exit at its first {@link OutOfMemoryError}, so catching that error would be too late. The monitor rejects nothing,
+ * because an estimate may be wrong. Each member reports its {@link Load} from its state machine loop. Thread-safe.
  *
- * <p>The size of a state is unknown during a restore, and for a state machine that reports no usage. While stored data
- * is loaded into a heap that is filling up, the monitor therefore holds a softly referenced reserve. The JVM frees it
- * before it runs out of memory, which is the signal, and leaves enough memory to log the warning.
+ * <p>There are two signs that the heap is too small:
+ *
+ * <ul>
+ *   <li>The reported states take more than half of it.
+ *   <li>The JVM has freed the <em>reserve</em>, which is softly referenced memory that the monitor holds while stored
+ *       data is being loaded. The JVM frees it before it runs out of memory, which also leaves enough to log the
+ *       warning. This sign works where the size of a state is unknown: during a restore, and for a state machine that
+ *       reports no usage.
+ * </ul>
  */
 public final class HeapMonitor {
     private static final int RESERVE_DIVISOR = 16;
@@ -23,9 +29,11 @@ public final class HeapMonitor {
     /** The most heap that one stored byte is assumed to take once it is loaded. */
     private static final int MAX_EXPANSION = 16;
 
+    private static final long MIB = 1 << 20;
+
     private final long heapBytes;
 
-    // Guarded by this.
+    // Guarded by this. The three byte counts are sums over all loads.
     private final Map<Object, Load> loads = new HashMap<>();
     private long stateBytes;
     private long loadedBytes;
@@ -59,40 +67,64 @@ public final class HeapMonitor {
 
     /** Records a member's progress. Returns the warning to log, if one is due. */
     public synchronized @Nullable String update(Object member, Load load) {
-        count(loads.put(member, load), -1);
-        count(load, 1);
-        boolean isExhausted = isExhausted();
-        if (!isExhausted && stateBytes <= heapBytes / HeapLimit.HEADROOM) {
+        Load previous = loads.put(member, load);
+        subtractFromTotals(previous);
+        addToTotals(load);
+
+        boolean isExhausted = maintainReserve();
+        boolean hasHeadroom = stateBytes <= heapBytes / HeapLimit.HEADROOM;
+        if (!isExhausted && hasHeadroom) {
             return null;
         }
-        long heldBytes = isExhausted ? Math.max(stateBytes, heapBytes) : stateBytes;
-        double expansion = Math.min(MAX_EXPANSION, (double) heldBytes / Math.max(1, loadedBytes));
-        int members = Math.max(remainingBytes > 0 ? expectedMembers : 0, loads.size());
-        long neededBytes = HeapLimit.neededBytes(
-                (long) ((heldBytes + expansion * remainingBytes) * members / loads.size()), members);
-        if (neededBytes <= warnedBytes + warnedBytes / 4) {
+        long neededBytes = estimateNeededBytes(isExhausted);
+        boolean hasGrownByAQuarter = neededBytes > warnedBytes + warnedBytes / 4;
+        if (!hasGrownByAQuarter) {
             return null;
         }
         warnedBytes = neededBytes;
-        return "The heap of " + (heapBytes >> 20)
+        long neededMib = neededBytes / MIB;
+        return "The heap of " + (heapBytes / MIB)
                 + " MiB is too small for the state of this process, which may run out of memory. It needs a heap of about "
-                + (neededBytes >> 20) + " MiB. Restart it with -Xmx" + (neededBytes >> 20)
+                + neededMib + " MiB. Restart it with -Xmx" + neededMib
                 + "m (for the CLI, in PANDO_JVM), or delete data.";
     }
 
-    public synchronized void remove(Object member) {
-        count(loads.remove(member), -1);
+    /** Extrapolates from what is loaded so far to the remaining data, and to the members that have yet to start. */
+    private long estimateNeededBytes(boolean isExhausted) {
+        long heldBytes = isExhausted ? Math.max(stateBytes, heapBytes) : stateBytes;
+        double heapPerStoredByte = Math.min(MAX_EXPANSION, (double) heldBytes / Math.max(1, loadedBytes));
+        double startedMembersBytes = heldBytes + heapPerStoredByte * remainingBytes;
+        int startedMembers = loads.size();
+        int allMembers = remainingBytes > 0 ? Math.max(expectedMembers, startedMembers) : startedMembers;
+        long allMembersBytes = (long) (startedMembersBytes * allMembers / startedMembers);
+        return HeapLimit.neededBytes(allMembersBytes, allMembers);
     }
 
-    private void count(@Nullable Load load, int sign) {
+    public synchronized void remove(Object member) {
+        Load last = loads.remove(member);
+        subtractFromTotals(last);
+    }
+
+    private void addToTotals(Load load) {
+        stateBytes += load.stateBytes;
+        loadedBytes += load.loadedBytes;
+        remainingBytes += load.remainingBytes;
+    }
+
+    private void subtractFromTotals(@Nullable Load load) {
         if (load != null) {
-            stateBytes += sign * load.stateBytes;
-            loadedBytes += sign * load.loadedBytes;
-            remainingBytes += sign * load.remainingBytes;
+            stateBytes -= load.stateBytes;
+            loadedBytes -= load.loadedBytes;
+            remainingBytes -= load.remainingBytes;
         }
     }
 
-    private boolean isExhausted() {
+    /**
+     * Allocates the reserve if the remaining data may fill the heap, and releases it once all data is loaded.
+     *
+     * @return whether the heap is exhausted: the JVM has freed the reserve, and the heap is still nearly full
+     */
+    private boolean maintainReserve() {
         if (remainingBytes == 0) {
             reserve = null;
             return false;
@@ -102,12 +134,18 @@ public final class HeapMonitor {
         }
         long usedBytes =
                 Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
-        if (usedBytes > heapBytes / 4 * 3) {
-            return reserve != null; // allocating a reserve now could itself exhaust the heap
+        long nearlyFullBytes = heapBytes / 4 * 3;
+        if (usedBytes > nearlyFullBytes) {
+            boolean wasReserveFreed = reserve != null;
+            return wasReserveFreed; // allocating a reserve now could itself exhaust the heap
         }
-        int chunks = (int) Math.min(MAX_RESERVE_BYTES, heapBytes / RESERVE_DIVISOR) / RESERVE_CHUNK_BYTES;
-        boolean mayFill = usedBytes + MAX_EXPANSION * remainingBytes > heapBytes / 4 * 3;
-        reserve = !mayFill ? null : new SoftReference<>(new byte[chunks][RESERVE_CHUNK_BYTES]);
+        boolean mayFill = usedBytes + MAX_EXPANSION * remainingBytes > nearlyFullBytes;
+        if (mayFill) {
+            int reserveBytes = (int) Math.min(MAX_RESERVE_BYTES, heapBytes / RESERVE_DIVISOR);
+            reserve = new SoftReference<>(new byte[reserveBytes / RESERVE_CHUNK_BYTES][RESERVE_CHUNK_BYTES]);
+        } else {
+            reserve = null;
+        }
         return false;
     }
 }

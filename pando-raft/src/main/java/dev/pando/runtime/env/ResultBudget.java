@@ -4,9 +4,14 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Limits the result caches of a process together. Whenever they exceed the limit, each gives up its oldest quarter. Busy
- * caches therefore settle at sizes in proportion to their traffic, and idle ones shrink. Half of an equal share is never
- * taken, so that one group's large results cannot evict all of another's. Thread-safe.
+ * Each member caches the results of recent commands, so that a client's retry gets the original result. This class
+ * limits the total size of these caches in a process. Each cache has an {@link Account}. Thread-safe.
+ *
+ * <p>Whenever the total exceeds the limit, each cache gives up its oldest quarter. Busy caches therefore settle at
+ * sizes in proportion to their traffic, and idle ones shrink. A cache may always keep half of an equal share, so that
+ * one group's large results cannot evict all of another's.
+ *
+ * <p>The budget only does the accounting. It notifies a cache's owner, which evicts the results on its own thread.
  */
 public final class ResultBudget {
     private final long limitBytes;
@@ -34,16 +39,23 @@ public final class ResultBudget {
         while (usedBytes > limitBytes) {
             long guaranteedBytes = limitBytes / 2 / accounts.size();
             for (Account account : accounts) {
-                long evicted = account.bytes - Math.max(guaranteedBytes, account.bytes / 4 * 3);
-                if (evicted > 0) {
-                    if (account.owedBytes == 0) {
-                        account.onEviction.run();
-                    }
-                    account.owedBytes += evicted;
-                    account.resize(account.bytes - evicted);
+                long threeQuartersBytes = account.bytes / 4 * 3;
+                long keptBytes = Math.max(guaranteedBytes, threeQuartersBytes);
+                if (keptBytes < account.bytes) {
+                    charge(account, account.bytes - keptBytes);
                 }
             }
         }
+    }
+
+    /** Makes a cache owe an eviction, and counts those bytes as free at once. */
+    private static void charge(Account account, long evictedBytes) {
+        boolean isOwnerNotified = account.owedBytes != 0;
+        if (!isOwnerNotified) {
+            account.onEviction.run();
+        }
+        account.owedBytes += evictedBytes;
+        account.resize(account.bytes - evictedBytes);
     }
 
     /** One cache's part in the budget. Guarded by the budget. */

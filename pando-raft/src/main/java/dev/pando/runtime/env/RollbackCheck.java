@@ -10,22 +10,26 @@ import dev.pando.internal.FailureCause;
 import java.util.List;
 
 /**
- * Detects a replica whose disk went back in time. Such replicas can have a quorum of their own under the same cluster
- * id, which Raft cannot notice. The evidence is what the host knew to be committed before the replica started.
+ * Detects a replica whose disk went back in time, for example to an old disk image. Such replicas can form a quorum of
+ * their own under the same cluster id, and serve outdated data, which Raft cannot notice.
  *
- * @param rosterIndex the index of a configuration that the fleet has recorded, or 0
- * @param commitIndex the highest commit index that another host has reported, or 0
+ * <p>Before a host starts a replica, it collects what is known elsewhere to be committed in that group. This record
+ * holds that evidence. A replica that would lead without those entries is stopped with {@link #failure}.
+ *
+ * @param rosterIndex the index of the group's configuration as the fleet (all hosts together) has recorded it; 0 if
+ *     unknown
+ * @param commitIndex the highest commit index that another host has reported; 0 if unknown
  */
 public record RollbackCheck(long rosterIndex, long commitIndex) {
     public static final RollbackCheck NONE = new RollbackCheck(0, 0);
 
     /** Returns whether an only voter lacks a committed entry, although none can be committed without that voter. */
     public boolean rejectsOnlyVoter(StoredLog log, MemberId self) {
-        List<StoredLog.ConfigurationAt> known = log.configurations();
-        if (known.isEmpty()) {
+        List<StoredLog.ConfigurationAt> configurations = log.configurations();
+        if (configurations.isEmpty()) {
             return false;
         }
-        StoredLog.ConfigurationAt latest = known.get(known.size() - 1);
+        StoredLog.ConfigurationAt latest = configurations.get(configurations.size() - 1);
         Configuration configuration = latest.configuration();
         List<MemberId> voters = configuration.servers().stream()
                 .map(Server::id)

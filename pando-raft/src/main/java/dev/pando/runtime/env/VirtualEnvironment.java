@@ -8,11 +8,13 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * The environment that the members of a failover rehearsal share. It exists only on the heap and in virtual time, so
- * nothing needs closing. Confined to the thread that calls {@link #runNextTask}.
+ * Replaces the threads, clock, disk and network for the throwaway members of a {@code FailoverRehearsal}, which warms
+ * up the JVM. All their event loops share one queue of tasks, and time jumps to the next task. Everything is on the
+ * heap, so nothing needs closing. Confined to the thread that calls {@link #runNextTask}.
  */
 public final class VirtualEnvironment implements Environment {
     /** The tasks of all loops, by due time. */
@@ -24,15 +26,17 @@ public final class VirtualEnvironment implements Environment {
     private long nowNanos;
 
     public void schedule(long delayNanos, Runnable task) {
-        tasks.computeIfAbsent(nowNanos + Math.max(0, delayNanos), due -> new ArrayDeque<>())
-                .add(task);
+        long dueNanos = nowNanos + Math.max(0, delayNanos);
+        Queue<Runnable> dueTogether = tasks.computeIfAbsent(dueNanos, time -> new ArrayDeque<>());
+        dueTogether.add(task);
     }
 
     /** Advances time to the earliest task and runs it. The caller receives what the task throws. */
     public void runNextTask() {
         Map.Entry<Long, Queue<Runnable>> due = tasks.firstEntry();
         nowNanos = due.getKey();
-        due.getValue().remove().run();
+        Runnable task = due.getValue().remove();
+        task.run();
         if (due.getValue().isEmpty()) {
             tasks.pollFirstEntry();
         }
@@ -60,7 +64,7 @@ public final class VirtualEnvironment implements Environment {
 
     @Override
     public long random() {
-        return random.nextLong() | 1;
+        return random.nextLong() | 1; // never 0
     }
 
     @Override
@@ -72,14 +76,14 @@ public final class VirtualEnvironment implements Environment {
 
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
-            boolean[] isCancelled = {false};
+            AtomicBoolean isCancelled = new AtomicBoolean();
             VirtualEnvironment.this.schedule(delayNanos, () -> {
-                if (!isClosed && !isCancelled[0]) {
+                if (!isClosed && !isCancelled.get()) {
                     task.run();
                     afterTasks.run();
                 }
             });
-            return () -> isCancelled[0] = true;
+            return () -> isCancelled.set(true);
         }
 
         @Override

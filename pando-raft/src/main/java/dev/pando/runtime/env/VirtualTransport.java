@@ -18,7 +18,11 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The network of a {@link VirtualEnvironment}. It encodes and decodes each packet, so that the codecs run too. */
+/**
+ * The in-memory network of a {@link VirtualEnvironment}, on whose thread it runs. Each delivery is a task, and only the
+ * port of an address matters. The environment exists to warm up the JVM, so each packet is encoded and decoded as on a
+ * real network.
+ */
 final class VirtualTransport implements Transport {
     private final Executor network;
     private final Map<Integer, Port> ports = new HashMap<>();
@@ -36,42 +40,54 @@ final class VirtualTransport implements Transport {
 
     @Override
     public Connection connect(String address, Hello hello, ConnectionHandler handler) {
-        End near = new End();
-        near.handler = handler;
-        network.execute(() -> {
-            Port port = near.handler == null
-                    ? null
-                    : ports.get(Address.parse(address).port());
-            if (port != null && WireFormat.respond(hello, port.acceptor) instanceof Verdict.Welcome welcome) {
-                End far = new End();
-                near.link = new Link(far, welcome);
-                far.link = new Link(near, welcome);
-                far.handler = port.acceptor.accepted(far, hello);
-                port.accepted.add(far);
-                handler.opened(near, welcome);
-            } else {
-                near.close();
-            }
-        });
-        return near;
+        End client = new End();
+        client.handler = handler;
+        network.execute(() -> handshake(client, address, hello));
+        return client;
+    }
+
+    private void handshake(End client, String address, Hello hello) {
+        ConnectionHandler clientHandler = client.handler;
+        if (clientHandler == null) {
+            return; // the client has closed its end meanwhile
+        }
+        Port port = ports.get(Address.parse(address).port());
+        if (port == null) {
+            client.close();
+            return;
+        }
+        Verdict verdict = WireFormat.respond(hello, port.acceptor);
+        if (!(verdict instanceof Verdict.Welcome welcome)) {
+            client.close();
+            return;
+        }
+        End server = new End();
+        client.link = new Link(server, welcome);
+        server.link = new Link(client, welcome);
+        server.handler = port.acceptor.accepted(server, hello);
+        port.accepted.add(server);
+        clientHandler.opened(client, welcome);
     }
 
     @Override
     public void close() {}
 
-    private record Port(int port, Acceptor acceptor, List<End> accepted, Map<Integer, Port> all) implements Listening {
+    private record Port(int port, Acceptor acceptor, List<End> accepted, Map<Integer, Port> openPorts)
+            implements Listening {
         @Override
         public void close() {
-            all.remove(port);
+            openPorts.remove(port);
             accepted.forEach(End::close);
         }
     }
 
     private record Link(End peer, Verdict.Welcome welcome) {}
 
+    /** One of the two ends of a connection. */
     private final class End implements Connection {
-        // Both are null once the connection has closed.
+        /** Null once this end has closed. */
         private @Nullable ConnectionHandler handler;
+        /** Null unless the connection is established. */
         private @Nullable Link link;
 
         @Override
@@ -105,9 +121,9 @@ final class VirtualTransport implements Transport {
 
         @Override
         public void close() {
-            ConnectionHandler last = handler;
-            if (last != null) {
-                network.execute(() -> last.closed(this, new CloseReason(CloseReason.Kind.LOST, "Closed.")));
+            ConnectionHandler closingHandler = handler;
+            if (closingHandler != null) {
+                network.execute(() -> closingHandler.closed(this, new CloseReason(CloseReason.Kind.LOST, "Closed.")));
             }
             if (link != null) {
                 network.execute(link.peer::close);
