@@ -16,19 +16,24 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The last entry that any instance of each state machine has applied on this member. Other code may fail on that entry
- * after a restart, and a skip must not undo it then. The member saves the indexes when it has replayed its log and when
- * it closes.
+ * Remembers across restarts how far each state machine has applied the log on this member. Runs on the state machine
+ * loop.
  *
- * <p>After a crash, these indexes are too low, so the member may have applied any entry that it finds in its log. Only a
- * <em>ceiling</em> proves otherwise. The member records one when a state machine halts, and durably removes it before
- * that state machine applies a later entry.
+ * <p>When a command {@linkplain Halt halts} a state machine, an operator may skip that command. A skip is safe only if
+ * the command has never taken effect. Yet an earlier <em>run</em> of the member (one start, up to its stop) may have
+ * applied the command with other code. An {@link AppliedFile} therefore keeps three kinds of evidence:
  *
- * <p>A run can also leave no trace on its own disk, so members record each other's {@link Runs}. Runs on the state
- * machine loop.
+ * <ul>
+ *   <li>The <em>applied index</em> is a lower bound. It is saved when the member has replayed its log and when it
+ *       closes. After a crash it is too low, and the member may have applied any entry in its log.
+ *   <li>A <em>ceiling</em> is an upper bound: no run has applied a later entry. The member records one when a state
+ *       machine halts, and durably removes it before that state machine applies a later entry.
+ *   <li>The {@link Runs} that this member has seen of other members, because a run may leave no trace on its own disk.
+ * </ul>
  */
 final class AppliedHistory {
     private static final long NO_CEILING = Long.MAX_VALUE;
+    private static final long NOT_HALTED = 0;
 
     private final NodeContext node;
     private final NodeResources resources;
@@ -40,14 +45,17 @@ final class AppliedHistory {
     private final long startIndex;
 
     /** Whether the file could not be read, and so may hold any ceiling. */
-    private boolean isUnread;
+    private boolean isFileUnreadable;
 
-    /** Accounts for the current run only once that has closed. */
+    /** The runs to store. The current run is added only when it closes, so a run that crashes stays unaccounted for. */
     private volatile Runs runs = Runs.NONE;
 
+    /** What is known about one state machine. */
     private static final class Position {
         final int machine;
+        /** The highest index that any run is known to have applied. */
         long index;
+        /** The value of {@link #index} in the file. */
         long savedIndex;
 
         /** The highest index that an earlier process may have applied. */
@@ -56,8 +64,8 @@ final class AppliedHistory {
         /** The ceiling that the file may hold. */
         long ceiling = NO_CEILING;
 
-        /** Where the state machine last halted in this run; 0 if it has not, or has passed its ceiling since. */
-        long haltIndex;
+        /** Where the state machine last halted in this run. Reset when it passes its ceiling. */
+        long haltIndex = NOT_HALTED;
 
         Position(int machine, long earlierLimit) {
             this.earlierLimit = earlierLimit;
@@ -71,19 +79,20 @@ final class AppliedHistory {
         this.startIndex = resources.store().lastIndex();
     }
 
+    /** Notes that a state machine has applied the entry at an index. */
     void add(int machine, long index) {
         Position position = positionOf(machine);
         position.index = Math.max(position.index, index);
     }
 
     long highestOf(int machine) {
-        load();
+        loadOnce();
         return positionOf(machine).index;
     }
 
     /** Returns the highest index that an earlier process may have applied. */
     long earlierLimitOf(int machine) {
-        load();
+        loadOnce();
         return positionOf(machine).earlierLimit;
     }
 
@@ -94,22 +103,26 @@ final class AppliedHistory {
 
     /** Notes another member's current run. Unless a state machine is halted, the next halt or close saves it. */
     void sawRun(MemberId member, long run, long lastIndex) {
-        load();
+        loadOnce();
         Runs before = runs;
         runs = before.withSeen(member.toString(), run, lastIndex);
-        if (!runs.equals(before) && byId.values().stream().anyMatch(each -> each.haltIndex != 0)) {
-            tryWrite(true);
+        if (!runs.equals(before) && isAnyHalted()) {
+            tryWrite(/* isDurable= */ true);
         }
+    }
+
+    private boolean isAnyHalted() {
+        return byId.values().stream().anyMatch(position -> position.haltIndex != NOT_HALTED);
     }
 
     /** Records a halted state machine's ceiling, once for each halt. */
     void halted(int machine, long index) {
-        load();
+        loadOnce();
         Position position = positionOf(machine);
         if (position.haltIndex != index) {
             position.haltIndex = index;
             setCeiling(position);
-            tryWrite(true);
+            tryWrite(/* isDurable= */ true);
         }
     }
 
@@ -119,14 +132,14 @@ final class AppliedHistory {
 
     /** Removes a ceiling below an index. If that fails, the state machine must not apply the entry. */
     void beforeApplying(int machine, long index) throws IOException {
-        load();
+        loadOnce();
         Position position = positionOf(machine);
         long ceiling = position.ceiling;
-        if (index <= ceiling && !isUnread) {
+        if (index <= ceiling && !isFileUnreadable) {
             return;
         }
         position.ceiling = NO_CEILING;
-        position.haltIndex = 0;
+        position.haltIndex = NOT_HALTED;
         try {
             removeCeiling(machine);
         } catch (IOException e) {
@@ -134,22 +147,22 @@ final class AppliedHistory {
             stopUnlessDiskIsFull(e);
             throw e;
         }
-        isUnread = false;
+        isFileUnreadable = false;
     }
 
     private void removeCeiling(int machine) throws IOException {
         try {
-            write(true);
+            write(/* isDurable= */ true);
         } catch (DiskFullException e) {
             // If the disk was already full at the halt, the file has no ceiling to remove.
-            if (isUnread || file().read().ceilings().containsKey(machine)) {
+            if (isFileUnreadable || file().read().ceilings().containsKey(machine)) {
                 throw e;
             }
             file().sync();
         }
     }
 
-    /** The file shares directories with the log, and a failed fsync must never be retried. */
+    /** Stops the member, because the file shares directories with the log, and a failed fsync must never be retried. */
     private void stopUnlessDiskIsFull(IOException failure) {
         if (!(failure instanceof DiskFullException)) {
             node.executeUnlessStopped(() -> node.storageFailed(failure));
@@ -158,17 +171,17 @@ final class AppliedHistory {
 
     /** Saves the indexes of a closing member, with ceilings if its log has entries after the applied index. */
     void close(long appliedIndex) {
-        load();
+        loadOnce();
         runs = runs();
         if (appliedIndex < resources.store().lastIndex()) {
             for (RegisteredMachine<?, ?> machine : resources.config().options().machines()) {
                 setCeiling(positionOf(machine.type().id()));
             }
-            tryWrite(false);
+            tryWrite(/* isDurable= */ false);
         } else if (runs.seen().isEmpty()) {
             save();
         } else {
-            tryWrite(false); // other members have seen this run
+            tryWrite(/* isDurable= */ false); // other members have seen this run, so the file must account for it
         }
     }
 
@@ -181,7 +194,10 @@ final class AppliedHistory {
         return position;
     }
 
-    /** Saves the indexes on the first call, because a fix applies the command that had failed during the replay. */
+    /**
+     * Saves the indexes once the member has replayed its log; later calls do nothing. If the member was restarted with
+     * corrected code, the replay has just applied the command that used to fail.
+     */
     void afterReplay() {
         if (!hasReplayed) {
             hasReplayed = true;
@@ -191,12 +207,13 @@ final class AppliedHistory {
 
     /** Writes the indexes, unless the file or the snapshot covers them. */
     private void save() {
-        load();
-        long covered = resources.snapshotIndex();
-        if (byId.values().stream().allMatch(each -> each.index <= Math.max(covered, each.savedIndex))) {
-            return;
+        loadOnce();
+        long snapshotIndex = resources.snapshotIndex();
+        boolean hasUnsavedIndex = byId.values().stream()
+                .anyMatch(position -> position.index > Math.max(snapshotIndex, position.savedIndex));
+        if (hasUnsavedIndex) {
+            tryWrite(/* isDurable= */ false);
         }
-        tryWrite(false);
     }
 
     private void tryWrite(boolean isDurable) {
@@ -213,7 +230,7 @@ final class AppliedHistory {
         Map<Integer, Long> ceilings = new TreeMap<>();
         Runs saved = runs;
         for (Position position : byId.values()) {
-            if (position.haltIndex != 0) {
+            if (position.haltIndex != NOT_HALTED) {
                 saved = saved.withAccounted(resources.incarnation(), position.machine, position.haltIndex);
             }
             indexes.put(position.machine, position.index);
@@ -226,10 +243,10 @@ final class AppliedHistory {
         if (isDurable) {
             file.sync();
         }
-        byId.values().forEach(each -> each.savedIndex = each.index);
+        byId.values().forEach(position -> position.savedIndex = position.index);
     }
 
-    private void load() {
+    private void loadOnce() {
         if (isLoaded) {
             return;
         }
@@ -246,7 +263,7 @@ final class AppliedHistory {
                 positionOf(machine).savedIndex = index;
             });
         } catch (IOException e) {
-            isUnread = true;
+            isFileUnreadable = true;
             warn("read", e);
         }
     }

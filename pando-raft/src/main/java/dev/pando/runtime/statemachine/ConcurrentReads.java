@@ -13,8 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the reads of {@link ConcurrentQueryable} state machines on a few loops, which are created as they are needed.
- * Called on the state machine loop.
+ * Runs the reads of {@link ConcurrentQueryable} state machines beside their commands, so that a long read does not
+ * delay them.
+ *
+ * <p>{@link MachineReader} begins a read on the state machine loop, which pins the current version of the state, and
+ * passes it to {@link #run}. The read then waits in a queue for a <em>worker</em>: one of a few event loops, which are
+ * created as they are needed. The worker runs and closes the read. Called on the state machine loop, except where a
+ * method says otherwise.
  */
 final class ConcurrentReads {
 
@@ -23,18 +28,23 @@ final class ConcurrentReads {
 
     private static final int MAX_WORKERS = 8;
 
-    /** An interrupt closes any channel that a read is using, so a short read whose caller has gone may finish. */
+    /**
+     * How long a read may continue after its caller has gone. An interrupt closes any channel that the read is using,
+     * so it is better to let a short read finish.
+     */
     private static final long INTERRUPT_DELAY_NANOS = 100_000_000;
 
     private final MemberLoops loops;
     private final MachineLifecycle lifecycle;
+    /** The retries of the reads that could not begin, because too many were open. */
     private final Set<Runnable> postponed = new LinkedHashSet<>();
-    private int open;
-    private int workers;
+
+    private int openCount;
+    private int workerCount;
 
     // Both guarded by this.
     private final ArrayDeque<OpenRead> queued = new ArrayDeque<>();
-    private final ArrayDeque<Worker> idle = new ArrayDeque<>();
+    private final ArrayDeque<Worker> idleWorkers = new ArrayDeque<>();
 
     private record Worker(EventLoop loop, CallTracker calls) {}
 
@@ -50,7 +60,7 @@ final class ConcurrentReads {
     }
 
     boolean isFull() {
-        return open >= MAX_OPEN;
+        return openCount >= MAX_OPEN;
     }
 
     /** Runs a task once a read has ended, unless the caller gives up first. */
@@ -71,9 +81,10 @@ final class ConcurrentReads {
             CompletableFuture<?> result,
             Reporter reporter,
             Runnable onCancel) {
-        OpenRead task = new OpenRead(lifecycle.begin(machine), read, reporter);
-        open++;
-        task.use.cancelled.thenRun(() -> {
+        MachineUse use = lifecycle.begin(machine);
+        OpenRead task = new OpenRead(use, read, reporter);
+        openCount++;
+        use.cancelled.thenRun(() -> {
             onCancel.run();
             task.endIfQueued();
         });
@@ -81,7 +92,10 @@ final class ConcurrentReads {
         result.whenComplete((value, failure) -> task.abandon());
     }
 
-    /** A read that has pinned its version. The loop that takes it from the queue ends it. */
+    /**
+     * A read that has pinned its version. The thread that removes it from the queue must end it: a worker, or the state
+     * machine loop if the read is given up first.
+     */
     private final class OpenRead {
         private final MachineUse use;
         private final ConcurrentQueryable.Read<?> read;
@@ -110,7 +124,7 @@ final class ConcurrentReads {
             }
         }
 
-        /** Called by any thread. */
+        /** Gives up the read, unless it has finished, because its caller no longer waits. Called by any thread. */
         void abandon() {
             if (!isClosed) {
                 loops.machines.execute(this::endIfQueued);
@@ -146,23 +160,26 @@ final class ConcurrentReads {
 
     private synchronized void submit(OpenRead task) {
         queued.add(task);
-        if (idle.isEmpty() && workers < MAX_WORKERS) {
-            idle.push(new Worker(loops.newQueryLoop(), loops.newQueryTracker()));
-            workers++;
+        if (idleWorkers.isEmpty() && workerCount < MAX_WORKERS) {
+            idleWorkers.push(new Worker(loops.newQueryLoop(), loops.newQueryTracker()));
+            workerCount++;
         }
-        Worker worker = idle.poll();
+        Worker worker = idleWorkers.poll();
         if (worker != null) {
             worker.loop.execute(() -> work(worker));
         }
     }
 
-    /** Runs one read per task, so that the groups of a host take turns. */
+    /**
+     * Runs the next read on a worker's loop. Each read is a task of its own, so that the groups of a host take turns on
+     * the threads that they share.
+     */
     private void work(Worker worker) {
         OpenRead task;
         synchronized (this) {
             task = queued.poll();
             if (task == null) {
-                idle.push(worker);
+                idleWorkers.push(worker);
                 return;
             }
         }
@@ -171,7 +188,7 @@ final class ConcurrentReads {
     }
 
     private void ended(MachineUse use) {
-        open--;
+        openCount--;
         while (!isFull() && !postponed.isEmpty()) {
             Runnable next = postponed.iterator().next();
             postponed.remove(next);

@@ -39,8 +39,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Turns existing databases into a backup whose snapshot holds a checkpoint of each. A cluster that is restored from it
- * has no log before that snapshot, so every member and later backup receives the data. Runs on the caller's thread.
+ * Lets an application start a cluster from databases that it already has. This class turns the databases into a backup:
+ * it copies each one, opens the copy with its state machine's factory, and adds a checkpoint of the files to the
+ * backup's snapshot.
+ *
+ * <p>A cluster that is restored from the backup has no log before that snapshot, so every member and every later backup
+ * receives the data. Runs on the caller's thread.
  */
 public final class DatabaseImport {
     /** A snapshot needs a configuration. The restore replaces this member, whose address is never valid. */
@@ -51,6 +55,7 @@ public final class DatabaseImport {
     private final ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
     private final CallTracker calls = CallTracker.onCallerThread();
     private final List<Source> sources = new ArrayList<>();
+    /** The protocol level at which the restored cluster starts. */
     private final int level;
 
     private record Source(RegisteredMachine<?, ?> spec, Path directory) {}
@@ -58,7 +63,8 @@ public final class DatabaseImport {
     /** See {@link RaftOptions#importDatabases}. */
     public DatabaseImport(RaftOptions options, Map<? extends MachineType<?, ?>, Path> databases) {
         this.options = options;
-        int limit = options.maxProtocolLevel() == 0 ? ProtocolLevel.HIGHEST : options.maxProtocolLevel();
+        boolean isLevelUnset = options.maxProtocolLevel() == 0;
+        int limit = isLevelUnset ? ProtocolLevel.HIGHEST : options.maxProtocolLevel();
         this.level = Math.min(limit, FeatureLevel.MACHINE_VERSIONS);
         if (options.isWitness()) {
             throw new IllegalStateException("A witness() cannot import databases. Use the options of a full member.");
@@ -95,6 +101,7 @@ public final class DatabaseImport {
         }
     }
 
+    /** Returns the position of a snapshot that covers one made-up entry, the cluster's first configuration. */
     private SnapshotPoint firstPoint() {
         Server placeholder = new Server(new MemberId(random.nextLong(), random.nextLong()), NO_ADDRESS);
         List<CatalogEntry> catalog = options.machines().stream()
@@ -102,30 +109,38 @@ public final class DatabaseImport {
                 .toList();
         Configuration configuration =
                 Configuration.of(placeholder).atLevel(level).withMachines(catalog);
-        return new SnapshotPoint(1, 1, 0, new StoredLog.ConfigurationAt(1, configuration), List.of());
+        long index = 1;
+        long term = 1;
+        long timeMs = 0;
+        return new SnapshotPoint(index, term, timeMs, new StoredLog.ConfigurationAt(index, configuration), List.of());
     }
 
     private CatalogEntry catalogEntry(MachineType<?, ?> type) {
-        return level < FeatureLevel.MACHINE_VERSIONS
-                ? new CatalogEntry(type.name(), type.kind(), false)
-                : new CatalogEntry(type.name(), type.kind(), false, type.version(), CommandRandom.seedOf(cluster));
+        if (level < FeatureLevel.MACHINE_VERSIONS) {
+            return new CatalogEntry(type.name(), type.kind(), /* isRetired= */ false);
+        }
+        long seed = CommandRandom.seedOf(cluster);
+        return new CatalogEntry(type.name(), type.kind(), /* isRetired= */ false, type.version(), seed);
     }
 
     private void writeSnapshot(FileSnapshotStore store, SnapshotPoint point, ImportFiles files) throws IOException {
-        try (FileSnapshotWriter writer = store.create(point, true)) {
+        try (FileSnapshotWriter writer = store.create(point, /* hasFiles= */ true)) {
+            int machineCount = 1 + sources.size(); // every snapshot also has the built-in SkipRegistry
             SnapshotCodec.MachineOutput output = new SnapshotCodec.MachineOutput(
-                    writer, AppliedState.beginning().sessions(), List.of(), 1 + sources.size(), () -> {});
+                    writer, AppliedState.beginning().sessions(), List.of(), machineCount, DatabaseImport::neverAbort);
             output.write(SkipRegistry.TYPE.name(), new SkipRegistry().view());
             for (Source source : sources) {
-                add(source, files.newDirectory("store-" + source.spec().type().id()), writer);
-                output.write(source.spec().type().name(), out -> {});
+                MachineType<?, ?> type = source.spec().type();
+                Path directory = files.newDirectory("store-" + type.id());
+                copyAndCheckpoint(source, directory, writer);
+                output.write(type.name(), out -> {}); // the state is in the checkpoint's files
             }
             output.flush();
             writer.finish();
         }
     }
 
-    private void add(Source source, Path directory, FileSnapshotWriter writer) throws IOException {
+    private void copyAndCheckpoint(Source source, Path directory, FileSnapshotWriter writer) throws IOException {
         Set<Path> copied = ImportFiles.copy(source.directory(), directory);
         try {
             HostedMachine<?, ?> machine =
@@ -155,15 +170,18 @@ public final class DatabaseImport {
         boolean hasData = InitialFiles.hasData(machine).orElse(false);
         PendingCheckpoint checkpoint = new PendingCheckpoint(new MachineUse(machine), calls);
         checkpoint.begin();
-        checkpoint.writeTo(writer, () -> {});
+        checkpoint.writeTo(writer, DatabaseImport::neverAbort);
 
         // A store that does not find its files creates an empty database beside them.
-        Set<Path> kept =
-                ImportFiles.namesIn(MachineDirectories.checkpointOf(Objects.requireNonNull(machine.directory())));
-        if (!hasData && Collections.disjoint(copied, kept)) {
+        Path checkpointDirectory = MachineDirectories.checkpointOf(Objects.requireNonNull(machine.directory()));
+        boolean usesNoCopiedFile = Collections.disjoint(copied, ImportFiles.namesIn(checkpointDirectory));
+        if (!hasData && usesNoCopiedFile) {
             throw new IllegalArgumentException("The directory holds no database that this store opens. Give the"
                     + " directory whose content the factory expects in MachineContext.directory(), not one above or"
                     + " below it.");
         }
     }
+
+    /** The check with which a snapshot's writer asks whether to stop. Nothing cancels an import. */
+    private static void neverAbort() {}
 }

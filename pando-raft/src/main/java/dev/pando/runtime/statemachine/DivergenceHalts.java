@@ -7,9 +7,12 @@ import dev.pando.runtime.divergence.ResultChecksums;
 import dev.pando.runtime.snapshot.AppliedState;
 
 /**
- * Halts the state machines that have diverged, so that no restart ends the halt. A state can be wrong long before a
- * result shows it, so the record covers every snapshot that this member has taken. The member takes none during a halt,
- * so a later snapshot is another member's, and ends the halt. Runs on the state machine loop.
+ * {@linkplain Halt Halts} a state machine that has <em>diverged</em>: its results differ from those on the other
+ * members. A restart must not end such a halt, so the divergence is first recorded in the member's identity file.
+ *
+ * <p>A state can be wrong long before a result shows it, so the record marks every snapshot that this member has taken
+ * as wrong. A halted member takes no snapshot. Any later snapshot is therefore a copy from another member, and ends the
+ * halt. Runs on the state machine loop.
  */
 final class DivergenceHalts {
     private final NodeResources resources;
@@ -18,7 +21,10 @@ final class DivergenceHalts {
     private final SnapshotScheduler snapshots;
     private final Runnable restartFeed;
 
-    /** @param restartFeed stops applying entries, and continues unless a divergence is being recorded */
+    /**
+     * @param restartFeed stops the flow of entries to the state machines, and starts it again unless a divergence is
+     *     being recorded
+     */
     DivergenceHalts(
             NodeResources resources,
             HostedMachines machines,
@@ -32,21 +38,26 @@ final class DivergenceHalts {
         this.restartFeed = restartFeed;
     }
 
-    /** Stops serving at once, and reports the halt when its record is on disk. */
-    void halt(ResultChecksums instance, String message) {
-        int id = MachineIds.of(instance.machine());
+    /**
+     * Stops serving at once, and reports the halt when its record is on disk.
+     *
+     * @param checksums the result checksums of the instance that has diverged
+     */
+    void halt(ResultChecksums checksums, String message) {
+        int id = MachineIds.of(checksums.machine());
         HostedMachine<?, ?> machine = machines.get(id);
         Halt earlier = halts.of(id);
         AppliedState state = machines.state();
-        if (machine == null || machine.checksums() != instance || state == null) {
+        if (machine == null || machine.checksums() != checksums || state == null) {
+            return; // that instance is no longer in service
+        }
+        boolean isAlreadyKnown = checksums.isWrong() || (earlier != null && earlier.awaitsSnapshot());
+        if (isAlreadyKnown) {
             return;
         }
-        if (instance.isWrong() || (earlier != null && earlier.awaitsSnapshot())) {
-            return;
-        }
-        instance.markWrong();
+        checksums.markWrong();
         long index = Math.max(state.index(), snapshots.latestIndex());
-        Halt halt = new Halt(id, instance.machine(), index, Halt.Reason.DIVERGED, message + " " + Halt.REPAIR, null);
+        Halt halt = new Halt(id, checksums.machine(), index, Halt.Reason.DIVERGED, message + " " + Halt.REPAIR, null);
         halts.beginRecording();
         restartFeed.run();
         Runnable onRecorded = () -> resources.loops().machines.execute(() -> recorded(halt));
@@ -62,12 +73,14 @@ final class DivergenceHalts {
         restartFeed.run();
     }
 
-    /** Also holds while a restarted member has not loaded its state machines. Called by any thread. */
+    /** Returns whether this member's snapshot may hold a wrong state. Called by any thread. */
     boolean isSnapshotWrong() {
+        if (halts.isAnyStateWrong()) {
+            return true;
+        }
+        // A restarted member has no halts until it has loaded its state machines, so the stored record counts too.
         IdentityStore identity = resources.identity();
-        return halts.isAnyStateWrong()
-                || identity.wrongSnapshots().keySet().stream()
-                        .anyMatch(id ->
-                                identity.isSnapshotWrong(id, snapshots.coveredIndex()) && !machines.isRetired(id));
+        return identity.wrongSnapshots().keySet().stream()
+                .anyMatch(id -> identity.isSnapshotWrong(id, snapshots.coveredIndex()) && !machines.isRetired(id));
     }
 }

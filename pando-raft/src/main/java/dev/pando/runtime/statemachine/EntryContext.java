@@ -8,24 +8,35 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The context passed with a command. One instance is reused for all commands. */
+/**
+ * The {@link CommandContext} that a state machine receives with each command. To avoid allocation, a
+ * {@link HostedMachine} has one instance, and calls {@link #moveTo} before each entry. Confined to the thread that
+ * applies the entries.
+ */
 final class EntryContext implements CommandContext {
     private long index;
     private long term;
     private long timeMs;
+    /** The current entry's generator; null until the state machine asks for it. */
     private @Nullable RandomGenerator random;
+
     private long session;
     private int machine;
     private boolean wasVersionRead;
     private @Nullable CatalogHistory catalogs;
     private @Nullable WaitLines waiters;
 
-    void moveTo(long next, LogEntry first, CatalogHistory history) {
+    /**
+     * Makes this the context of the entry at an index.
+     *
+     * @param first the first of the consecutive entries that share this entry's term, time, session and state machine
+     */
+    void moveTo(long entryIndex, LogEntry first, CatalogHistory history) {
         if (catalogs != history) { // storing the same reference would still cost a GC write barrier
             catalogs = history;
         }
         machine = first.machine();
-        index = next;
+        index = entryIndex;
         term = first.term();
         timeMs = first.timeMs();
         session = first.session();
@@ -34,9 +45,11 @@ final class EntryContext implements CommandContext {
     }
 
     /**
-     * Checks a command that the state machine has accepted. A leader with older code may have admitted the command
-     * before its version was active. Only the application knows whether that code rejected the command or ignored a new
-     * field, so the state machine must have read the version.
+     * Checks, after {@code apply()} has accepted a command, that it has not used a version that is not active yet.
+     *
+     * <p>During an upgrade, a leader with older code may append a command that requires a later version. Members with
+     * the older code then reject the command, or ignore its new field. The newer code must do the same, and only the
+     * application knows how. The state machine must therefore have called {@link #version} for such a command.
      *
      * @throws IllegalStateException if the command may have had another effect than with the older code
      */
@@ -45,7 +58,10 @@ final class EntryContext implements CommandContext {
             return;
         }
         int active = activeVersion();
-        int required = active < type.version() ? type.commands().requiredVersion(command) : active;
+        if (active >= type.version()) {
+            return;
+        }
+        int required = type.commands().requiredVersion(command);
         if (required > active) {
             throw new IllegalStateException("The command requires version " + required
                     + ", but entered the log at version " + active + ", and apply() accepted it without reading"

@@ -16,8 +16,20 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Handles the data that a factory puts into an empty directory. That data is not in the log, so other members may lack
- * it. Runs on the state machine loop.
+ * Tracks <em>initial files</em>: the files that a state machine's factory writes into its empty directory. They may be
+ * only a store's bookkeeping, or they may hold data. Such data is not in the log, so other members may lack it.
+ *
+ * <p>An instance with initial files gets a new {@link Origin}, and is <em>pending</em> at first. Then one of these
+ * happens:
+ *
+ * <ul>
+ *   <li>The member <em>keeps</em> the files: its snapshots include them from then on, so that others can copy them.
+ *   <li>A snapshot replaces the state. {@link InitialFilesComparison} decides when the leader's must do so.
+ *   <li>The state machine halts, because the cluster has started it from something else.
+ *   <li>The state machine is used before the files can be shared. The member then only logs a warning.
+ * </ul>
+ *
+ * <p>The <em>catalog</em> is the list of state machines in the cluster's configuration. Runs on the state machine loop.
  */
 final class InitialFiles {
     static final String REMEDY = " To start from an existing database, use RaftOptions.importDatabases()."
@@ -32,43 +44,50 @@ final class InitialFiles {
     private final List<HostedMachine<?, ?>> declared = new ArrayList<>();
 
     /** The cluster's first configuration, if this member has applied it. */
-    private Configuration first = Configuration.EMPTY;
+    private Configuration firstConfiguration = Configuration.EMPTY;
 
     InitialFiles(NodeResources resources) {
         this.resources = resources;
     }
 
+    /** Asks a state machine whether its initial files hold data. Returns an empty value if it does not say. */
     static Optional<Boolean> hasData(HostedMachine<?, ?> machine) {
         if (!(machine.machine() instanceof FileStateMachine<?, ?> store)) {
             return Optional.empty();
         }
-        return Objects.requireNonNull(
-                machine.call(MachineCall.HAS_INITIAL_STATE, () -> Failures.callApplication(store::hasInitialState)),
-                "hasInitialState() returned null.");
+        Optional<Boolean> hasData =
+                machine.call(MachineCall.HAS_INITIAL_STATE, () -> Failures.callApplication(store::hasInitialState));
+        return Objects.requireNonNull(hasData, "hasInitialState() returned null.");
     }
 
-    /** Checks an instance whose factory received an empty directory, and closes it if the check fails. */
+    /** Sets the origin of an instance whose factory received an empty directory. Closes the instance if that fails. */
     void check(HostedMachine<?, ?> machine) throws IOException {
         if (machine.needsReset()) {
-            return; // a used instance is halted for that reason
+            return; // the factory has returned a used instance, which HostedMachines halts for that reason
         }
         try {
-            Optional<Boolean> hasData = hasData(machine);
-            if (hasData.orElse(false) && resources.config().highestLevel() < FeatureLevel.CHECKPOINTS) {
-                throw rejection(machine);
-            }
-            if (hasData.orElse(false)) {
-                declared.add(machine);
-            }
-            if (hasData.isPresent() ? hasData.get() : hasFiles(machine)) {
-                machine.setOrigin(Origin.ofFiles(resources.environment().random()));
-                pending.add(machine);
-            } else {
-                machine.setOrigin(Origin.EMPTY);
-            }
+            assignOrigin(machine);
         } catch (IOException | RuntimeException | Error e) {
             machine.closeAfter(e);
             throw e;
+        }
+    }
+
+    private void assignOrigin(HostedMachine<?, ?> machine) throws IOException {
+        Optional<Boolean> declaresData = hasData(machine);
+        if (declaresData.orElse(false)) {
+            if (resources.config().highestLevel() < FeatureLevel.CHECKPOINTS) {
+                throw rejection(machine);
+            }
+            declared.add(machine);
+        }
+        boolean mayHaveData = declaresData.isPresent() ? declaresData.get() : hasFiles(machine);
+        if (mayHaveData) {
+            long randomId = resources.environment().random();
+            machine.setOrigin(Origin.ofFiles(randomId));
+            pending.add(machine);
+        } else {
+            machine.setOrigin(Origin.EMPTY);
         }
     }
 
@@ -100,12 +119,16 @@ final class InitialFiles {
         }
     }
 
+    /**
+     * Returns whether other members run state machines too, and can copy files, so that all must agree on one origin.
+     */
     static boolean needsAgreement(Configuration configuration, MemberId self) {
         return configuration.level() >= FeatureLevel.CHECKPOINTS
                 && configuration.fullMembers().stream()
                         .anyMatch(server -> !server.id().equals(self));
     }
 
+    /** Returns whether the catalog does not list a state machine yet, at a protocol level that has checkpoints. */
     static boolean isBeingAdded(HostedMachine<?, ?> machine, Configuration configuration) {
         return configuration.level() >= FeatureLevel.CHECKPOINTS
                 && configuration.machine(machine.type().name()).isEmpty();
@@ -116,25 +139,32 @@ final class InitialFiles {
         return machine.origin().hasFiles() && isBeingAdded(machine, machines.configuration());
     }
 
-    /** Halts the instances that have missed the agreement on their files, as on a member that has joined since. */
+    /**
+     * Halts each pending instance whose state machine a configuration adds to the catalog. The members have agreed on
+     * the files before that entry, so an instance that is still pending has missed the agreement. That happens on a
+     * member that has joined since.
+     */
     void onConfiguration(long index, Configuration previous, Configuration next, HaltController halts) {
         if (index == 1) {
-            first = next;
+            firstConfiguration = next;
         }
         if (previous.level() < FeatureLevel.MACHINE_VERSIONS) {
             return; // a leader of 0.3 adds a state machine without an agreement
         }
         for (HostedMachine<?, ?> machine : pending) {
             boolean isAdded = isBeingAdded(machine, previous) && !isBeingAdded(machine, next);
-            if (isAdded
-                    && machine.origin().hasFiles()
-                    && needsAgreement(next, resources.identity().member())) {
-                String name = machine.type().name();
-                String message = "State machine " + name + " is halted on this member, because the cluster has"
-                        + " started it from another member's initial files. " + Halt.REPAIR;
-                halts.add(new Halt(machine.id(), name, index, Halt.Reason.DIVERGED, message, null));
+            boolean isAddedWithOwnFiles = isAdded && machine.origin().hasFiles();
+            if (isAddedWithOwnFiles && needsAgreement(next, resources.identity().member())) {
+                halts.add(missedAgreement(machine, index));
             }
         }
+    }
+
+    private static Halt missedAgreement(HostedMachine<?, ?> machine, long index) {
+        String name = machine.type().name();
+        String message = "State machine " + name + " is halted on this member, because the cluster has"
+                + " started it from another member's initial files. " + Halt.REPAIR;
+        return new Halt(machine.id(), name, index, Halt.Reason.DIVERGED, message, null);
     }
 
     /**
@@ -145,7 +175,7 @@ final class InitialFiles {
      */
     boolean afterBatch(HostedMachines machines) {
         boolean isAnyKept = false;
-        for (int i = pending.size() - 1; i >= 0; i--) {
+        for (int i = pending.size() - 1; i >= 0; i--) { // backwards, because each branch removes the instance
             HostedMachine<?, ?> machine = pending.get(i);
             if (!machine.origin().hasFiles()) {
                 pending.remove(i); // restore() has replaced the state
@@ -154,30 +184,34 @@ final class InitialFiles {
             } else if (isShareable(machine, machines)) {
                 keep(machine, machines);
                 isAnyKept = true;
-                resources
-                        .log()
-                        .warn(
-                                "State {} starts from files that its factory has written, and that are not in the log.{}",
-                                machine.type(),
-                                REMEDY);
+                warnOfKeptFiles(machine);
             } else if (machine.hasState()) {
                 pending.remove(i);
-                resources
-                        .log()
-                        .warn(
-                                "The factory of state {} has written files to its empty directory. If they hold data, other"
-                                        + " members and backups lack it.{}",
-                                machine.type(),
-                                REMEDY);
+                warnOfUnsharedFiles(machine);
             }
         }
         return isAnyKept;
     }
 
-    /** A member that bootstraps with files at this level compacts the first entry before any other receives it. */
+    private void warnOfKeptFiles(HostedMachine<?, ?> machine) {
+        String message = "State {} starts from files that its factory has written, and that are not in the log.{}";
+        resources.log().warn(message, machine.type(), REMEDY);
+    }
+
+    private void warnOfUnsharedFiles(HostedMachine<?, ?> machine) {
+        String message = "The factory of state {} has written files to its empty directory. If they hold data, other"
+                + " members and backups lack it.{}";
+        resources.log().warn(message, machine.type(), REMEDY);
+    }
+
+    /**
+     * Returns whether the cluster is known to have started a state machine without initial files. From protocol level 4
+     * on, a first member with such files compacts entry 1 before any other member receives it. So if this member has
+     * applied entry 1, the state machines that the entry lists had none.
+     */
     boolean hasStartedEmpty(HostedMachine<?, ?> machine) {
-        return first.level() >= FeatureLevel.MACHINE_VERSIONS
-                && first.machines().stream()
+        return firstConfiguration.level() >= FeatureLevel.MACHINE_VERSIONS
+                && firstConfiguration.machines().stream()
                         .anyMatch(entry -> entry.name().equals(machine.type().name()));
     }
 

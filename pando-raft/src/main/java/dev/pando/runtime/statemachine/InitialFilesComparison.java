@@ -16,21 +16,33 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes all members continue from the same {@link InitialFiles}. Stores write random ids and timestamps even into an
- * empty database, so members compare each {@link Origin} instead of the files. If both factories have written files,
- * the follower replaces its state with the leader's checkpoint. If only one has, the factories differ, and the follower
- * halts. From protocol level 3 on, the catalog lists a new state machine only after that, so any member can lead it.
- * Runs on the state machine loop, except where a method says otherwise.
+ * Makes all members continue from the same {@link InitialFiles}, the files that a state machine's factory writes into
+ * its empty directory.
+ *
+ * <p>Stores write random ids and timestamps even into an empty database, so the files cannot be compared. Members
+ * instead report an id of the files, the {@link Origin}, in their status. Each follower compares its origins with the
+ * leader's:
+ *
+ * <ul>
+ *   <li>If both factories have written files, the follower replaces its state with the leader's checkpoint, and so
+ *       takes on the leader's origin.
+ *   <li>If only one has, the factories differ, and the follower halts that state machine.
+ * </ul>
+ *
+ * <p>From protocol level 3 on, the leader adds a new state machine to the catalog (the configuration's list of state
+ * machines) only once the origins {@linkplain #agreeOn agree}. Any member can then lead it.
+ *
+ * <p>Runs on the state machine loop, except where a method says otherwise.
  */
 public final class InitialFilesComparison {
-    /** Keeps a status within its limit. */
+    /** The most origins that a status reports, so that it stays within its size limit. */
     private static final int MAX_MACHINES = 64;
 
     private final NodeContext node;
     private final EventLoop loop;
     private final HostedMachines machines;
     private final StateMachineRunner runner;
-    private final LongConsumer copier;
+    private final LongConsumer snapshotCopier;
     private final Runnable publishHalts;
 
     /** The instances that the leader's checkpoint will replace. */
@@ -50,19 +62,19 @@ public final class InitialFilesComparison {
     /** Whether this member has files that its snapshot lacks. */
     private boolean isCheckpointDue;
 
-    /** @param copier copies the leader's snapshot if it covers an index. Called on the node's loop */
+    /** @param snapshotCopier copies the leader's snapshot if it covers an index. Called on the node's loop */
     InitialFilesComparison(
             NodeContext node,
             EventLoop loop,
             HostedMachines machines,
             StateMachineRunner runner,
-            LongConsumer copier,
+            LongConsumer snapshotCopier,
             Runnable publishHalts) {
         this.node = node;
         this.loop = loop;
         this.machines = machines;
         this.runner = runner;
-        this.copier = copier;
+        this.snapshotCopier = snapshotCopier;
         this.publishHalts = publishHalts;
     }
 
@@ -77,14 +89,20 @@ public final class InitialFilesComparison {
         if (isRestoring) {
             return; // an instance may not have read its origin yet
         }
-        machines.all().stream()
+        Comparator<HostedMachine<?, ?>> beingAddedFirst = Comparator.comparing(machine -> !isBeingAdded(machine));
+        List<HostedMachine<?, ?>> reported = machines.all().stream()
                 .filter(this::isReported)
-                .sorted(Comparator.comparing(machine -> !isBeingAdded(machine)))
+                .sorted(beingAddedFirst)
                 .limit(MAX_MACHINES)
-                .forEach(machine -> metrics.put(
-                        OriginReport.PREFIX + machine.id(), machine.origin().id()));
+                .toList();
+        for (HostedMachine<?, ?> machine : reported) {
+            metrics.put(OriginReport.PREFIX + machine.id(), machine.origin().id());
+        }
     }
 
+    /**
+     * A leader reports the origins that followers must match. A follower reports those that {@link #agreeOn} awaits.
+     */
     private boolean isReported(HostedMachine<?, ?> machine) {
         if (!node.isLeader()) {
             return isBeingAdded(machine);
@@ -92,6 +110,7 @@ public final class InitialFilesComparison {
         return machine.directory() != null && !isWithheld(machine);
     }
 
+    /** Returns whether it is too early for a leader to report an origin, because its snapshots lack the files. */
     private boolean isWithheld(HostedMachine<?, ?> machine) {
         return InitialFiles.isUndecided(machine, machines) && !runner.hasUsed(machine.id());
     }
@@ -101,9 +120,12 @@ public final class InitialFilesComparison {
     }
 
     /**
-     * Offers this leader's files of a state machine that all members have registered. Called on the node's loop.
+     * Lets the followers copy this leader's initial files of a state machine that all members have registered. Called
+     * on the node's loop.
      *
-     * @return whether all members have the same origin. An origin spreads only in checkpoints, so it is then durable
+     * @param statuses returns a member's latest status, or null if there is none
+     * @return whether all members have the same origin. Only checkpoints pass an origin on, so the files are then
+     *     durable
      */
     public boolean agreeOn(int id, Function<MemberId, Packet.@Nullable StatusReply> statuses) {
         boolean hasDirectory = node.config().options().machines().stream()
@@ -112,7 +134,7 @@ public final class InitialFilesComparison {
             return true;
         }
         HostedMachine<?, ?> machine = machines.all().stream()
-                .filter(each -> each.id() == id)
+                .filter(candidate -> candidate.id() == id)
                 .findAny()
                 .orElse(null);
         if (machine == null || runner.isRestoring()) {
@@ -145,7 +167,7 @@ public final class InitialFilesComparison {
         }
     }
 
-    /** Called on the node's loop. */
+    /** Receives the metrics of the leader's status, and resolves any conflict of origins. Called on the node's loop. */
     public void compareWith(Map<String, Long> leaderMetrics) {
         MemberId leader = node.core().leader();
         if (leader != null && node.configuration().isWitness(leader)) {
@@ -168,17 +190,27 @@ public final class InitialFilesComparison {
             return true;
         }
         OriginReport report = leaderReport;
-        Origin leaders = report.originOf(machine);
-        if (leaders != null) {
-            return report.conflictsWith(machine) && (canShare() || isEitherEmpty(machine, leaders));
+        Origin leaderOrigin = report.originOf(machine);
+        if (leaderOrigin != null) {
+            // Reads wait only for a conflict that will end, with a copy of the leader's checkpoint or with a halt.
+            return report.conflictsWith(machine) && (canShare() || isEitherEmpty(machine, leaderOrigin));
         }
+        return !report.isComplete() && mustAwaitLeaderOrigin(machine);
+    }
+
+    /** Returns whether an instance's reads must wait for an origin that the leader has yet to report. */
+    private boolean mustAwaitLeaderOrigin(HostedMachine<?, ?> machine) {
         InitialFiles files = machines.lifecycle().initialFiles();
-        if (report.isComplete() || machine.isRestored() || files.hasStartedEmpty(machine)) {
+        if (machine.isRestored() || files.hasStartedEmpty(machine)) {
             return false;
         }
-        // Below level 4, a store whose files are only bookkeeping may run without a checkpoint for any time.
+        if (hasLeader) {
+            return true; // its report will arrive soon
+        }
+        // Without a leader, reads wait only if the files are suspect. From level 4 on, agreed files would have come
+        // from a checkpoint. Below that, a store whose files are only bookkeeping may never have had one.
         boolean lacksCheckpoint = machine.origin().hasFiles() && latestLevel >= FeatureLevel.MACHINE_VERSIONS;
-        return hasLeader || lacksCheckpoint || files.hasDeclaredData(machine);
+        return lacksCheckpoint || files.hasDeclaredData(machine);
     }
 
     /** Returns whether the cluster's protocol level has checkpoints. Called by any thread. */
@@ -186,8 +218,8 @@ public final class InitialFilesComparison {
         return machines.configuration().level() >= FeatureLevel.CHECKPOINTS;
     }
 
-    private static boolean isEitherEmpty(HostedMachine<?, ?> machine, Origin leaders) {
-        return machine.origin().equals(Origin.EMPTY) || leaders.equals(Origin.EMPTY);
+    private static boolean isEitherEmpty(HostedMachine<?, ?> machine, Origin leaderOrigin) {
+        return machine.origin().equals(Origin.EMPTY) || leaderOrigin.equals(Origin.EMPTY);
     }
 
     private void compare(OriginReport report) {
@@ -204,31 +236,34 @@ public final class InitialFilesComparison {
             neededIndex = 0;
         } else {
             long minIndex = Math.max(neededIndex, runner.snapshots().coveredIndex() + 1);
-            node.loop().execute(() -> copier.accept(minIndex));
+            node.loop().execute(() -> snapshotCopier.accept(minIndex));
         }
     }
 
-    private void resolve(HostedMachine<?, ?> machine, Origin leaders) {
-        if (isEitherEmpty(machine, leaders)) {
-            String where = leaders.hasFiles() ? "there" : "here";
+    /** Halts an instance whose origin conflicts with the leader's, or marks it for replacement. */
+    private void resolve(HostedMachine<?, ?> machine, Origin leaderOrigin) {
+        if (isEitherEmpty(machine, leaderOrigin)) {
+            String where = leaderOrigin.hasFiles() ? "there" : "here";
             String problem = "has started from other files than on the leader. Its factory has filled the empty"
                     + " directory only " + where + ".";
             InitialFiles.halt(machine, machines, problem);
             publishHalts.run();
-        } else if ((isBeingAdded(machine) || InitialFiles.isShareable(machine, machines))
-                && !outdated.contains(machine)) {
+            return;
+        }
+        boolean canCopy = isBeingAdded(machine) || InitialFiles.isShareable(machine, machines);
+        if (canCopy && !outdated.contains(machine)) {
             outdated.add(machine);
             neededIndex = runner.appliedIndex();
-            node.log()
-                    .warn(
-                            "State {} has started from files that a factory wrote, which may differ from the leader's."
-                                    + " This member replaces them with the leader's checkpoint.{}",
-                            machine.type(),
-                            InitialFiles.REMEDY);
+            String message = "State {} has started from files that a factory wrote, which may differ from the leader's."
+                    + " This member replaces them with the leader's checkpoint.{}";
+            node.log().warn(message, machine.type(), InitialFiles.REMEDY);
         }
     }
 
-    /** Called on the node's loop. */
+    /**
+     * Returns the index that a copy of the leader's snapshot must cover; 0 if none is needed. Called on the node's
+     * loop.
+     */
     long neededSnapshotIndex() {
         return neededIndex == 0 || node.isLeader() ? 0 : neededIndex;
     }
@@ -241,24 +276,29 @@ public final class InitialFilesComparison {
         neededIndex = 0;
     }
 
-    /** Checks new files. No follower asks an only full member for a checkpoint, so it takes one for backups and joiners. */
+    /**
+     * Checks for newly kept files after a batch of entries. Usually a follower's request causes their checkpoint. If no
+     * other member runs state machines, this member takes one by itself, for backups and later members.
+     */
     void afterBatch(long index) {
         boolean hasNewFiles = machines.lifecycle().initialFiles().afterBatch(machines);
         if (hasNewFiles) {
             isCheckpointDue = true;
             runner.snapshots().resumeChecks(); // they copy a snapshot if the state machine has halted
         }
-        if (isCheckpointDue && machines.configuration().fullMembers().size() == 1) {
+        if (isCheckpointDue && isOnlyFullMember()) {
             loop.execute(() -> requestCheckpoint(index));
         }
     }
 
     private void requestCheckpoint(long index) {
-        if (isCheckpointDue
-                && runner.canSnapshot()
-                && machines.configuration().fullMembers().size() == 1) {
+        if (isCheckpointDue && runner.canSnapshot() && isOnlyFullMember()) {
             isCheckpointDue = false;
             runner.snapshots().request(index);
         }
+    }
+
+    private boolean isOnlyFullMember() {
+        return machines.configuration().fullMembers().size() == 1;
     }
 }

@@ -9,9 +9,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the members of this JVM have done with one state machine instance. A factory may return an instance again: to the
- * same member after a halt, to a resumed member, or to another member or group. The record keeps all of them from
- * applying an entry to that instance twice. It lasts as long as the instance. Thread-safe.
+ * A factory should return a new state machine on each call, but one like {@code () -> instance} returns the same object
+ * again: to a member that rebuilds it after a failure, to a restarted member, or to another member or group. Replaying
+ * the log into that object would apply entries twice.
+ *
+ * <p>To detect that, the JVM has one record for each instance. It says whether the instance has been changed, and which
+ * member is using it. A record lasts until its instance is garbage collected. Thread-safe.
  */
 final class InstanceRecord {
     /** Completes the sentence "The state machine is halted, because". */
@@ -32,7 +35,10 @@ final class InstanceRecord {
 
     private int machine;
 
-    /** A running member or a backup's replay. It refers to neither, so that no record keeps its instance reachable. */
+    /**
+     * A token for a user of instances: a running member, or the replay of a backup. The token has no reference to that
+     * user, because the record would then keep its own instance from being garbage collected.
+     */
     static final class Owner {
         private volatile boolean isReleased;
 
@@ -44,19 +50,35 @@ final class InstanceRecord {
 
     private InstanceRecord() {}
 
-    /** @param isStateless asked if the instance is known. Each use of a stateless instance has a record of its own */
+    /**
+     * Returns an instance's record, which the first call creates.
+     *
+     * @param isStateless asked only if the instance already has a record. A {@link Stateless} instance may be reused,
+     *     so it gets a new record each time
+     */
     static InstanceRecord of(Object instance, BooleanSupplier isStateless) {
-        for (Reference<?> key = COLLECTED.poll(); key != null; key = COLLECTED.poll()) {
-            RECORDS.remove(key);
-        }
+        removeCollected();
         InstanceRecord created = new InstanceRecord();
-        InstanceRecord known = RECORDS.putIfAbsent(new Key(instance), created);
-        return known == null || isStateless.getAsBoolean() ? created : known;
+        InstanceRecord existing = RECORDS.putIfAbsent(new Key(instance), created);
+        if (existing == null) {
+            return created;
+        }
+        boolean isReusable = isStateless.getAsBoolean();
+        return isReusable ? created : existing;
+    }
+
+    private static void removeCollected() {
+        Reference<?> key = COLLECTED.poll();
+        while (key != null) {
+            RECORDS.remove(key);
+            key = COLLECTED.poll();
+        }
     }
 
     /** Returns false if the instance is in use by another owner, or as another state machine. */
     synchronized boolean acquire(Owner next, int nextMachine) {
-        boolean isFree = owner == null || owner.isReleased || (owner == next && machine == nextMachine);
+        boolean isSameUse = owner == next && machine == nextMachine;
+        boolean isFree = owner == null || owner.isReleased || isSameUse;
         if (isFree) {
             owner = next;
             machine = nextMachine;
@@ -66,7 +88,7 @@ final class InstanceRecord {
 
     /** Called before each call that may change the instance's state. */
     void markUsed() {
-        if (!isUsed) {
+        if (!isUsed) { // avoids a volatile write for each command
             isUsed = true;
         }
     }

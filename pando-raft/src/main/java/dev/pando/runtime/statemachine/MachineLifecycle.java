@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -20,8 +21,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Creates a member's state machine instances, and closes each once its {@linkplain MachineUse uses} have ended. Runs on
- * the state machine loop, which never blocks for a use.
+ * Creates and closes a member's state machine instances, for {@link HostedMachines}.
+ *
+ * <p>A member replaces an instance, for example, when it rebuilds a state machine after a failure. Another thread may
+ * then still be reading from the old instance, or writing its snapshot. Each such activity is a {@link MachineUse}. An
+ * instance is therefore closed in two steps: {@link #end} takes it out of service and cancels its uses, and it is
+ * closed once they have {@linkplain #finish finished}.
+ *
+ * <p>Runs on the state machine loop, which never blocks for a use.
  */
 final class MachineLifecycle {
 
@@ -30,17 +37,27 @@ final class MachineLifecycle {
     private final NodeResources resources;
     private final MachineDirectories directories;
     private final InitialFiles initialFiles;
+    /**
+     * Whether every instance that is to be replaced has its successor. Until then, a factory may still return an old
+     * instance, which must be open.
+     */
     private final BooleanSupplier hasAllSuccessors;
+
     private final InstanceRecord.Owner owner = new InstanceRecord.Owner();
     private final Set<MachineUse> uses = new LinkedHashSet<>();
 
     /** The instances that are out of service and not closed yet, by id. */
     private final Map<Integer, HostedMachine<?, ?>> ending = new TreeMap<>();
 
-    /** The ids whose factory holds its instance, or has returned it twice. The application owns such instances. */
+    /**
+     * The ids of the state machines whose factory keeps returning one instance. The application owns such an instance,
+     * so Pando never closes it.
+     */
     private final Set<Integer> reused = new TreeSet<>();
 
+    /** The task that {@link #whenUnused} has left waiting; null if there is none. */
     private volatile @Nullable Runnable onUnused;
+
     private Runnable onCorruption = () -> {};
 
     MachineLifecycle(NodeResources resources, BooleanSupplier hasAllSuccessors) {
@@ -50,7 +67,11 @@ final class MachineLifecycle {
         this.initialFiles = new InitialFiles(resources);
     }
 
-    /** Called before the first instance is created. Any thread runs the task when a store finds corruption. */
+    /**
+     * Prepares for the first instance.
+     *
+     * @param corruptionTask runs, on any thread, when a state machine's store finds corruption in its files
+     */
     void start(Runnable corruptionTask) {
         onCorruption = corruptionTask;
         closeQuietly("The state machines' directory of an earlier run", directories::deleteLeftovers);
@@ -104,11 +125,11 @@ final class MachineLifecycle {
             if (previous == null) {
                 throw e;
             }
-            close(id); // it may hold a lock that the factory needs
+            close(id); // the predecessor may hold a lock that the factory needs
             return HostedMachine.create(spec, null, resources.loops().machineCalls);
         }
         boolean isPrevious = previous != null && previous.machine() == next.machine();
-        if (isPrevious || next.needsReset() || holds(spec.factory(), next)) {
+        if (isPrevious || next.needsReset() || hasCaptured(spec.factory(), next)) {
             reused.add(id);
         }
         close(id);
@@ -120,11 +141,18 @@ final class MachineLifecycle {
         return machine.record().acquire(owner, machine.id());
     }
 
-    /** Recognizes {@code () -> instance} without a second call, which the application could notice too. */
-    private static boolean holds(Object factory, HostedMachine<?, ?> hosted) {
+    /**
+     * Returns whether a factory has the instance in a field, as {@code () -> instance} does. Calling the factory a
+     * second time would show that too, but the application could notice the call.
+     */
+    private static boolean hasCaptured(Object factory, HostedMachine<?, ?> hosted) {
+        if (!hosted.holdsResources()) {
+            return false; // there is nothing to close, so the owner does not matter
+        }
         try {
-            for (Field field : hosted.holdsResources() ? factory.getClass().getDeclaredFields() : new Field[0]) {
-                if (field.trySetAccessible() && field.get(factory) == hosted.machine()) {
+            for (Field field : factory.getClass().getDeclaredFields()) {
+                boolean isReadable = field.trySetAccessible();
+                if (isReadable && field.get(factory) == hosted.machine()) {
                     return true;
                 }
             }
@@ -134,6 +162,7 @@ final class MachineLifecycle {
         return false;
     }
 
+    /** Begins a use, which keeps the instance open until {@link #finish}. */
     MachineUse begin(HostedMachine<?, ?> machine) {
         MachineUse use = new MachineUse(machine);
         uses.add(use);
@@ -180,24 +209,28 @@ final class MachineLifecycle {
             return;
         }
         onUnused = task;
-        resources.loops().machines.schedule(WARNING_DELAY_NANOS, () -> uses.stream()
-                .filter(use -> use.isCancelled() && onUnused == task)
-                .findFirst()
-                .ifPresent(use -> resources
-                        .log()
-                        .warn(
-                                "State {} cannot be closed, because a read, view or checkpoint is still running. This member applies nothing until it ends. Make it respond to an interrupt.",
-                                use.machine.type())));
+        resources.loops().machines.schedule(WARNING_DELAY_NANOS, () -> warnIfStillWaiting(task));
+    }
+
+    private void warnIfStillWaiting(Runnable task) {
+        if (onUnused != task) {
+            return;
+        }
+        String message = "State {} cannot be closed, because a read, view or checkpoint is still running."
+                + " This member applies nothing until it ends. Make it respond to an interrupt.";
+        Optional<MachineUse> blocking =
+                uses.stream().filter(MachineUse::isCancelled).findFirst();
+        blocking.ifPresent(use -> resources.log().warn(message, use.machine.type()));
     }
 
     /** Closes the unused instances that get no successor. */
     void closeUnused() {
         if (!ending.isEmpty() && hasAllSuccessors.getAsBoolean()) {
-            ending.values().stream()
+            List<Integer> unusedIds = ending.values().stream()
                     .filter(machine -> usesOf(machine).findAny().isEmpty())
                     .map(HostedMachine::id)
-                    .toList()
-                    .forEach(this::close);
+                    .toList();
+            unusedIds.forEach(this::close);
         }
     }
 

@@ -23,7 +23,14 @@ import java.io.OutputStream;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Creates state machines and restores them from a snapshot, and halts those that fail. Runs on their loop. */
+/**
+ * Creates state machine instances and restores them from a snapshot. {@link HostedMachines} calls it when the member
+ * starts, installs a snapshot or rebuilds one state machine.
+ *
+ * <p>If one state machine cannot be loaded, this class usually records a {@link Halt} for it, and the member continues
+ * with the others. The <em>catalog</em> is the list of state machines in the cluster's configuration, with the active
+ * version of each. Runs on the state machine loop.
+ */
 final class MachineLoader {
     private final NodeResources resources;
     private final HostedMachines machines;
@@ -35,7 +42,13 @@ final class MachineLoader {
         this.halts = halts;
     }
 
-    /** Returns a new instance, or null if the factory cannot open its checkpoint, which halts the state machine. */
+    /**
+     * Returns a new instance, or null if the state machine was halted instead. It is halted if its code is too old, its
+     * store is corrupt, or its factory cannot open the snapshot's files while all state machines are being loaded. Any
+     * other failure is thrown.
+     *
+     * @param reader the current snapshot; null if there is none
+     */
     @Nullable HostedMachine<?, ?> create(RegisteredMachine<?, ?> spec, @Nullable FileSnapshotReader reader) throws IOException {
         int id = spec.type().id();
         long snapshotIndex = reader == null ? 0 : reader.snapshot().point().index();
@@ -51,16 +64,19 @@ final class MachineLoader {
                 halts.add(Halt.corrupt(spec.type(), snapshotIndex + 1, corruption));
                 return null;
             }
-            if (machines.state() != null
-                    || machines.isStopped()
-                    || reader == null
-                    || !(spec.factory() instanceof DirectoryFactory)
-                    || !reader.checkpoints().hasCheckpointOf(id)) {
+            boolean isLoadingAll = machines.state() == null && !machines.isStopped();
+            if (!isLoadingAll || !startsFromCheckpoint(spec, reader)) {
                 throw e;
             }
-            haltAtRestore(id, spec.type().name(), reader.snapshot().point().index(), MachineCall.FACTORY, e);
+            haltAtRestore(id, spec.type().name(), snapshotIndex, MachineCall.FACTORY, e);
             return null;
         }
+    }
+
+    private static boolean startsFromCheckpoint(RegisteredMachine<?, ?> spec, @Nullable FileSnapshotReader reader) {
+        return reader != null
+                && spec.factory() instanceof DirectoryFactory
+                && reader.checkpoints().hasCheckpointOf(spec.type().id());
     }
 
     /** Halts a state machine whose instance cannot be used. The message keeps the failure that caused the rebuild. */
@@ -95,27 +111,33 @@ final class MachineLoader {
     String describeMissing(int id, String name) {
         CatalogEntry entry = machines.catalogEntry(id);
         String subject = name.isEmpty() ? "the state machine with id " + id : "state machine '" + name + "'";
-        return subject + (entry == null || entry.kind().isEmpty() ? "" : " of kind '" + entry.kind() + "'")
-                + ", which is not registered on this member. Registered state machines: "
-                + MachineRegistry.names(
-                        resources.config().options().machines().stream().map(RegisteredMachine::type))
+        String kind = entry == null || entry.kind().isEmpty() ? "" : " of kind '" + entry.kind() + "'";
+        String registered = MachineRegistry.names(
+                resources.config().options().machines().stream().map(RegisteredMachine::type));
+        return subject + kind + ", which is not registered on this member. Registered state machines: " + registered
                 + ". Register the same state machines on all members, then resume this member.";
     }
 
     /** Returns whether the catalog has retired a registered type, or has another state machine under its id. */
     boolean isExcluded(MachineType<?, ?> type) {
         CatalogEntry entry = machines.catalogEntry(type.id());
-        return entry != null
-                && (entry.isRetired()
-                        || !entry.name().equals(type.name())
-                        || !MachineRegistry.areCompatible(entry.kind(), type.kind()));
+        if (entry == null) {
+            return false;
+        }
+        boolean isSameMachine =
+                entry.name().equals(type.name()) && MachineRegistry.areCompatible(entry.kind(), type.kind());
+        return entry.isRetired() || !isSameMachine;
     }
 
+    /** Returns whether this member's code is older than the version that is active at an index. */
     boolean isOutdated(MachineType<?, ?> type, long index) {
         return machines.catalogs().versionAt(type.id(), index) > type.version();
     }
 
-    /** Halts a state machine that was rolled back while a version was being activated, unless it has halted earlier. */
+    /**
+     * Halts a state machine whose code {@linkplain #isOutdated is outdated}, unless it has halted earlier. That happens
+     * if the application was rolled back while the cluster was activating the new version.
+     */
     void haltAsOutdated(MachineType<?, ?> type, long index) {
         Halt earlier = halts.of(type.id());
         if (earlier == null || earlier.index() > index) {
@@ -136,21 +158,22 @@ final class MachineLoader {
     }
 
     /** Restores the selected state machines that the snapshot contains. The others stay unchanged. */
-    void restore(SnapshotCodec.Input in, FileSnapshotReader reader, IntPredicate which) throws IOException {
+    void restore(SnapshotCodec.Input in, FileSnapshotReader reader, IntPredicate isSelected) throws IOException {
         for (String name = in.machine(); name != null; name = in.machine()) {
             int id = MachineIds.of(name);
             InputStream content = in.content(resources.loops()::checkNotStopped);
             machines.used().add(id);
             if (id == OperatorEntries.MACHINE) {
                 machines.skips().restore(content);
-            } else if (which.test(id)) {
-                restore(id, name, content, reader);
+            } else if (isSelected.test(id)) {
+                restoreMachine(id, name, content, reader);
             }
             content.transferTo(OutputStream.nullOutputStream()); // restore() may not have read to the end
         }
     }
 
-    private void restore(int id, String name, InputStream content, FileSnapshotReader reader) throws IOException {
+    private void restoreMachine(int id, String name, InputStream content, FileSnapshotReader reader)
+            throws IOException {
         long index = reader.snapshot().point().index();
         HostedMachine<?, ?> machine = machines.get(id);
         if (machine == null && halts.of(id) != null) {

@@ -18,8 +18,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a member's cached results and result checksums within the budgets of its process, and reports the size of its
- * state to the {@link HeapMonitor}. Runs on the state machine loop.
+ * Connects one member's state machines to the {@link MemoryBudgets} that all members of the process share:
+ *
+ * <ul>
+ *   <li>It trims the member's cache of command results to what the {@link ResultBudget} allows.
+ *   <li>It makes the state machines keep fewer {@link ResultChecksums} if the process is <em>crowded</em>, that is, has
+ *       too many members for each to keep them all.
+ *   <li>It reports the size of the state, and the progress of loading it, to the {@link HeapMonitor}.
+ * </ul>
+ *
+ * <p>Runs on the state machine loop.
  */
 final class MachineMemory {
     /** Smaller changes are not reported, so that most batches touch no shared memory. */
@@ -34,7 +42,9 @@ final class MachineMemory {
     /** How many members may keep all checksums of their recent commands. */
     private final long maxUncrowdedMembers;
 
+    /** The result cache's account; null before {@link #open} and after {@link #close}. */
     private ResultBudget.@Nullable Account results;
+
     private long reportedResultBytes;
     private HeapMonitor.Load reported = new HeapMonitor.Load(0, 0, 0);
     private boolean isCrowded;
@@ -70,7 +80,8 @@ final class MachineMemory {
     /** Opens a snapshot from which all state machines are restored, and reports the progress of reading it. */
     SnapshotCodec.Input restoreFrom(SnapshotStore.Reader reader) throws IOException {
         SnapshotStore.Snapshot snapshot = reader.snapshot();
-        long laterBytes = logBytes(snapshot.point().index(), resources.store().lastIndex());
+        long laterLogBytes =
+                logBytes(snapshot.point().index(), resources.store().lastIndex());
         machines.all().forEach(HostedMachine::publishUsage);
         // A state machine that reports no usage may keep its state on disk.
         boolean isOnHeap =
@@ -82,8 +93,10 @@ final class MachineMemory {
             public int read(byte[] target, int offset, int length) throws IOException {
                 int count = in.read(target, offset, length);
                 restoredBytes += Math.max(0, count);
-                long remainingBytes = Math.max(1, reader.estimatedContentBytes() - restoredBytes) + laterBytes;
-                report(new HeapMonitor.Load(isOnHeap ? restoredBytes : 0, restoredBytes, remainingBytes));
+                // The size is an estimate. At least 1 byte remains, because 0 would mean that loading has ended.
+                long unreadBytes = Math.max(1, reader.estimatedContentBytes() - restoredBytes);
+                long stateBytes = isOnHeap ? restoredBytes : 0;
+                report(new HeapMonitor.Load(stateBytes, restoredBytes, unreadBytes + laterLogBytes));
                 return count;
             }
         };
@@ -103,19 +116,24 @@ final class MachineMemory {
                 machine.checksums().keepFew();
             }
         }
-        if (isReplaying
-                || reported.remainingBytes() > 0
-                || Math.abs(stateBytes - reported.stateBytes()) >= STATE_STEP_BYTES) {
-            SnapshotStore.Snapshot snapshot = resources.store().snapshots().current();
-            long loadedBytes = snapshot == null
-                    ? logBytes(0, index)
-                    : Math.max(restoredBytes, snapshot.fileBytes())
-                            + logBytes(snapshot.point().index(), index);
-            report(new HeapMonitor.Load(
-                    stateBytes,
-                    loadedBytes,
-                    isReplaying ? logBytes(index, resources.store().lastIndex()) : 0));
+        boolean wasLoading = reported.remainingBytes() > 0;
+        boolean hasSizeChanged = Math.abs(stateBytes - reported.stateBytes()) >= STATE_STEP_BYTES;
+        if (isReplaying || wasLoading || hasSizeChanged) {
+            long loadedBytes = storedBytesUpTo(index);
+            long remainingBytes =
+                    isReplaying ? logBytes(index, resources.store().lastIndex()) : 0;
+            report(new HeapMonitor.Load(stateBytes, loadedBytes, remainingBytes));
         }
+    }
+
+    /** Estimates the size of the snapshot and the entries from which the state at an index is built. */
+    private long storedBytesUpTo(long index) {
+        SnapshotStore.Snapshot snapshot = resources.store().snapshots().current();
+        if (snapshot == null) {
+            return logBytes(0, index);
+        }
+        long snapshotBytes = Math.max(restoredBytes, snapshot.fileBytes());
+        return snapshotBytes + logBytes(snapshot.point().index(), index);
     }
 
     private void trimResults() {
@@ -129,14 +147,17 @@ final class MachineMemory {
     /** Estimates the stored size of a range of entries from the log's average. */
     private long logBytes(long afterIndex, long lastIndex) {
         LogStore store = resources.store();
-        return store.logBytes()
-                / Math.max(1, store.lastIndex() - store.baseIndex())
-                * Math.max(0, lastIndex - afterIndex);
+        long bytesPerEntry = store.logBytes() / Math.max(1, store.lastIndex() - store.baseIndex());
+        long entries = Math.max(0, lastIndex - afterIndex);
+        return bytesPerEntry * entries;
     }
 
     private void report(HeapMonitor.Load load) {
         reported = load;
-        String warning = results == null ? null : budgets.heap().update(this, load);
+        if (results == null) {
+            return; // an update would register a closed member with the monitor again
+        }
+        String warning = budgets.heap().update(this, load);
         if (warning != null) {
             resources.log().warn(warning);
         }

@@ -8,7 +8,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A view, checkpoint or read that another thread works on. Its state machine stays open until it ends. Thread-safe. */
+/**
+ * Work on a state machine instance outside the state machine loop: a concurrent read, or the writing of a snapshot.
+ * {@link MachineLifecycle} keeps the instance open until all its uses have finished. When the instance must be closed,
+ * the lifecycle cancels them, which interrupts the application's code. Thread-safe.
+ */
 final class MachineUse {
 
     final HostedMachine<?, ?> machine;
@@ -19,7 +23,7 @@ final class MachineUse {
 
     private long callNumber;
 
-    /** Completes on the state machine loop. */
+    /** Completes, on the state machine loop, when the use is cancelled. */
     final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
 
     MachineUse(HostedMachine<?, ?> machine) {
@@ -55,6 +59,7 @@ final class MachineUse {
         }
     }
 
+    /** Throws a {@link NotDoneException} if the use has been cancelled. */
     void check() {
         if (isCancelled) {
             throw new NotDoneException("The snapshot was abandoned, because state " + machine.type()

@@ -6,8 +6,12 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Identifies the files from which a store's state has grown. Each call of a factory that writes to an empty directory
- * creates a new origin, and checkpoints pass it on. Stores with the same known origin have started from the same state.
+ * A state machine's factory may write files into its empty directory; see {@link InitialFiles}. Those files are not in
+ * the log, so two members could start from different states. An origin identifies the files from which a state has
+ * grown.
+ *
+ * <p>Each call of a factory that writes such files creates a new random origin. A member that restores a checkpoint
+ * takes on the checkpoint's origin. Members with the same known origin have therefore started from the same state.
  */
 record Origin(long id) {
     /** The factory wrote nothing, or only what it writes on every member. */
@@ -16,8 +20,10 @@ record Origin(long id) {
     /** The state comes from a snapshot that records no origin. */
     static final Origin UNKNOWN = new Origin(1);
 
+    /** Returns a new origin, whose id is above those of the two constants. */
     static Origin ofFiles(long random) {
-        return new Origin(Math.max(UNKNOWN.id + 1, random >>> 1));
+        long nonNegative = random >>> 1;
+        return new Origin(Math.max(UNKNOWN.id + 1, nonNegative));
     }
 
     static Origin readFrom(InputStream in) throws IOException {
@@ -32,8 +38,11 @@ record Origin(long id) {
     }
 
     /** Returns whether a follower with this origin may have another state than its leader. */
-    boolean conflictsWith(Origin leaders) {
-        return !equals(UNKNOWN) && !equals(leaders) && (hasFiles() || leaders.hasFiles());
+    boolean conflictsWith(Origin leaderOrigin) {
+        if (equals(UNKNOWN) || equals(leaderOrigin)) {
+            return false;
+        }
+        return hasFiles() || leaderOrigin.hasFiles();
     }
 
     boolean hasFiles() {

@@ -4,15 +4,19 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The metrics in a member's status that state the {@link Origin} of its state machines. */
+/**
+ * The {@link Origin} of each of a member's state machines, as that member has reported it. An origin identifies the
+ * files from which a state machine has started. Origins travel as named numbers among the metrics of a member's status,
+ * where {@link InitialFilesComparison} writes and reads them. Immutable.
+ */
 record OriginReport(Map<String, Long> metrics) {
-    /** Followed by the id of a state machine. */
+    /** An origin's metric is named with this prefix and the state machine's id. */
     static final String PREFIX = "health.origin.";
 
-    /** 0 while the sender has origins that it will report later, and otherwise 1. */
+    /** The name of a metric that is 0 while the sender has origins that it will report later, and otherwise 1. */
     static final String COMPLETE = PREFIX + "complete";
 
-    /** There is nothing to compare with. */
+    /** There is nothing to compare with: the sender reports no origins at all, or this member is the leader. */
     static final OriginReport NONE = new OriginReport(Map.of());
 
     /** No status has arrived yet. */
@@ -42,7 +46,7 @@ record OriginReport(Map<String, Long> metrics) {
 
     /** Returns whether a follower's instance may have another state than the leader that sent this report. */
     boolean conflictsWith(HostedMachine<?, ?> machine) {
-        Origin leaders = originOf(machine);
-        return leaders != null && machine.origin().conflictsWith(leaders);
+        Origin leaderOrigin = originOf(machine);
+        return leaderOrigin != null && machine.origin().conflictsWith(leaderOrigin);
     }
 }

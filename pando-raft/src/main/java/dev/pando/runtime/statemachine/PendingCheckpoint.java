@@ -15,13 +15,24 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** A checkpoint whose state is fixed. It begins on the state machine loop, and then belongs to one other thread. */
+/**
+ * One checkpoint while it is being taken. A <em>checkpoint</em> is the set of files that a {@link FileStateMachine}
+ * contributes to a snapshot. It is taken in three steps, so that commands wait only for the first:
+ *
+ * <ol>
+ *   <li>{@link #begin} runs on the state machine loop. The state machine fixes its state, and returns a task.
+ *   <li>{@link #writeTo} may run on another thread. It runs that task, which completes the files.
+ *   <li>{@link #close} follows on the same thread, even after a failure.
+ * </ol>
+ */
 final class PendingCheckpoint {
 
     final MachineUse use;
     private final Path directory;
     private final CallTracker taskCalls;
+    /** The state machine's task, while it has yet to run; otherwise null. */
     private @Nullable Callable<Set<Path>> task;
+
     private @Nullable Checkpoint checkpoint;
 
     /** @param taskCalls the tracker of the thread that runs the task */
@@ -34,10 +45,9 @@ final class PendingCheckpoint {
     void begin() {
         try {
             LocalFiles.makeEmpty(directory);
-            task = Objects.requireNonNull(
-                    use.machine.call(MachineCall.CHECKPOINT, () -> ((FileStateMachine<?, ?>) use.machine.machine())
-                            .checkpoint(directory)),
-                    "checkpoint() returned null instead of a task.");
+            FileStateMachine<?, ?> store = (FileStateMachine<?, ?>) use.machine.machine();
+            task = use.machine.call(MachineCall.CHECKPOINT, () -> store.checkpoint(directory));
+            Objects.requireNonNull(task, "checkpoint() returned null instead of a task.");
             checkpoint = new Checkpoint(use.machine.id(), use.machine.type().name(), directory);
         } catch (Exception e) {
             throw failed(e);
@@ -46,16 +56,16 @@ final class PendingCheckpoint {
 
     /** Runs the state machine's task, and adds the files to a snapshot. */
     void writeTo(FileSnapshotWriter writer, Runnable abortCheck) throws StorageException {
-        Set<Path> immutable;
+        Set<Path> immutableFiles;
         try {
-            immutable = runTask();
+            immutableFiles = runTask();
             use.check();
         } catch (Exception e) {
-            use.check();
+            use.check(); // if a cancellation has caused the failure, report the cancellation
             throw failed(e);
         }
         try {
-            Objects.requireNonNull(checkpoint).complete(immutable);
+            Objects.requireNonNull(checkpoint).complete(immutableFiles);
             writer.add(checkpoint, abortCheck);
         } catch (StorageException e) {
             throw e;
@@ -64,10 +74,14 @@ final class PendingCheckpoint {
         }
     }
 
+    /** Runs the task at most once. Returns the files that the state machine will never change. */
     private Set<Path> runTask() throws Exception {
-        Callable<Set<Path>> once = task;
+        Callable<Set<Path>> pendingTask = task;
         task = null;
-        return once == null || use.isCancelled() ? Set.of() : use.call(taskCalls, MachineCall.CHECKPOINT_TASK, once);
+        if (pendingTask == null || use.isCancelled()) {
+            return Set.of();
+        }
+        return use.call(taskCalls, MachineCall.CHECKPOINT_TASK, pendingTask);
     }
 
     private NotDoneException failed(Exception cause) {

@@ -8,7 +8,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The deadlines that an operator has postponed. The state machine loop changes them; any thread may read them. */
+/**
+ * A state machine can set a deadline, at which Pando calls its {@code onDeadline()}. If that call throws, the state
+ * machine halts. An operator can then append a {@link Postponement} to the log, which makes the deadline due later, so
+ * that commands are applied meanwhile.
+ *
+ * <p>This class holds the accepted postponements, which are part of every snapshot. Its times are <em>replicated
+ * time</em>: the timestamps of log entries, which are the same on all members. The state machine loop changes the
+ * postponements; any thread may read them.
+ */
 final class PostponedDeadlines {
     /** For how long a request with the same delay counts as a retry. Requests carry no id that would decide it. */
     private static final long RETRY_WINDOW_MS = 60_000;
@@ -74,7 +82,8 @@ final class PostponedDeadlines {
     }
 
     private String until(long dueMs) {
-        long seconds = Math.max(1, (dueMs - appliedTimeMs + 999) / 1_000);
+        long remainingMs = dueMs - appliedTimeMs;
+        long seconds = Math.max(1, (remainingMs + 999) / 1_000); // rounded up
         return "until about " + seconds + " s from now";
     }
 
@@ -84,13 +93,19 @@ final class PostponedDeadlines {
         byIndex = changed;
     }
 
-    /** Returns when a state machine's next deadline is due, for the entry at an index. */
+    /**
+     * Returns when a state machine's next deadline is due, after any postponement.
+     *
+     * @param index the entry that is being applied. Postponements of later entries do not count
+     * @param deadlineMs the deadline that the state machine has set
+     */
     long dueMs(int machine, long index, long deadlineMs) {
         long dueMs = deadlineMs;
-        for (Accepted each : byIndex.values()) {
-            Postponement request = each.request();
-            if (request.machine() == machine && request.index() <= index && deadlineMs <= request.deadlineMs()) {
-                dueMs = Math.max(dueMs, each.dueMs());
+        for (Accepted accepted : byIndex.values()) {
+            Postponement request = accepted.request();
+            boolean isInForce = request.machine() == machine && request.index() <= index;
+            if (isInForce && deadlineMs <= request.deadlineMs()) {
+                dueMs = Math.max(dueMs, accepted.dueMs());
             }
         }
         return dueMs;
@@ -99,20 +114,24 @@ final class PostponedDeadlines {
     /** Returns no bytes if there is no postponement, as below protocol level 4. */
     byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(byIndex.size() * (Postponement.BYTES + Long.BYTES));
-        byIndex.values().forEach(each -> out.put(each.request().encode()).putLong(each.timeMs()));
+        for (Accepted accepted : byIndex.values()) {
+            out.put(accepted.request().encode());
+            out.putLong(accepted.timeMs());
+        }
         return out.array();
     }
 
     /** Adds the postponements up to the end of the stream. */
     void restore(DataInputStream in) throws IOException {
-        for (byte[] next = in.readNBytes(Postponement.BYTES);
-                next.length > 0;
-                next = in.readNBytes(Postponement.BYTES)) {
-            Postponement request = Postponement.decode(ByteBuffer.wrap(next));
+        byte[] encoded = in.readNBytes(Postponement.BYTES);
+        while (encoded.length > 0) {
+            Postponement request = Postponement.decode(ByteBuffer.wrap(encoded));
             if (request == null) {
                 throw new IOException("The snapshot has an invalid record of a postponed deadline.");
             }
-            add(request, in.readLong());
+            long timeMs = in.readLong();
+            add(request, timeMs);
+            encoded = in.readNBytes(Postponement.BYTES);
         }
     }
 }

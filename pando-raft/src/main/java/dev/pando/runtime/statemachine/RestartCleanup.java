@@ -8,12 +8,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Submits the {@linkplain dev.pando.StateMachine#commandsIfSessionsEnded commands that clean up} after a restarted
- * member's earlier runs. It sends nothing unless a state machine has such a command, so idle groups stay quiescent.
+ * A member submits its application's commands in a session, and each <em>run</em> of the member (one start, up to its
+ * stop) has a new one. After a restart, a state machine may still hold something for the old session, such as a place
+ * among the waiters for a lock. This class asks the state machines for the
+ * {@linkplain dev.pando.StateMachine#commandsIfSessionsEnded commands that clean up}, and submits them. It sends
+ * nothing if there are none, so idle groups stay quiescent.
  *
- * <p>Entries of the previous run may still arrive until this run's session replaces that run's. The state machines are
- * therefore asked whenever that session has advanced, and a last time once it is replaced. A cleanup that a crash
- * interrupts is repeated by the next run. Runs on the node's loop.
+ * <p>Entries of the old session may still arrive until the new session replaces it in the session table. The state
+ * machines are therefore asked whenever the old session has advanced, and a last time once it is replaced. If a crash
+ * interrupts the cleanup, the next run repeats it. Runs on the node's loop.
  */
 public final class RestartCleanup {
     private final NodeContext node;
@@ -41,7 +44,7 @@ public final class RestartCleanup {
         if (isFinished || searchedIndex == node.appliedIndex()) {
             return;
         }
-        if (node.core().leader() == null || !node.hasAppliedOwnTerm() || node.appliedIndex() < node.commitIndex()) {
+        if (!isCaughtUp()) {
             return;
         }
         searchedIndex = node.appliedIndex();
@@ -50,8 +53,12 @@ public final class RestartCleanup {
             return;
         }
         askedIndex = own.lastIndex();
-        isFinished = own.id() == memberSession.id();
+        isFinished = own.id() == memberSession.id(); // this run's session has replaced the old one
         reader.afterQueuedReads(searchedIndex, this::askStateMachines);
+    }
+
+    private boolean isCaughtUp() {
+        return node.core().leader() != null && node.hasAppliedOwnTerm() && node.appliedIndex() >= node.commitIndex();
     }
 
     /** Runs on the state machine loop. */
@@ -65,7 +72,8 @@ public final class RestartCleanup {
     /** The table is at least as recent as the state machines, so a session that it lacks has ended. */
     private void submitIfEnded(long id, List<HostedMachine.Cleanup<?>> cleanups) {
         Session session = sessions.get(id);
-        if (session == null || (node.self().equals(session.owner()) && id != memberSession.id())) {
+        boolean isOfEarlierRun = session != null && node.self().equals(session.owner()) && id != memberSession.id();
+        if (session == null || isOfEarlierRun) {
             reader.submitLater(cleanups);
         }
     }

@@ -16,8 +16,20 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies skips and postponements. A request follows its entry, so a member with a corrected state machine may have
- * applied that entry already. It then rebuilds the state machine without it. Runs on the state machine loop.
+ * When a state machine {@linkplain Halt halts} at an entry, an operator can ask to skip that entry, or to postpone the
+ * deadline that failed there. The <em>request</em> is a later entry in the log, and the failed entry is its
+ * <em>target</em>. This class applies such requests. What it does depends on how far this member has come:
+ *
+ * <ul>
+ *   <li>If the state machine is halted at the target, it resumes.
+ *   <li>If it has applied the target, for example with corrected code, it is rebuilt from the snapshot and the log,
+ *       this time with the request in force.
+ *   <li>If the snapshot already includes the target, the request is <em>late</em>. The state machine halts at the
+ *       request until it gets another member's snapshot.
+ * </ul>
+ *
+ * <p>A request whose target is an earlier request <em>withdraws</em> that one. This is the way out if the earlier one
+ * was late on all members. Runs on the state machine loop.
  */
 final class SkipApplier {
     private final MemberLogger log;
@@ -26,7 +38,7 @@ final class SkipApplier {
     private final HaltController halts;
     private final SnapshotScheduler snapshots;
 
-    /** Written by the node's loop. */
+    /** The last entry that is on this member's disk. Written by the node's loop. */
     private volatile long durableIndex;
 
     private boolean isWaiting;
@@ -46,12 +58,21 @@ final class SkipApplier {
         durableIndex = index;
     }
 
-    /** Returns whether a request can be applied now. It may have to read its target, which may not be on disk yet. */
+    /**
+     * Returns whether a request can be applied now, and remembers that for {@link #isWaiting}. Unless a state machine
+     * has failed at the target, {@link #apply} must read the target, which may not be on disk yet.
+     */
     boolean canSkip(long target) {
-        isWaiting = target > durableIndex
-                && halts.all().stream()
-                        .noneMatch(halt -> halt.index() == target && halt.endsOnRequest() && !halt.awaitsSnapshot());
+        isWaiting = target > durableIndex && !hasFailedAt(target);
         return !isWaiting;
+    }
+
+    private boolean hasFailedAt(long target) {
+        return halts.all().stream().anyMatch(halt -> isEndedByRequest(halt, target) && !halt.awaitsSnapshot());
+    }
+
+    private static boolean isEndedByRequest(Halt halt, long target) {
+        return halt.index() == target && halt.endsOnRequest();
     }
 
     /** Returns whether the last request could not be applied yet. */
@@ -72,27 +93,43 @@ final class SkipApplier {
         machines.all().stream()
                 .filter(machine -> halts.of(machine.id()) != null)
                 .forEach(HostedMachine::restartChecksums);
-        List<Halt> ended = halts.end(halt -> halt.index() == target && halt.endsOnRequest());
-        if (!ended.isEmpty() && target <= snapshots.latestIndex()) { // a copy from a member that applied the entry
-            rebuildFrom(target, requestIndex);
-            return;
-        }
-        if (!ended.isEmpty() && ended.stream().noneMatch(Halt::awaitsSnapshot)) {
-            ended.forEach(halt -> machines.resume(halt.machine(), target));
-            return;
-        }
-        LogEntry entry = read(target);
-        long withdrawn = 0;
-        if (entry != null && entry.machine() == OperatorEntries.MACHINE) {
-            ByteBuffer earlier = ByteBuffer.wrap(entry.payload());
-            withdrawn = OperatorEntries.targetIndex(earlier);
-            machines.skips().withdraw(earlier);
-        }
+        catchUp(target, requestIndex);
+    }
+
+    /** Ends the halts at a request's target, and resumes or rebuilds the affected state machines. */
+    private void catchUp(long target, long requestIndex) {
+        List<Halt> ended = halts.end(halt -> isEndedByRequest(halt, target));
         if (ended.isEmpty()) {
-            rebuildFrom(withdrawn == 0 ? target : withdrawn, requestIndex);
+            // No state machine is halted at the target, so this member may have applied it.
+            long affectedIndex = withdrawIfRequest(target);
+            rebuildFrom(affectedIndex, requestIndex);
+        } else if (target <= snapshots.latestIndex()) {
+            // During the halt, this member has copied the snapshot of a member that applied the target.
+            rebuildFrom(target, requestIndex);
+        } else if (ended.stream().noneMatch(Halt::awaitsSnapshot)) {
+            // The usual case: the state machines have stopped just before the target.
+            ended.forEach(halt -> machines.resume(halt.machine(), target));
         } else {
-            ended.forEach(halt -> machines.discard(halt.machine())); // the snapshot is right after all
+            // The target is a late request. Without it, this member's snapshot is right after all.
+            withdrawIfRequest(target);
+            ended.forEach(halt -> machines.discard(halt.machine()));
         }
+    }
+
+    /**
+     * Withdraws the target if it is itself a request.
+     *
+     * @return the index of the entry whose effect changes: the withdrawn request's own target, or else the given one
+     */
+    private long withdrawIfRequest(long target) {
+        LogEntry entry = read(target);
+        if (entry == null || entry.machine() != OperatorEntries.MACHINE) {
+            return target;
+        }
+        ByteBuffer earlierRequest = ByteBuffer.wrap(entry.payload());
+        long earlierTarget = OperatorEntries.targetIndex(earlierRequest);
+        machines.skips().withdraw(earlierRequest);
+        return earlierTarget == 0 ? target : earlierTarget; // other operator entries have no target
     }
 
     /** Rebuilds an entry's state machine if that has passed the entry; or all of them, if the entry is unreadable. */
@@ -116,15 +153,22 @@ final class SkipApplier {
      * snapshot is a copy from a member that applied the entry, and a replay does not apply the request again.
      */
     void checkSnapshot() {
-        long covered = snapshots.coveredIndex();
-        targets.tailMap(covered, false).forEach((requestIndex, target) -> {
-            for (int id : machines.replaying()) {
-                if (target <= covered && machines.nextIndexOf(id) == covered + 1) {
-                    haltAsLate(id, target, requestIndex);
-                    machines.drop(id);
-                }
+        long snapshotIndex = snapshots.coveredIndex();
+        NavigableMap<Long, Long> laterRequests = targets.tailMap(snapshotIndex, /* inclusive= */ false);
+        laterRequests.forEach((requestIndex, target) -> {
+            if (target <= snapshotIndex) {
+                haltJustRestored(snapshotIndex, target, requestIndex);
             }
         });
+    }
+
+    private void haltJustRestored(long snapshotIndex, long target, long requestIndex) {
+        for (int id : machines.replaying()) {
+            if (machines.nextIndexOf(id) == snapshotIndex + 1) {
+                haltAsLate(id, target, requestIndex);
+                machines.drop(id);
+            }
+        }
     }
 
     private void haltAsLate(int id, long index, long requestIndex) {
@@ -156,7 +200,7 @@ final class SkipApplier {
     /** Returns null if the entry is compacted or corrupt. The scrubber reports any corruption. */
     private @Nullable LogEntry read(long index) {
         try {
-            List<LogEntry> entries = store.read(index, index, 1);
+            List<LogEntry> entries = store.read(index, index, /* maxBytes= */ 1);
             return entries.isEmpty() ? null : entries.get(0);
         } catch (IOException e) {
             return null;

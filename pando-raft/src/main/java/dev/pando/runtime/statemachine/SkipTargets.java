@@ -7,13 +7,23 @@ import dev.pando.storage.snapshot.Runs;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Decides from this member's own state whether a skip or postponement is useful and safe. Called by any thread. */
+/**
+ * When a state machine {@linkplain Halt halts} at an entry, an operator can ask to skip that entry, or to postpone the
+ * deadline that failed there. {@link SkipCheck} decides whether such a request may enter the log. This class gives it
+ * this member's view of the entry.
+ *
+ * <p>A request is <em>useless</em> if it would end no halt. It is <em>unsafe</em> if the entry has already taken
+ * effect. An entry is <em>in doubt</em> if it may have taken effect before a restart; the operator can then force the
+ * request. A method that returns a string returns the reason against the request, or null if there is none. Called by
+ * any thread.
+ */
 public final class SkipTargets implements SkipCheck.Targets {
     private final SkipRegistry registry;
     private final HaltController halts;
     private final SnapshotScheduler snapshots;
     private final AppliedIndexWaiters applied;
     private final Supplier<MachineHealth.Progress> progress;
+    /** The last entry for which a request was rejected, because it is in doubt on some member; 0 if there is none. */
     private volatile long inDoubtIndex;
 
     SkipTargets(
@@ -36,22 +46,27 @@ public final class SkipTargets implements SkipCheck.Targets {
             return repeated;
         }
         String useless = halts.whyUseless(remedy, index);
-        return useless != null ? useless : whyUnsafe(remedy, machineHaltedAt(index), index, isForced);
+        if (useless != null) {
+            return useless;
+        }
+        return whyUnsafe(remedy, machineHaltedAt(index), index, isForced);
     }
 
     private @Nullable String whyUnsafe(Remedy remedy, int machine, long index, boolean isForced) {
-        long covered = snapshots.coveredIndex();
-        if (covered > applied.highestApplied()) {
+        long snapshotIndex = snapshots.coveredIndex();
+        if (snapshotIndex > applied.highestApplied()) {
             return null; // the snapshot is about to be restored, and may include the request
         }
-        if (index <= covered) {
+        if (index <= snapshotIndex) {
             return "another member has applied it, and this member has a copy of its snapshot. Restart this member.";
         }
-        if (index <= progress.get().appliedByHalted().getOrDefault(machine, 0L)) {
+        long appliedUpTo = progress.get().appliedByHalted().getOrDefault(machine, 0L);
+        if (index <= appliedUpTo) {
             return "this member has applied it, and failed only in a replay. Fix the cause, and restart this member."
                     + " If the log already has a remedy for it, the halt ends when this member has caught up.";
         }
-        if (!isForced && index <= progress.get().inDoubtByHalted().getOrDefault(machine, 0L)) {
+        long inDoubtUpTo = progress.get().inDoubtByHalted().getOrDefault(machine, 0L);
+        if (!isForced && index <= inDoubtUpTo) {
             return "this member " + SkipCheck.describeDoubt(remedy, index);
         }
         return null;
@@ -91,11 +106,15 @@ public final class SkipTargets implements SkipCheck.Targets {
         return halt != null && halt.isFailureAtEntry();
     }
 
-    /** Returns the remedy that a status offers. */
+    /** Returns the remedy that this member's status suggests for a halt: a restart, if a request would be unsafe. */
     Remedy remedyFor(Halt halt) {
-        boolean isApplied = halt.isFailureAtEntry()
-                && (halt.index() == inDoubtIndex
-                        || whyUnsafe(halt.remedy(), halt.machine(), halt.index(), false) != null);
-        return isApplied ? Remedy.RESTART : halt.remedy();
+        if (!halt.isFailureAtEntry()) {
+            return halt.remedy();
+        }
+        if (halt.index() == inDoubtIndex) {
+            return Remedy.RESTART;
+        }
+        String unsafe = whyUnsafe(halt.remedy(), halt.machine(), halt.index(), /* isForced= */ false);
+        return unsafe == null ? halt.remedy() : Remedy.RESTART;
     }
 }

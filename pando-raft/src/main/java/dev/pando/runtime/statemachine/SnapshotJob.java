@@ -23,9 +23,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One snapshot of the state machines. Each contributes a checkpoint or a view, which the snapshot loop completes, or
- * else writes its state at once and blocks commands meanwhile. The steps run in turn: {@link #begin} on the state
- * machine loop, {@link #write} on the snapshot loop, {@link #release} on the state machine loop, and then {@link #take}.
+ * Writes one snapshot of a member's state machines, for {@link SnapshotScheduler}. A state machine contributes its
+ * state in one of three ways: as a <em>checkpoint</em> (a set of files), as a <em>view</em> (a frozen state that
+ * another thread can write out), or directly from {@code snapshot()}. Only the last way blocks commands while the state
+ * is written.
+ *
+ * <p>The steps run one after the other:
+ *
+ * <ol>
+ *   <li>{@link #begin} fixes the state, on the state machine loop.
+ *   <li>{@link #write} writes the checkpoints and views, on the snapshot loop if there are any.
+ *   <li>{@link #release} releases the views and reports any failure, on the state machine loop.
+ *   <li>{@link #take} makes the snapshot the current one, when the {@link LogCompactor} calls it.
+ * </ol>
  */
 final class SnapshotJob implements LogCompactor.SnapshotTask {
 
@@ -40,11 +50,15 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
     /** Only the used state machines, so that a member that lacks an unused one can still restore the snapshot. */
     private final List<HostedMachine<?, ?>> included;
 
+    /** The included state machines that contribute a checkpoint. */
     private final List<HostedMachine<?, ?>> withFiles;
+
     private final List<MachineUse> uses = new ArrayList<>();
     private final Map<String, StateMachine.View> views = new LinkedHashMap<>();
     private final List<PendingCheckpoint> checkpoints = new ArrayList<>();
+    /** A use whose state machine is being closed, which abandons the snapshot; null if there is none. */
     private volatile @Nullable MachineUse cancelled;
+
     private @Nullable FileSnapshotWriter writer;
     private SnapshotCodec.@Nullable MachineOutput output;
 
@@ -58,7 +72,8 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
         this.point = state.point();
         this.sessions = state.sessions().copy();
         this.results = machines.results().all();
-        results.removeIf(result -> CommandOutcome.haltIn(result.encoded()) != null); // true only on this member
+        // A result that reports a halt holds only for this member, and other members may copy the snapshot.
+        results.removeIf(result -> CommandOutcome.haltIn(result.encoded()) != null);
         this.skips = machines.skips().view();
         this.included = machines.all().stream().filter(HostedMachine::hasState).toList();
         this.withFiles = included.stream()
@@ -71,37 +86,50 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
     boolean begin() {
         try {
             if (!withFiles.isEmpty()) {
-                writer(); // from now on, the writer notices corruption
+                writer(); // created before the check, because it notices the corruption that is found from then on
                 machines.checkFilesAreIntact();
             }
             for (HostedMachine<?, ?> machine : included) {
-                String name = machine.type().name();
-                Optional<StateMachine.View> view = withFiles.contains(machine)
-                        ? Optional.of(machine.origin()::writeTo)
-                        : machine.call(MachineCall.VIEW, () -> Failures.callApplication(machine.machine()::view));
-                if (view.isPresent()) {
-                    views.put(name, view.get());
-                    MachineUse use = machines.lifecycle().begin(machine);
-                    use.cancelled.thenRun(() -> cancelled = use);
-                    uses.add(use);
-                } else {
-                    output().write(
-                                    name,
-                                    out -> machine.run(MachineCall.SNAPSHOT, () -> machine.machine()
-                                            .snapshot(out)));
-                }
+                capture(machine);
             }
             for (MachineUse use : uses) {
                 if (withFiles.contains(use.machine)) {
-                    PendingCheckpoint checkpoint = new PendingCheckpoint(use, loops.snapshotCalls);
-                    checkpoints.add(checkpoint);
-                    checkpoint.begin();
+                    beginCheckpoint(use);
                 }
             }
         } catch (Exception | Error e) {
             failure = e;
         }
         return !uses.isEmpty();
+    }
+
+    /** Keeps a view of a state machine for {@link #write}, or writes its state now if it offers none. */
+    private void capture(HostedMachine<?, ?> machine) throws IOException {
+        String name = machine.type().name();
+        Optional<StateMachine.View> view = takeView(machine);
+        if (view.isEmpty()) {
+            StateMachine<?, ?> instance = machine.machine();
+            output().write(name, out -> machine.run(MachineCall.SNAPSHOT, () -> instance.snapshot(out)));
+            return;
+        }
+        views.put(name, view.get());
+        MachineUse use = machines.lifecycle().begin(machine);
+        use.cancelled.thenRun(() -> cancelled = use);
+        uses.add(use);
+    }
+
+    private Optional<StateMachine.View> takeView(HostedMachine<?, ?> machine) {
+        if (withFiles.contains(machine)) {
+            // The state is in the checkpoint's files, so the snapshot's stream holds only the Origin of those files.
+            return Optional.of(machine.origin()::writeTo);
+        }
+        return machine.call(MachineCall.VIEW, () -> Failures.callApplication(machine.machine()::view));
+    }
+
+    private void beginCheckpoint(MachineUse use) {
+        PendingCheckpoint checkpoint = new PendingCheckpoint(use, loops.snapshotCalls);
+        checkpoints.add(checkpoint); // first, so that it is closed even if begin() fails
+        checkpoint.begin();
     }
 
     void write() {
@@ -130,12 +158,14 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
 
     /** Lets go of the state machines. Returns why the snapshot failed, or null if it can become current. */
     @Nullable Throwable release() {
-        views.forEach((name, view) -> machines.lifecycle()
-                .closeQuietly(
-                        "A view of '" + name + "'",
-                        () -> loops.machineCalls.run(name, MachineCall.RELEASE_VIEW, view::release)));
+        views.forEach(this::releaseView);
         uses.forEach(machines.lifecycle()::finish);
         return failure;
+    }
+
+    private void releaseView(String name, StateMachine.View view) {
+        AutoCloseable release = () -> loops.machineCalls.run(name, MachineCall.RELEASE_VIEW, view::release);
+        machines.lifecycle().closeQuietly("A view of '" + name + "'", release);
     }
 
     private void checkNotAbandoned() {
@@ -155,8 +185,9 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
 
     private SnapshotCodec.MachineOutput output() throws IOException {
         if (output == null) {
-            output = new SnapshotCodec.MachineOutput(
-                    writer(), sessions, results, 1 + included.size(), this::checkNotAbandoned);
+            int machineCount = 1 + included.size(); // every snapshot also has the built-in SkipRegistry
+            output =
+                    new SnapshotCodec.MachineOutput(writer(), sessions, results, machineCount, this::checkNotAbandoned);
             output.write(SkipRegistry.TYPE.name(), skips);
         }
         return output;

@@ -18,8 +18,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Recognizes an instance that no entry can change, and which is therefore as good as a new one. All fields that it
- * reaches are final. Its snapshot must be empty too, because it could keep state in another class's static fields.
+ * A factory must not return a state machine instance that has already applied entries; see {@link InstanceRecord}. The
+ * exception is an instance that no entry can change, which is as good as a new one.
+ *
+ * <p>This class recognizes such an instance by two tests. All fields that it reaches must be final. Its snapshot must
+ * be empty too, because it could keep state in another class's static fields. In any doubt, the instance counts as
+ * having state. Runs on the thread that has called the factory.
  */
 final class Stateless {
     /** Types whose fields are inaccessible, or hold no replicated state. */
@@ -42,7 +46,9 @@ final class Stateless {
 
     static boolean isProven(StateMachine<?, ?> machine, String name, CallTracker calls) {
         try {
-            if (!isImmutable(machine, Collections.newSetFromMap(new IdentityHashMap<>()))) {
+            Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+            boolean hasOnlyFinalFields = isImmutable(machine, seen);
+            if (!hasOnlyFinalFields) {
                 return false;
             }
             Probe probe = new Probe();
@@ -66,7 +72,7 @@ final class Stateless {
                 }
             }
         }
-        return !value.getClass().isArray();
+        return !value.getClass().isArray(); // an array has no fields, but its elements can change
     }
 
     private static boolean isConstant(Field field, Object owner, Set<Object> seen) throws IllegalAccessException {

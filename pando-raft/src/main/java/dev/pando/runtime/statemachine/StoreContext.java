@@ -13,7 +13,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The directory of one state machine instance, and the corruption that its store has found there. Thread-safe. */
+/**
+ * The {@link MachineContext} that the factory of a state machine with files receives. There is one for each instance.
+ * Besides the directory, it holds the first corruption that the instance's <em>store</em> (its embedded database) has
+ * found in its files. {@link StoreRepair} then rebuilds the instance. Thread-safe.
+ */
 final class StoreContext implements MachineContext {
     /** Bounds the search for a cause, because causes may form a cycle. */
     private static final int MAX_CAUSES = 32;
@@ -22,7 +26,10 @@ final class StoreContext implements MachineContext {
     private final Optional<String> group;
     private final CompletableFuture<CorruptStoreException> corruption = new CompletableFuture<>();
 
-    /** The restored checkpoint, until the factory returns. */
+    /**
+     * The files that were restored from a snapshot into the directory, as they were before the factory ran. Null unless
+     * the factory is opening such files.
+     */
     private volatile @Nullable Map<Path, LocalFiles.Stamp> checkpoint;
 
     StoreContext(Path directory, Optional<String> group) {
@@ -76,13 +83,18 @@ final class StoreContext implements MachineContext {
         }
     }
 
-    /** Records the corruption behind a failure. Returns the first corruption so far, and without any the failure. */
+    /**
+     * Returns what to report for a failure of the state machine, and records any corruption among its causes. A corrupt
+     * store may fail in any way, so known corruption is reported in place of every failure that is not fatal to the
+     * JVM.
+     */
     Throwable explain(Throwable failure) {
         CorruptStoreException cause = corruptionIn(failure);
         if (cause != null) {
             reportCorruption(cause);
         }
-        return corruption.isDone() && !HostedMachine.isFatal(failure) ? corruption.join() : failure;
+        boolean blamesCorruption = corruption.isDone() && !HostedMachine.isFatal(failure);
+        return blamesCorruption ? corruption.join() : failure;
     }
 
     @Nullable CorruptStoreException corruption() {

@@ -9,7 +9,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Reads the metrics of stores on the caller's thread, so that they stay current while a write blocks. */
+/**
+ * Collects the metrics that each {@link FileStateMachine} reports about its store, by the state machine's name. It runs
+ * on the caller's thread and not on the state machine loop, so that the metrics stay current while a write blocks that
+ * loop.
+ */
 final class StoreMetricsReader {
     private StoreMetricsReader() {}
 

@@ -18,11 +18,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds the state machines whose stores are corrupt. Runs on the state machine loop.
+ * A state machine may keep its state in a <em>store</em>, such as RocksDB, which can find corruption in its files. This
+ * class then {@linkplain Halt halts} the state machine, and rebuilds it from the log and its <em>checkpoint</em>, the
+ * store's files in the current snapshot. Runs on the state machine loop.
  *
- * <p>A corrupt file that is newer than the checkpoint disappears with its instance, and the log restores its content.
- * A corrupt file in the checkpoint needs another member's snapshot. Pando's checksums miss such a file if it was
- * already corrupt when the checkpoint adopted it, so a checkpoint that leads to corruption twice is replaced too.
+ * <ul>
+ *   <li>If the corrupt file is newer than the checkpoint, it is deleted with the old instance, and the log restores its
+ *       content.
+ *   <li>If the file is part of the checkpoint, the member must first copy another member's snapshot.
+ *   <li>If the file was already corrupt when the checkpoint was taken, Pando's checksums do not show that. A checkpoint
+ *       is therefore also replaced if a store that was rebuilt from it is corrupt again.
+ * </ul>
  */
 final class StoreRepair {
     /** The repairs that start without a delay: one from the member's own checkpoint, and one from a copy. */
@@ -38,10 +44,15 @@ final class StoreRepair {
     private final Runnable recover;
     private final RepairBackoff backoff = new RepairBackoff();
 
-    /** For each state machine that was repaired, the snapshot from which it was last rebuilt. */
+    /**
+     * For each state machine that was repaired, the snapshot from which it was last rebuilt; empty if it was rebuilt
+     * from the log alone.
+     */
     private final Map<Integer, Optional<SnapshotStore.Snapshot>> rebuiltFrom = new TreeMap<>();
 
+    /** The halts that {@link #investigate} has already been called for. */
     private List<Halt> seenHalts = List.of();
+
     private int repairs;
     private boolean isRebuilding;
 
@@ -101,15 +112,21 @@ final class StoreRepair {
         }
     }
 
-    /** A corrupt file may be the cause of any halt, and the scrubber could take hours to reach it. */
+    /**
+     * Schedules the repair for a new halt that corruption has caused. For any other halt, it verifies the checkpoints:
+     * a corrupt file may be the hidden cause, and the background scan could take hours to reach that file.
+     */
     private void investigate(Halt halt) {
         if (halt.reason() == Halt.Reason.CORRUPT) {
             isRebuilding = true;
             repairs++;
-            long delayNanos = repairs <= IMMEDIATE_REPAIRS ? 0 : backoff.nextDelayNanos(loop.nanoTime());
+            long delayNanos = 0;
+            if (repairs > IMMEDIATE_REPAIRS) {
+                delayNanos = backoff.nextDelayNanos(loop.nanoTime());
+            }
             loop.schedule(delayNanos, () -> repair(halt));
         } else if (DirectoryFactory.isUsedBy(resources.config().options())) {
-            resources.loops().snapshots.execute(() -> verifyCheckpoints(halt, null));
+            resources.loops().snapshots.execute(() -> verifyCheckpoints(halt, /* suspect= */ null));
         }
     }
 
@@ -137,6 +154,7 @@ final class StoreRepair {
             }
             current.checkpoints().verify(resources.loops()::checkNotStopped);
             if (current.snapshot().equals(suspect) && current.checkpoints().hasCheckpointOf(halt.machine())) {
+                // Marks the snapshot as corrupt. The catch below reports that like a wrong checksum.
                 throw store.condemn(
                         current.snapshot(),
                         "the store of state machine " + halt.name() + " finds corruption in its checkpoint.");
@@ -148,6 +166,7 @@ final class StoreRepair {
         }
     }
 
+    /** Waits until a corrupt snapshot has been replaced, and then ends the halt and rebuilds the state machine. */
     private void rebuildOnceIntact(Halt halt) {
         if (!isCurrent(halt)) {
             return;
@@ -158,6 +177,7 @@ final class StoreRepair {
         }
         rebuiltFrom.put(halt.machine(), Optional.ofNullable(store.current()));
         halts.end(halt::equals);
+        // If the rebuild fails with an equal halt, that halt must count as new.
         seenHalts = seenHalts.stream().filter(other -> !other.equals(halt)).toList();
         machines.discard(halt.machine());
         recover.run();

@@ -12,16 +12,38 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a member's state machines are <i>stuck</i>: a call does not return, their loop gets nowhere although
- * entries wait, or a store stalls its writes. It samples on each tick, and runs on the node's event loop.
+ * A member can take part in Raft as usual while its state machines make no progress. This class detects that, so that
+ * the member reports itself as unhealthy. The state machines are <em>stuck</em> if one of these has lasted for a limit
+ * of several seconds, and <em>slow</em> after half of that limit:
+ *
+ * <ul>
+ *   <li>One call into the application has not returned.
+ *   <li>Entries wait to be applied, and the state machine loop runs no further task.
+ *   <li>A state machine's store reports a write stall.
+ * </ul>
+ *
+ * <p>The monitor takes a sample on each tick, on the node's event loop. To see whether the state machine loop still
+ * runs tasks, it queues a small one there, the <em>probe</em>.
  */
 public final class StuckMonitor implements MachineHealth.Stuck {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final long MIN_LIMIT_NANOS = 5 * SECOND_NANOS;
     private static final int LIMIT_ELECTION_TIMEOUTS = 2;
 
-    /** A member that has come halfway to being stuck counts as slow for this many times the limit. */
-    private static final int SLOW_LIMITS = 6;
+    /** A member counts as recently slow for this multiple of the limit. */
+    private static final int SLOW_PERIOD_FACTOR = 6;
+
+    /**
+     * One sample counts for at most the limit divided by this, so that a pause of the whole process is not mistaken for
+     * a stuck state machine.
+     */
+    private static final int MIN_SAMPLES_PER_LIMIT = 5;
+
+    /** A query whose caller has gone is interrupted once it has run for this long. */
+    private static final long ABANDONED_QUERY_NANOS = SECOND_NANOS;
+
+    private static final long PROBE_DELAY_NANOS = SECOND_NANOS;
+    private static final long PAUSED_SAMPLE_INTERVAL_NANOS = SECOND_NANOS / 2;
 
     private final NodeContext node;
     private final MemberLoops loops;
@@ -32,6 +54,7 @@ public final class StuckMonitor implements MachineHealth.Stuck {
 
     private long sampledNanos;
     private long sampledIndex;
+    /** The call that the state machine loop was in at the last sample; null if it was in none. */
     private CallTracker.@Nullable Running call;
 
     /** For how long {@link #call} has run. Like the next two times, it leaves out pauses of the whole process. */
@@ -44,7 +67,7 @@ public final class StuckMonitor implements MachineHealth.Stuck {
     private long stallNanos;
 
     /** The latest write stall, and when its series began. */
-    private String stall = "";
+    private String stallDescription = "";
 
     private long stallSinceNanos;
     private long slowUntilNanos;
@@ -52,7 +75,9 @@ public final class StuckMonitor implements MachineHealth.Stuck {
     /** Whether a probe waits for its turn on the state machines' loop, which clears this. */
     private volatile boolean isProbeQueued;
 
+    /** Whether the last sample has sent a probe because entries were waiting. */
     private boolean hasProbed;
+
     private boolean isPaused;
     private volatile @Nullable Readiness problem;
 
@@ -78,7 +103,10 @@ public final class StuckMonitor implements MachineHealth.Stuck {
         return problem;
     }
 
-    /** Returns the codec call that holds the node's own loop, which cannot notice that; otherwise null. Any thread. */
+    /**
+     * Returns a problem if an application's codec has blocked the node's loop for the limit; otherwise null. A blocked
+     * loop takes no samples, so other threads call this method.
+     */
     public @Nullable Readiness blockedCodec() {
         CallTracker.Running codec = loops.codecCalls.observe(node.loop().nanoTime());
         return codec == null || codec.nanos() < limitNanos ? null : stuck(codec.describe());
@@ -91,39 +119,44 @@ public final class StuckMonitor implements MachineHealth.Stuck {
 
     public void tick() {
         long now = node.loop().nanoTime();
-        long elapsedNanos = Math.min(now - sampledNanos, limitNanos / 5);
+        long elapsedNanos = Math.min(now - sampledNanos, limitNanos / MIN_SAMPLES_PER_LIMIT);
         sampledNanos = now;
         sampleCall(elapsedNanos);
         sampleProgress(elapsedNanos);
         sampleStall(elapsedNanos);
         boolean isSlow = Math.max(stallNanos, Math.max(callNanos, waitingNanos)) >= limitNanos / 2;
         if (isSlow && !runner.isRestoring()) {
-            slowUntilNanos = now + SLOW_LIMITS * limitNanos;
+            slowUntilNanos = now + SLOW_PERIOD_FACTOR * limitNanos;
         }
         publish(diagnose());
     }
 
     private void sampleCall(long elapsedNanos) {
         CallTracker.Running current = loops.machineCalls.observe(sampledNanos);
-        boolean isSame = current != null && call != null && current.number() == call.number();
+        boolean isSameCall = current != null && call != null && current.number() == call.number();
         call = current;
-        callNanos = isSame ? callNanos + elapsedNanos : 0;
-        if (current != null
-                && current.call() == MachineCall.QUERY
-                && callNanos >= SECOND_NANOS
-                && runner.reader().isRunningAbandonedQuery()) {
+        callNanos = isSameCall ? callNanos + elapsedNanos : 0;
+        if (current == null) {
+            return;
+        }
+        boolean isLongQuery = current.call() == MachineCall.QUERY && callNanos >= ABANDONED_QUERY_NANOS;
+        if (isLongQuery && runner.reader().isRunningAbandonedQuery()) {
             loops.machineCalls.interrupt(current.number());
         }
     }
 
-    /** A probe tells a loop that cannot run from one that waits for the disk or a repair, which is reported elsewhere. */
+    /**
+     * Measures how long entries have waited. If the loop runs the probe, the wait does not count: the entries then wait
+     * for the disk or for a repair, which is reported elsewhere.
+     */
     private void sampleProgress(long elapsedNanos) {
         long index = runner.appliedIndex();
-        boolean isWaiting = index == sampledIndex && index < node.appliedIndex();
-        boolean isFree = hasProbed && !isProbeQueued && !machines.lifecycle().awaitsUse();
+        boolean areEntriesWaiting = index == sampledIndex && index < node.appliedIndex();
+        boolean hasProbeRun = hasProbed && !isProbeQueued;
+        boolean isLoopFree = hasProbeRun && !machines.lifecycle().awaitsUse();
         sampledIndex = index;
-        waitingNanos = isWaiting && !isFree ? waitingNanos + elapsedNanos : 0;
-        hasProbed = waitingNanos >= SECOND_NANOS;
+        waitingNanos = areEntriesWaiting && !isLoopFree ? waitingNanos + elapsedNanos : 0;
+        hasProbed = waitingNanos >= PROBE_DELAY_NANOS;
         if (hasProbed) {
             probe();
         }
@@ -138,9 +171,9 @@ public final class StuckMonitor implements MachineHealth.Stuck {
         if (stallNanos == 0) {
             stallSinceNanos = sampledNanos - elapsedNanos;
         }
-        stall = current;
+        stallDescription = current;
         stallNanos = Math.min(limitNanos, stallNanos + elapsedNanos);
-        probe(); // a stall can end without a command
+        probe(); // the probe asks the stores again, because a stall can end without a command
     }
 
     private @Nullable String currentStall() {
@@ -172,8 +205,11 @@ public final class StuckMonitor implements MachineHealth.Stuck {
             boolean isLoading = call.call() == MachineCall.RESTORE || call.call() == MachineCall.FACTORY;
             return new Readiness(isLoading ? Readiness.State.RESTORING : Readiness.State.STUCK, call.describe());
         }
-        if (stallNanos >= (problem == null ? limitNanos : limitNanos / 2)) {
-            return stuck(stall + " That began " + (sampledNanos - stallSinceNanos) / SECOND_NANOS + " s ago.");
+        // A reported problem ends only at half the limit, so that the member's health does not flap.
+        long stallLimitNanos = problem == null ? limitNanos : limitNanos / 2;
+        if (stallNanos >= stallLimitNanos) {
+            long stallSeconds = (sampledNanos - stallSinceNanos) / SECOND_NANOS;
+            return stuck(stallDescription + " That began " + stallSeconds + " s ago.");
         }
         return waitingNanos >= limitNanos ? diagnoseWait() : null;
     }
@@ -207,21 +243,28 @@ public final class StuckMonitor implements MachineHealth.Stuck {
         }
     }
 
-    // Quiescence
+    // Quiescence: an idle replica on a host gets no ticks until something wakes it
 
-    /** A replica with a priority stays awake while it counts as slow, so that its leader learns when that ends. */
+    /** Returns whether the ticks may stop. */
     public boolean isIdle() {
-        return callNanos == 0
-                && stallNanos == 0
-                && currentStall() == null
-                && !(node.config().options().priority() > 0 && wasRecentlySlow());
+        if (callNanos != 0 || stallNanos != 0 || currentStall() != null) {
+            return false;
+        }
+        // A replica that is preferred as leader stays awake while it is slow, so that its leader learns when that ends.
+        boolean hasPriority = node.config().options().priority() > 0;
+        return !hasPriority || !wasRecentlySlow();
     }
 
-    /** A local read or a snapshot does not wake a quiescent replica, so the next call causes samples until it ends. */
+    /**
+     * Called when the ticks stop. A local read or a snapshot can still call the application without waking the replica.
+     * Such a call starts a timer, which takes samples until the call has ended.
+     */
     public void pause() {
         isPaused = true;
         loops.machineCalls.onNextCall(this::sampleLater);
-        if (loops.machineCalls.observe(node.loop().nanoTime()) != null) {
+        CallTracker.Running alreadyRunning =
+                loops.machineCalls.observe(node.loop().nanoTime());
+        if (alreadyRunning != null) {
             loops.machineCalls.onNextCall(null);
             sampleLater();
         }
@@ -234,7 +277,7 @@ public final class StuckMonitor implements MachineHealth.Stuck {
     }
 
     private void sampleLater() {
-        node.loop().schedule(SECOND_NANOS / 2, () -> {
+        node.loop().schedule(PAUSED_SAMPLE_INTERVAL_NANOS, () -> {
             if (isPaused && !node.isStopped()) {
                 tick();
                 pause();

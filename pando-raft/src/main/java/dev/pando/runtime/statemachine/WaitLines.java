@@ -10,12 +10,23 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The waiting queries of one state machine, by key and in order of arrival. Runs on the state machine loop. */
+/**
+ * The waiting queries of one state machine. A waiting query returns null until the state has what it wants, such as an
+ * item in a queue. Running all of them after every command would be slow, so each waits in the <em>line</em> for its
+ * key, in order of arrival. A command wakes a key, and {@link #runDue} runs that line's queries after the batch.
+ *
+ * <p>If only one caller can take what has arrived, the command calls {@link #wakeOne}, and only the first query runs.
+ * Its caller then has a <em>turn</em> of 250 ms to take the item. That caller may have failed, so further queries run
+ * after each turn: 1, then 4, then 16, until one of them returns null.
+ *
+ * <p>Runs on the state machine loop.
+ */
 final class WaitLines {
     /** How long a caller that was woken alone has before others are woken too. */
     private static final long TURN_NANOS = 250_000_000;
 
     private static final int TURN_GROWTH = 4;
+    /** A count that covers a whole line, and is small enough to be added up without overflow. */
     private static final long ALL = Integer.MAX_VALUE;
 
     private final EventLoop loop;
@@ -41,10 +52,10 @@ final class WaitLines {
     private static final class Line {
         final Optional<String> key;
         final Set<Waiter> waiters = new LinkedHashSet<>();
-        boolean isTurnTimed;
+        boolean isTurnRunning;
 
         /** How many queries run when the current turn ends. Grows until a null result shows that nothing is left. */
-        long nextCount;
+        long countAfterTurn;
 
         Line(Optional<String> key) {
             this.key = key;
@@ -65,23 +76,27 @@ final class WaitLines {
             waiter.line = lines.computeIfAbsent(key, Line::new);
             waiter.line.waiters.add(waiter);
         }
-        waiter.line.nextCount = 1;
+        waiter.line.countAfterTurn = 1; // the null result shows that nothing is left to take
     }
 
     void remove(Waiter waiter) {
         Line line = waiter.line;
         waiter.line = null;
-        if (line != null && line.waiters.remove(waiter) && line.waiters.isEmpty()) {
+        if (line == null) {
+            return;
+        }
+        boolean wasInLine = line.waiters.remove(waiter);
+        if (wasInLine && line.waiters.isEmpty()) {
             lines.remove(line.key);
         }
     }
 
     void wake(String key) {
-        mark(Optional.of(key), ALL);
+        markDue(Optional.of(key), ALL);
     }
 
     void wakeOne(String key) {
-        mark(Optional.of(key), 1);
+        markDue(Optional.of(key), 1);
     }
 
     void wakeAll() {
@@ -89,10 +104,10 @@ final class WaitLines {
     }
 
     void onChange() {
-        mark(Optional.empty(), ALL);
+        markDue(Optional.empty(), ALL);
     }
 
-    private void mark(Optional<String> key, long count) {
+    private void markDue(Optional<String> key, long count) {
         Line line = lines.get(key);
         if (line != null) {
             due.merge(line, count, Long::sum);
@@ -102,19 +117,21 @@ final class WaitLines {
     void runDue() {
         while (!due.isEmpty()) {
             Line line = due.keySet().iterator().next();
-            long count = Objects.requireNonNull(due.remove(line));
+            long count = Objects.requireNonNull(due.get(line));
+            due.remove(line);
             run(line, count);
             if (count < ALL) {
-                timeTurn(line, line.nextCount);
+                startTurn(line, line.countAfterTurn);
             }
         }
     }
 
-    /** Returns whether all that ran got a result. */
+    /** Runs the first queries of a line. Returns whether none of them has to wait any longer. */
     private boolean run(Line line, long count) {
         boolean haveAllEnded = true;
         for (Waiter waiter : line.waiters.stream().limit(count).toList()) {
-            if (waiter.retry()) {
+            boolean stillWaits = waiter.retry();
+            if (stillWaits) {
                 haveAllEnded = false;
                 place(waiter);
             } else {
@@ -124,18 +141,20 @@ final class WaitLines {
         return haveAllEnded;
     }
 
-    private void timeTurn(Line line, long nextCount) {
-        line.nextCount = nextCount;
-        if (!line.isTurnTimed && !line.waiters.isEmpty()) {
-            line.isTurnTimed = true;
-            loop.schedule(
-                    TURN_NANOS,
-                    () -> whenReadable.accept(() -> {
-                        line.isTurnTimed = false;
-                        if (run(line, line.nextCount)) {
-                            timeTurn(line, line.nextCount * TURN_GROWTH);
-                        }
-                    }));
+    private void startTurn(Line line, long countAfterTurn) {
+        line.countAfterTurn = countAfterTurn;
+        if (!line.isTurnRunning && !line.waiters.isEmpty()) {
+            line.isTurnRunning = true;
+            Runnable onTurnOver = () -> endTurn(line);
+            loop.schedule(TURN_NANOS, () -> whenReadable.accept(onTurnOver));
+        }
+    }
+
+    private void endTurn(Line line) {
+        line.isTurnRunning = false;
+        boolean mayHaveMore = run(line, line.countAfterTurn);
+        if (mayHaveMore) {
+            startTurn(line, line.countAfterTurn * TURN_GROWTH);
         }
     }
 }
