@@ -7,18 +7,24 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The highest protocol level and state machine versions that a client has seen committed. The client checks commands
- * itself, because a leader with older code cannot tell that a command is new. Runs on the client's event loop.
+ * The highest protocol level and state machine versions that a client has seen committed.
+ *
+ * <p>During a rolling upgrade, a client may have commands that the cluster cannot apply yet. A leader with older code
+ * cannot tell that a command is new, so the client checks it here before sending it. Runs on the client's event loop.
  */
 final class KnownVersions {
+    /** The active version of each state machine, by name. */
     private final Map<String, Integer> versions = new TreeMap<>();
+
     private int level = ProtocolLevel.LOWEST;
 
     void update(Packet.StatusReply status) {
         level = Math.max(level, status.level());
         Packet.MachinesStatus machines = status.machines();
         if (machines != null) {
-            machines.details().forEach(each -> versions.merge(each.machine().name(), each.activeVersion(), Math::max));
+            for (var detail : machines.details()) {
+                versions.merge(detail.machine().name(), detail.activeVersion(), Math::max);
+            }
         }
     }
 

@@ -19,15 +19,18 @@ public enum ClientTimeout {
     HANDSHAKE(8, 2),
     /** For a channel to a host, and for the response to anything but an operation. */
     HOST_RESPONSE(5, 2),
-    /** Until the client leaves a responsive member that acknowledges no append. */
+    /** How long the client stays with a member that is responsive but acknowledges no append. */
     APPEND_FAILOVER(5, 5),
-    /** Until the client first leaves a responsive member that responds to no query. */
+    /** How long the client at first stays with a member that is responsive but responds to no query. */
     QUERY_FAILOVER(3, 3),
-    /** For the responses that would settle a rejected session's appends in doubt. */
+    /** How long the client waits, after its session was rejected, for responses to the appends that it had sent. */
     LATE_RESPONSE(1, 1),
-    /** Until a cluster without a reachable leader counts as replaced by one that has some of its addresses. */
+    /** How long the client looks for its cluster's leader after another cluster has appeared at its addresses. */
     CLUSTER_REPLACED(10, 5),
-    /** Until a group without a reachable leader counts as replaced by one that has its name. Covers a host's restart. */
+    /**
+     * How long the client looks for its group's leader after another cluster has appeared under the group's name. This
+     * is long enough for a host to restart.
+     */
     GROUP_REPLACED(15, 5);
 
     private final int minSeconds;

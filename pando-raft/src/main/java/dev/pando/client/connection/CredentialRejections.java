@@ -13,9 +13,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a client's calls fail because a certificate is expired, untrusted or denied. One rejection is not enough,
- * since only that member's files may be wrong. The decision follows a round in which every address has failed. Runs on
- * the client's event loop.
+ * Decides when a client's calls fail because a certificate is expired, untrusted or denied. Runs on the client's event
+ * loop.
+ *
+ * <p>One rejected handshake is not enough, since only that member's files may be wrong. It starts a <em>round</em>,
+ * which collects the failed attempts until one succeeds. The calls fail once every address has failed in the round: at
+ * once if a majority rejected the client, and otherwise after a grace period.
  */
 final class CredentialRejections {
     /** How long the other members have to come back if only a minority rejects the handshake. */
@@ -40,11 +43,12 @@ final class CredentialRejections {
         if (round.isEmpty()) {
             roundStartNanos = nowNanos;
         }
-        if (addresses.isRemoved(address) || (round.isEmpty() && !isRejection(reason))) {
+        boolean belongsToRound = !round.isEmpty() || isRejection(reason);
+        if (addresses.isRemoved(address) || !belongsToRound) {
             return null;
         }
         List<String> current = addresses.all().stream()
-                .filter(each -> !addresses.isRemoved(each))
+                .filter(candidate -> !addresses.isRemoved(candidate))
                 .toList();
         round.put(address, reason);
         round.keySet().retainAll(current);
@@ -57,7 +61,9 @@ final class CredentialRejections {
         }
         boolean isMajority = 2 * rejections.size() > current.size();
         boolean isOverdue = nowNanos - roundStartNanos >= MINORITY_GRACE_NANOS;
-        if (round.size() < current.size() || !(isMajority || isOverdue)) {
+        boolean haveAllFailed = round.size() >= current.size();
+        boolean isDecided = haveAllFailed && (isMajority || isOverdue);
+        if (!isDecided) {
             return null;
         }
         reset();

@@ -32,9 +32,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Sends backups to the hosts that will restore them, so that the operation needs the client no longer. */
+/**
+ * Uploads backups to hosts before a restore is submitted, so that the fleet can finish the restore without the client.
+ *
+ * <p>{@link RemoteGroups} calls the blocking {@code send} on the application's thread. Its steps are public for the
+ * simulator, which cannot block: {@link #plan}, and then {@link #sendChunk} and {@link #finish} for each backup.
+ *
+ * @param survey the hosts and the groups that they already have
+ */
 public record BackupUploads(FleetClient client, Survey survey) {
-    /** One host may be lost before it has restored the backup. */
+    /** How many hosts receive each backup. One of them may be lost before it has restored the backup. */
     private static final int COPIES = 2;
 
     static void verify(Path backup) {
@@ -45,7 +52,7 @@ public record BackupUploads(FleetClient client, Survey survey) {
         }
     }
 
-    /** Blocks until the hosts have the backups. */
+    /** Uploads each group's backup, and returns the goal to submit. Blocks until the hosts have the backups. */
     Goal send(Map<String, Path> backups, int replicas, long advanceIndexBy) {
         Goal goal = plan(backups.keySet(), replicas, advanceIndexBy);
         goal.backups().forEach((name, upload) -> send(Objects.requireNonNull(backups.get(name)), upload));
@@ -54,13 +61,12 @@ public record BackupUploads(FleetClient client, Survey survey) {
 
     /** Chooses the hosts. The checks here only save a futile upload, and the fleet repeats them. */
     public Goal plan(Set<String> names, int replicas, long advanceIndexBy) {
-        NewReplicas placement = new NewReplicas(
-                survey.groups().stream()
-                        .map(group -> Placement.fixed(group.name(), group.hosts(ReplicaState::isVoter), group.leader()))
-                        .toList(),
-                survey.topology(List.of()));
+        var currentPlacements = survey.groups().stream()
+                .map(group -> Placement.fixed(group.name(), group.hosts(ReplicaState::isVoter), group.leader()))
+                .toList();
+        NewReplicas placement = new NewReplicas(currentPlacements, survey.topology(List.of()));
         Map<String, Goal.Upload> uploads = new LinkedHashMap<>();
-        Set<ClusterId> lost = new LinkedHashSet<>();
+        Set<ClusterId> lost = new LinkedHashSet<>(); // the clusters that the restored ones replace
         for (String name : names) {
             List<GroupView> existing = survey.named(name);
             existing.forEach(group -> lost.add(group.cluster()));
@@ -72,10 +78,9 @@ public record BackupUploads(FleetClient client, Survey survey) {
             if (hosts.size() < replicas) {
                 throw CreationPlan.tooFewHosts(name, replicas, hosts.size(), survey.describeUnavailable());
             }
-            uploads.put(
-                    name,
-                    new Goal.Upload(
-                            client.ids.nextLong(), hosts.stream().limit(COPIES).toList(), advanceIndexBy));
+            long uploadId = client.ids.nextLong();
+            List<String> receivers = hosts.stream().limit(COPIES).toList();
+            uploads.put(name, new Goal.Upload(uploadId, receivers, advanceIndexBy));
         }
         return Goal.restore(uploads, replicas, lost);
     }

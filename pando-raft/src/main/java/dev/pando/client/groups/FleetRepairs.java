@@ -26,13 +26,19 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/** The non-blocking forms of the {@link dev.pando.Groups} methods that repair a fleet. Any thread may call them. */
+/**
+ * The non-blocking forms of the {@link dev.pando.Groups} methods with which an operator repairs a fleet. Most check the
+ * request against what the hosts report, commit the operator's decision to the metadata, and wait for its effect.
+ *
+ * <p>Any thread may call the public methods; the work runs on the client's loop. The
+ * {@linkplain dev.pando.client.groups package description} defines the terms.
+ */
 public final class FleetRepairs {
     private final FleetClient client;
 
@@ -48,49 +54,78 @@ public final class FleetRepairs {
         return client.hosts.run(new ReplicaRepair(client, name, host)::replace);
     }
 
-    /** @param address as the fleet lists it */
+    /**
+     * Removes a host that no longer runs from the fleet.
+     *
+     * @param address the host's address as the fleet lists it
+     */
     public CompletableFuture<Boolean> removeHost(String address) {
-        return client.hosts.run(() -> client.enrol(List.of(), true)
-                .thenCompose(members -> describe(address).handle((host, failure) -> {
-                    if (failure != null && Failures.unchecked(failure) instanceof AccessDeniedException denial) {
-                        throw denial; // the host runs
-                    }
-                    if (failure == null
-                            && host.address().equals(address)
-                            && host.details().fence().isEmpty()
-                            && members.stream().anyMatch(host::sharesFleetWith)) {
-                        throw new NotDoneException("Host " + address
-                                + " is running, and would rejoin the fleet. Drain it, stop it, and then remove it.");
-                    }
-                    return new Command.RemoveHost(address);
-                }))
+        return client.hosts.run(() -> enrolRespondingHosts()
+                .thenCompose(members -> checkedRemoval(address, members))
                 .thenCompose(client::commit));
     }
 
+    private CompletableFuture<List<HostInfo>> enrolRespondingHosts() {
+        return client.enrol(List.of(), /* excusesDead= */ true);
+    }
+
+    /** Returns the command that removes a host, or fails if that host still runs in the fleet. */
+    private CompletableFuture<Command.RemoveHost> checkedRemoval(String address, List<HostInfo> members) {
+        return describe(address).handle((host, failure) -> {
+            if (failure != null && Failures.unchecked(failure) instanceof AccessDeniedException denial) {
+                throw denial; // the host runs
+            }
+            boolean isRunning = failure == null && host.address().equals(address);
+            boolean wouldRejoin = isRunning
+                    && host.details().fence().isEmpty()
+                    && members.stream().anyMatch(host::sharesFleetWith);
+            if (wouldRejoin) {
+                throw new NotDoneException("Host " + address
+                        + " is running, and would rejoin the fleet. Drain it, stop it, and then remove it.");
+            }
+            return new Command.RemoveHost(address);
+        });
+    }
+
+    /** Lifts the fence of a whole host. Returns false if it has none. */
     public CompletableFuture<Boolean> unfence(String address) {
-        return client.hosts.run(() -> describe(address)
-                .thenCompose(host -> host.details().fence().isEmpty()
-                        ? completedFuture(false)
-                        : client.hosts.call(address, new Request.Unfence(Objects.requireNonNull(host.id())))));
+        return client.hosts.run(() -> describe(address).thenCompose(host -> liftFence(address, host)));
     }
 
+    private CompletableFuture<Boolean> liftFence(String address, HostInfo host) {
+        if (host.details().fence().isEmpty()) {
+            return completedFuture(false);
+        }
+        return client.hosts.call(address, new Request.Unfence(Objects.requireNonNull(host.id())));
+    }
+
+    /** Makes a cluster the owner of a name. Its replicas may be fenced, or in their hosts' trash. */
     public CompletableFuture<Boolean> adopt(String name, ClusterId cluster) {
-        return client.hosts.run(() -> client.enrol(List.of(), true)
+        return client.hosts.run(() -> enrolRespondingHosts()
                 .thenCompose(members -> client.survey(List.of(), Set.of(name)))
-                .thenCompose(survey -> hostsWithTrash(survey, name, cluster)
-                        .thenCompose(trashed -> adopt(name, cluster, survey, trashed))));
+                .thenCompose(survey -> searchTrashAndAdopt(name, cluster, survey)));
     }
 
-    private CompletableFuture<Boolean> adopt(String name, ClusterId cluster, Survey survey, List<HostInfo> trashed) {
-        if (trashed.isEmpty() && replicasOf(survey, name, cluster).isEmpty()) {
+    private CompletableFuture<Boolean> searchTrashAndAdopt(String name, ClusterId cluster, Survey survey) {
+        return hostsWithTrash(survey, name, cluster)
+                .thenCompose(trashed -> commitAdoption(name, cluster, survey, trashed));
+    }
+
+    /** @param trashed the hosts that have a replica of the cluster in their trash */
+    private CompletableFuture<Boolean> commitAdoption(
+            String name, ClusterId cluster, Survey survey, List<HostInfo> trashed) {
+        boolean needsTrash = replicasOf(survey, name, cluster).isEmpty();
+        if (needsTrash && trashed.isEmpty()) {
             throw new UnknownGroupException("No host that responds has a replica of cluster " + cluster + " of group '"
                     + name + "'. Nothing has changed. List the groups to see their clusters.");
         }
+        // A host has at most one replica of a name, so only a host without one can take a replica out of its trash.
+        List<String> occupied =
+                survey.reports(name).stream().map(GroupView.Report::host).toList();
         List<HostInfo> usable = trashed.stream()
-                .filter(host -> survey.reports(name).stream()
-                        .noneMatch(report -> report.host().equals(host.address())))
+                .filter(host -> !occupied.contains(host.address()))
                 .toList();
-        if (usable.isEmpty() && replicasOf(survey, name, cluster).isEmpty()) {
+        if (needsTrash && usable.isEmpty()) {
             throw new NotDoneException(
                     "Cluster " + cluster + " cannot leave the trash of "
                             + trashed.get(0).address() + ", because that host has another replica of group '" + name
@@ -104,24 +139,30 @@ public final class FleetRepairs {
                 .thenCompose(done -> awaitUnfenced(name, cluster));
     }
 
-    /** A fleet that has just formed may not have started its ledger yet. */
+    /** Reads the directory. If all hosts support the ledger, waits for it, because a new fleet starts without one. */
     private CompletableFuture<Request.Directory> upgradedDirectory(Census census) {
         long startNanos = client.async.loop().nanoTime();
         boolean mayUpgrade = census.failures().isEmpty()
                 && census.found().stream().allMatch(host -> host.details().supportsLedger());
         return client.async.retry(
-                () -> Surveyor.directory(census, Formation.anchor(census).orElseThrow())
-                        .thenApply(directory -> {
-                            if (mayUpgrade && directory.ledger().isEmpty()) {
-                                throw new NoLeaderException(
-                                        "The fleet has not reached protocol level 4 yet. Retry shortly.");
-                            }
-                            return directory;
-                        }),
+                () -> readDirectory(census, mayUpgrade),
                 failure -> Hosts.isTransient(failure) && client.elapsed(startNanos) < client.timeoutNanos);
     }
 
-    /** Below protocol level 4, only an orphan whose name is free can be adopted. */
+    private static CompletableFuture<Request.Directory> readDirectory(Census census, boolean requiresLedger) {
+        HostInfo anchor = Formation.anchor(census).orElseThrow();
+        return Surveyor.directory(census, anchor).thenApply(directory -> {
+            if (requiresLedger && directory.ledger().isEmpty()) {
+                throw new NoLeaderException("The fleet has not reached protocol level 4 yet. Retry shortly.");
+            }
+            return directory;
+        });
+    }
+
+    /**
+     * Returns the command for an adoption. {@code Assign} covers every case, but needs the ledger. A fleet without one
+     * has only {@code Adopt}, for an orphan whose name has no owner.
+     */
     private static Command.OfClient decision(String name, ClusterId cluster, Request.Directory directory) {
         List<GroupRecord> named = directory.groups().stream()
                 .filter(group -> group.name().equals(name))
@@ -148,34 +189,41 @@ public final class FleetRepairs {
         List<HostInfo> candidates = survey.census().found().stream()
                 .filter(host -> host.details().trashEntries() > 0)
                 .toList();
-        return Async.forAll(candidates, host -> survey.census()
-                        .call(host, new Request.ListTrash())
-                        .thenApply(trash -> Optional.of(host).filter(unused -> trash.has(name, cluster))))
-                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
+        return Async.forAll(candidates, host -> survey.census().call(host, new Request.ListTrash()))
+                .thenApply(listings -> IntStream.range(0, candidates.size())
+                        .filter(i -> listings.get(i).has(name, cluster))
+                        .mapToObj(candidates::get)
+                        .toList());
     }
 
     /** Waits until a replica of an adopted cluster runs, and none is starting. */
     CompletableFuture<Boolean> awaitUnfenced(String name, ClusterId cluster) {
         return await(
-                () -> client.survey(List.of(), Set.of(name)).thenApply(survey -> {
-                    List<HostPacket.State> states = replicasOf(survey, name, cluster).stream()
-                            .map(HostPacket.Replica::state)
-                            .toList();
-                    return states.contains(HostPacket.State.RUNNING) && !states.contains(HostPacket.State.STARTING);
-                }),
+                () -> client.survey(List.of(), Set.of(name)).thenApply(survey -> hasStarted(survey, name, cluster)),
                 "Cluster " + cluster + " was given the name '" + name + "', but its replicas have not started yet.");
     }
 
-    public CompletableFuture<Boolean> merge(String address) {
-        return client.hosts.run(() -> describe(address).thenCompose(other -> client.census(List.of(), false)
-                .thenCompose(census -> merge(address, other, census))));
+    private static boolean hasStarted(Survey survey, String name, ClusterId cluster) {
+        List<HostPacket.State> states = replicasOf(survey, name, cluster).stream()
+                .map(HostPacket.Replica::state)
+                .toList();
+        return states.contains(HostPacket.State.RUNNING) && !states.contains(HostPacket.State.STARTING);
     }
 
-    /** The client's addresses may include hosts of the other fleet. */
-    private CompletableFuture<Boolean> merge(String address, HostInfo other, Census census) {
+    /** Merges the fleet of the host at an address into the client's. Returns false if they are one fleet already. */
+    public CompletableFuture<Boolean> merge(String address) {
+        return client.hosts.run(() -> describe(address).thenCompose(other -> findOwnFleetAndInvite(address, other)));
+    }
+
+    private CompletableFuture<Boolean> findOwnFleetAndInvite(String address, HostInfo other) {
+        return client.census(List.of(), /* all= */ false).thenCompose(census -> invite(address, other, census));
+    }
+
+    private CompletableFuture<Boolean> invite(String address, HostInfo other, Census census) {
         if (!other.hasFleet()) {
-            return client.enrol(List.of(address), true).thenApply(members -> true);
+            return client.enrol(List.of(address), /* excusesDead= */ true).thenApply(members -> true);
         }
+        // The client's addresses may include hosts of the other fleet.
         HostInfo own = census.found().stream()
                 .filter(host -> host.hasFleet() && !host.fleet().equals(other.fleet()))
                 .max(Comparator.comparing(HostInfo::hasQuorum))
@@ -187,13 +235,19 @@ public final class FleetRepairs {
             return completedFuture(false);
         }
         checkMayMerge(own, other);
-        return census.call(own, new Request.Commit(new Command.Invite(other.address(), other.fleet())))
-                .thenCompose(done -> await(
-                        () -> describe(address)
-                                .thenApply(now -> now.fleet().equals(own.fleet())
-                                        && (now.isEnrolled() || now.details().isCopy())),
-                        "The merge is recorded, but host " + address + " has not entered fleet " + own.fleet()
-                                + " yet."));
+        Command.Invite invitation = new Command.Invite(other.address(), other.fleet());
+        return census.call(own, new Request.Commit(invitation)).thenCompose(done -> awaitEntry(address, own.fleet()));
+    }
+
+    private CompletableFuture<Boolean> awaitEntry(String address, ClusterId fleet) {
+        return await(
+                () -> describe(address).thenApply(host -> hasEntered(host, fleet)),
+                "The merge is recorded, but host " + address + " has not entered fleet " + fleet + " yet.");
+    }
+
+    private static boolean hasEntered(HostInfo host, ClusterId fleet) {
+        boolean isSettled = host.isEnrolled() || host.details().isCopy(); // a fenced copy is never enrolled
+        return host.fleet().equals(fleet) && isSettled;
     }
 
     private static void checkMayMerge(HostInfo own, HostInfo other) {
@@ -217,20 +271,28 @@ public final class FleetRepairs {
         return client.hosts.call(address, new Request.Describe());
     }
 
-    /** Polls for the effect of a recorded decision, for up to the client's timeout. */
+    /**
+     * Polls for the effect of a recorded decision, for up to the client's timeout.
+     *
+     * @param pending the error message if the effect does not show
+     */
     private CompletableFuture<Boolean> await(Supplier<CompletableFuture<Boolean>> condition, String pending) {
         long startNanos = client.async.loop().nanoTime();
         return client.async.retry(
-                () -> condition.get().handle((isMet, failure) -> {
-                    if (failure != null && Failures.unchecked(failure) instanceof AccessDeniedException denial) {
-                        throw new OutcomeUnknownException(pending + " " + denial.getMessage(), denial);
-                    }
-                    if (failure != null || !isMet) {
-                        throw new OutcomeUnknownException(pending + " List the groups to see why.");
-                    }
-                    return true;
-                }),
+                () -> requireMet(condition.get(), pending),
                 failure -> !(failure.getCause() instanceof AccessDeniedException)
                         && client.elapsed(startNanos) < client.timeoutNanos);
+    }
+
+    private static CompletableFuture<Boolean> requireMet(CompletableFuture<Boolean> condition, String pending) {
+        return condition.handle((isMet, failure) -> {
+            if (failure != null && Failures.unchecked(failure) instanceof AccessDeniedException denial) {
+                throw new OutcomeUnknownException(pending + " " + denial.getMessage(), denial);
+            }
+            if (failure != null || !isMet) {
+                throw new OutcomeUnknownException(pending + " List the groups to see why.");
+            }
+            return true;
+        });
     }
 }

@@ -22,9 +22,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** One attempt to bring the hosts of a census into one fleet. Runs on the client's loop. */
+/**
+ * One attempt to bring the hosts of a census into one fleet. Runs on the client's loop.
+ *
+ * <p>A client may be given standalone hosts, hosts of one fleet, or hosts of several. If none has a fleet, one of them
+ * is asked to form it. Otherwise the client chooses an {@linkplain #anchor anchor}, and brings the other hosts into the
+ * anchor's fleet. {@link FleetClient#enrol} repeats this with a new census until nothing is left to do. The
+ * {@linkplain dev.pando.client.groups package description} defines the terms.
+ */
 record Formation(Census census) {
 
     /**
@@ -46,9 +54,7 @@ record Formation(Census census) {
                 .sorted(Comparator.comparing(host -> !host.hasQuorum()))
                 .toList();
         List<HostInfo> waiting = found.stream()
-                .filter(host -> !(members.contains(host) && (host.isEnrolled() || isOverdue))
-                        && host.details().fence().isEmpty()
-                        && (host.replicas() > 0 || !host.condition().equals("full")))
+                .filter(host -> mustWaitFor(host, members, isOverdue))
                 .toList();
         if (anchor.details().fence().isPresent()) {
             throw new NotDoneException(anchor.problem());
@@ -56,44 +62,72 @@ record Formation(Census census) {
         if (waiting.isEmpty()) {
             return completedFuture(members);
         }
-        HostInfo first = waiting.get(0);
-        return Async.forAll(
-                        waiting,
-                        host -> !host.hasFleet() || members.contains(host) || anchor.succeeds(host.fleet())
-                                ? enrol(host, anchor)
-                                : merge(host, anchor))
-                .thenCompose(done -> pending(
-                        anchor.hasQuorum()
-                                ? ("Host " + first.address() + " is not enrolled in the fleet yet. " + first.problem())
-                                        .strip()
-                                : MetadataGroup.NO_QUORUM));
+        return Async.forAll(waiting, host -> bringIn(host, anchor))
+                .thenCompose(done -> pending(whyWaiting(waiting.get(0), anchor)));
     }
 
-    /** Returns the host that best speaks for the fleet that all should be in; empty if all are standalone. */
+    private static boolean mustWaitFor(HostInfo host, List<HostInfo> members, boolean isOverdue) {
+        boolean isDone = members.contains(host) && (host.isEnrolled() || isOverdue);
+        boolean isFenced = host.details().fence().isPresent();
+        boolean isFullWithoutReplicas = host.replicas() <= 0 && host.condition().equals("full");
+        return !isDone && !isFenced && !isFullWithoutReplicas;
+    }
+
+    private static String whyWaiting(HostInfo host, HostInfo anchor) {
+        if (!anchor.hasQuorum()) {
+            return MetadataGroup.NO_QUORUM;
+        }
+        return ("Host " + host.address() + " is not enrolled in the fleet yet. " + host.problem()).strip();
+    }
+
+    private CompletableFuture<Boolean> bringIn(HostInfo host, HostInfo anchor) {
+        boolean hasOtherFleet = host.hasFleet() && !host.fleet().equals(anchor.fleet());
+        if (hasOtherFleet && !anchor.succeeds(host.fleet())) {
+            return merge(host, anchor);
+        }
+        return enrol(host, anchor);
+    }
+
+    /** Returns the host that represents the fleet that all hosts should be in; empty if all are standalone. */
     static Optional<HostInfo> anchor(Census census) {
         List<HostInfo> found = census.found();
-        return found.stream()
-                .filter(host -> host.hasFleet() || !host.problem().isEmpty())
-                .min(Comparator.<HostInfo, Boolean>comparing(host -> !host.hasFleet())
-                        .thenComparing(host -> host.details().fence().isPresent())
-                        .thenComparing(host -> host.lineage().isDissolved()
-                                || found.stream().anyMatch(other -> other.succeeds(host.fleet())))
-                        .thenComparing(host -> !host.lineage().isDeclared())
-                        .thenComparing(host -> found.stream()
-                                .noneMatch(other -> other.fleet().equals(host.fleet())
-                                        && other.details().isEstablished()))
-                        .thenComparing(host -> !host.hasQuorum())
-                        .thenComparing(host -> found.stream()
-                                .noneMatch(other -> other.fleet().equals(host.fleet()) && other.replicas() > 0))
-                        .thenComparingLong(host -> host.fleet().high())
-                        .thenComparing(
-                                host -> !host.isEnrolled() || !host.condition().equals("ok")));
+        Comparator<HostInfo> bestFirst = prefer(HostInfo::hasFleet)
+                .thenComparing(prefer(host -> host.details().fence().isEmpty()))
+                .thenComparing(prefer(host -> !isFleetReplaced(host, found)))
+                .thenComparing(prefer(host -> host.lineage().isDeclared())) // formed from a list of peers
+                .thenComparing(preferFleetWith(found, host -> host.details().isEstablished()))
+                .thenComparing(prefer(HostInfo::hasQuorum))
+                .thenComparing(preferFleetWith(found, host -> host.replicas() > 0))
+                .thenComparingLong(host -> host.fleet().high()) // all clients break a tie in the same way
+                .thenComparing(
+                        prefer(host -> host.isEnrolled() && host.condition().equals("ok")));
+        return found.stream().filter(Formation::hasOrSeeksFleet).min(bestFirst);
     }
 
-    /** A caller that may not enrol hosts waits for one that is entering the fleet by itself. */
+    /** Sorts the hosts that pass a test first. */
+    private static Comparator<HostInfo> prefer(Predicate<HostInfo> test) {
+        return Comparator.comparing(host -> !test.test(host));
+    }
+
+    /** Sorts a host first if any host of its fleet passes a test. */
+    private static Comparator<HostInfo> preferFleetWith(List<HostInfo> found, Predicate<HostInfo> test) {
+        return prefer(host -> found.stream()
+                .filter(other -> other.fleet().equals(host.fleet()))
+                .anyMatch(test));
+    }
+
+    private static boolean isFleetReplaced(HostInfo host, List<HostInfo> found) {
+        return host.lineage().isDissolved() || found.stream().anyMatch(other -> other.succeeds(host.fleet()));
+    }
+
+    /** A host that was started to form or join a fleet reports a problem until it is enrolled. */
+    private static boolean hasOrSeeksFleet(HostInfo host) {
+        return host.hasFleet() || !host.problem().isEmpty();
+    }
+
+    /** Asks a host to enter the anchor's fleet. A caller without that right just waits if the host enters by itself. */
     private CompletableFuture<Boolean> enrol(HostInfo host, HostInfo anchor) {
-        boolean isEntering = host.hasFleet() || !host.problem().isEmpty();
-        if (isEntering && host.details().scope() != CallerScope.ADMINISTERS_FLEET) {
+        if (hasOrSeeksFleet(host) && host.details().scope() != CallerScope.ADMINISTERS_FLEET) {
             return completedFuture(false);
         }
         return census.call(host, new Request.Enrol(anchor));
@@ -114,33 +148,37 @@ record Formation(Census census) {
         return census.bootstrap(ClusterId.UNKNOWN);
     }
 
-    /** The controllers merge the fleets. The check here gives the caller their reason if they will not. */
+    /** Tells the anchor's fleet to expect a host of another fleet, after which the controllers merge the two. */
     private CompletableFuture<Boolean> merge(HostInfo host, HostInfo anchor) {
-        return host.lineage().isDissolved()
-                ? completedFuture(true)
-                : Async.forAll(List.of(host, anchor), each -> Surveyor.directory(census, each))
-                        .thenCompose(both -> {
-                            Set<ClusterId> absorbed = both.get(1).groups().stream()
-                                    .map(GroupRecord::cluster)
-                                    .collect(Collectors.toSet());
-                            host.lineage()
-                                    .checkMayMerge(
-                                            both.get(0).groups().stream()
-                                                    .filter(group -> !absorbed.contains(group.cluster()))
-                                                    .map(GroupRecord::name)
-                                                    .collect(Collectors.toCollection(TreeSet::new)),
-                                            anchor.lineage(),
-                                            both.get(1).groups().stream()
-                                                    .map(GroupRecord::name)
-                                                    .collect(Collectors.toSet()));
-                            if (host.details().isEstablished()) {
-                                throw host.lineage().notMerged(anchor.lineage(), Lineage.ESTABLISHED);
-                            }
-                            return census.call(
-                                    anchor, new Request.Commit(new Command.Expect(host.address(), host.id())));
-                        });
+        if (host.lineage().isDissolved()) {
+            return completedFuture(true); // the merge has begun
+        }
+        return Async.forAll(List.of(host, anchor), source -> Surveyor.directory(census, source))
+                .thenCompose(directories -> {
+                    List<GroupRecord> hostGroups = directories.get(0).groups();
+                    List<GroupRecord> anchorGroups = directories.get(1).groups();
+                    checkMayMerge(host, hostGroups, anchor, anchorGroups);
+                    return census.call(anchor, new Request.Commit(new Command.Expect(host.address(), host.id())));
+                });
     }
 
+    /** Anticipates the controllers' checks, so that the caller learns the reason if they will not merge the fleets. */
+    private static void checkMayMerge(
+            HostInfo host, List<GroupRecord> hostGroups, HostInfo anchor, List<GroupRecord> anchorGroups) {
+        Set<ClusterId> absorbed =
+                anchorGroups.stream().map(GroupRecord::cluster).collect(Collectors.toSet());
+        Set<String> incomingNames = hostGroups.stream()
+                .filter(group -> !absorbed.contains(group.cluster()))
+                .map(GroupRecord::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> takenNames = anchorGroups.stream().map(GroupRecord::name).collect(Collectors.toSet());
+        host.lineage().checkMayMerge(incomingNames, anchor.lineage(), takenNames);
+        if (host.details().isEstablished()) {
+            throw host.lineage().notMerged(anchor.lineage(), Lineage.ESTABLISHED);
+        }
+    }
+
+    /** Returns the failure that makes the caller take a new census and try again. */
     private static <T> CompletableFuture<T> pending(String why) {
         return failedFuture(new NoLeaderException(why));
     }

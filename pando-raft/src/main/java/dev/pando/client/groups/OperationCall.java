@@ -27,13 +27,25 @@ import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Submits an operation, or takes a recorded one, and follows it to its end. Blocks the calling thread. */
+/**
+ * Follows one operation of the fleet, such as a drain, to its end, and reports its progress to the application. Blocks
+ * the calling thread, on which the listeners run too.
+ *
+ * <p>An operation is identified by a <em>reference</em>. The client that submits it uses a random negative
+ * <em>token</em>, which makes retries safe. Any other client is an observer, and uses the id that the fleet has
+ * assigned, which is never negative.
+ */
 final class OperationCall {
 
     private final FleetClient client;
     private final Consumer<Fleet.Operation> listener;
+
+    /** Receives each completed step, and the number of steps left. */
     private final ObjIntConsumer<RebalanceReport.Step> onStep;
+
     private final List<RebalanceReport.Step> steps = new ArrayList<>();
+
+    /** The state that the listener received last; null before the first response. */
     private Fleet.@Nullable Operation seen;
 
     OperationCall(FleetClient client, Consumer<Fleet.Operation> listener, ObjIntConsumer<RebalanceReport.Step> onStep) {
@@ -66,9 +78,9 @@ final class OperationCall {
         return steps;
     }
 
-    /** Returns the operation's result, or throws its failure. */
+    /** Submits an operation and follows it. Returns its result, or throws its failure. */
     Progress run(Goal goal) {
-        long token = client.ids.nextLong() | Long.MIN_VALUE;
+        long token = client.ids.nextLong() | Long.MIN_VALUE; // sets the sign bit
         awaitChange(client.commit(new Command.Submit(token, goal)));
         Request.Update end = follow(token, client.timeoutNanos);
         Progress result = end.progress();
@@ -81,7 +93,11 @@ final class OperationCall {
         };
     }
 
-    /** @param blockedNanos how long the operation may wait for an obstacle before the call gives up */
+    /**
+     * Polls an operation until it ends, and returns its last state.
+     *
+     * @param blockedNanos how long the operation may report an obstacle before the call gives up
+     */
     Request.Update follow(long reference, long blockedNanos) {
         long activeNanos = client.async.loop().nanoTime();
         while (true) {
@@ -94,7 +110,9 @@ final class OperationCall {
             report(reference, update.progress());
             if (operation.state() != Fleet.Operation.State.RUNNING) {
                 return update;
-            } else if (operation.message().isEmpty()) {
+            }
+            boolean isBlocked = !operation.message().isEmpty();
+            if (!isBlocked) {
                 activeNanos = client.async.loop().nanoTime();
             } else if (client.elapsed(activeNanos) > blockedNanos) {
                 throw new OutcomeUnknownException(continues(operation.message()));
@@ -115,12 +133,14 @@ final class OperationCall {
         }
     }
 
+    /** Passes the new steps to the application. If its callback throws, the operation is cancelled. */
     private void report(long reference, Progress progress) {
         int left = progress.remaining() + progress.steps().size();
         try {
             for (RebalanceReport.Step step : progress.steps()) {
                 steps.add(step);
-                onStep.accept(step, --left);
+                left--;
+                onStep.accept(step, left);
             }
         } catch (Throwable e) {
             await(Async.succeeds(client.commit(new Command.Cancel(reference))));
@@ -129,7 +149,7 @@ final class OperationCall {
     }
 
     private String continues(String reason) {
-        return reason + (seen == null ? " The operation" : " Operation " + seen.id()) + " continues. "
-                + Remedy.FOLLOW_OR_CANCEL.text();
+        String subject = seen == null ? "The operation" : "Operation " + seen.id();
+        return reason + " " + subject + " continues. " + Remedy.FOLLOW_OR_CANCEL.text();
     }
 }

@@ -10,8 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The cluster that a client has last used for each name, so that it never goes back to a predecessor. Hosts that return
- * after a recovery may serve that predecessor until they meet a host with the record. Thread-safe.
+ * Remembers which cluster a client has last used for each group name. Thread-safe.
+ *
+ * <p>A recovery gives a group's name to a new cluster, which <em>supersedes</em> the old one, its <em>predecessor</em>.
+ * Lost hosts that return may serve the predecessor until they learn of the recovery. {@link GroupLookup} uses this
+ * class so that a client that has used the new cluster never goes back to the old data.
  */
 final class UsedClusters {
     /** Beyond this number, the name that was looked up longest ago is forgotten. */
@@ -19,16 +22,18 @@ final class UsedClusters {
 
     /** A cluster, with what its host knew of the name. */
     record Use(ClusterId cluster, Ownership ownership) {
-        /** An operator can give the name back to a predecessor. Only a later record that names this cluster shows that. */
+        /** Returns whether this cluster has taken the name from the other. */
         boolean supersedes(Use other) {
             if (other.cluster.equals(cluster)) {
                 return false;
             }
+            if (!ownership.superseded().contains(other.cluster)) {
+                return ownership.isNewerThan(other.ownership);
+            }
+            // The other is a predecessor, but an operator may have given the name back to it since.
             boolean isReversed = other.ownership.isNewerThan(ownership)
                     && other.ownership.superseded().contains(cluster);
-            return ownership.superseded().contains(other.cluster)
-                    ? !isReversed
-                    : ownership.isNewerThan(other.ownership);
+            return !isReversed;
         }
     }
 
@@ -51,13 +56,7 @@ final class UsedClusters {
      * @param disconnect identifies the group's client; must not block
      */
     synchronized void opened(String name, Use use, Runnable disconnect) {
-        Use before = latest.remove(name);
-        boolean knewMore =
-                before != null && before.cluster.equals(use.cluster) && !use.ownership.isNewerThan(before.ownership);
-        latest.put(name, knewMore ? before : use);
-        if (latest.size() > MAX_NAMES) {
-            latest.remove(latest.keySet().iterator().next());
-        }
+        remember(name, use);
         List<OpenClient> open = openClients.computeIfAbsent(name, unused -> new ArrayList<>());
         List<OpenClient> superseded =
                 open.stream().filter(client -> use.supersedes(client.use)).toList();
@@ -66,6 +65,18 @@ final class UsedClusters {
         open.add(new OpenClient(use, disconnect));
     }
 
+    private void remember(String name, Use use) {
+        Use before = latest.remove(name); // so that the name moves to the end of the eviction order
+        boolean addsNothing =
+                before != null && before.cluster.equals(use.cluster) && !use.ownership.isNewerThan(before.ownership);
+        latest.put(name, addsNothing ? before : use);
+        if (latest.size() > MAX_NAMES) {
+            String oldest = latest.keySet().iterator().next();
+            latest.remove(oldest);
+        }
+    }
+
+    /** Forgets the client that passed the same {@code disconnect} to {@link #opened}. */
     synchronized void closed(String name, Runnable disconnect) {
         List<OpenClient> open = openClients.getOrDefault(name, new ArrayList<>());
         open.removeIf(client -> client.disconnect.equals(disconnect));
