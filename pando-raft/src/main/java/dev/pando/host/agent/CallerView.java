@@ -24,7 +24,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Limits the fleet's responses to the groups on which a caller has a role. Runs on the fleet's loop. */
+/**
+ * The part of a fleet that one caller may see. With an access policy, teams share a fleet but must not learn of each
+ * other's groups, so {@link FleetServer} passes its responses through this class. Runs on the fleet's loop.
+ *
+ * <p>A {@code reference} to an operation is either its public id, or the negative token that its submitter chose.
+ */
 record CallerView(HostCaller caller) {
     CallerScope scope() {
         if (caller.may(FLEET_ADMIN)) {
@@ -38,7 +43,10 @@ record CallerView(HostCaller caller) {
                 entries.stream().filter(entry -> caller.sees(entry.group())).toList());
     }
 
-    /** Filters before it applies the limit, because a client takes a short page as the last one. */
+    /**
+     * Returns a page of the groups. It filters before it applies the limit, because a client takes a short page as the
+     * last one.
+     */
     Request.Directory directory(Request.Read request, Fleet fleet, Metadata state, boolean isCurrent) {
         List<GroupRecord> groups = state.groups().entrySet().stream()
                 .dropWhile(name -> name.getKey().compareTo(request.after()) <= 0)
@@ -64,6 +72,7 @@ record CallerView(HostCaller caller) {
         return new Fleet(fleet.id(), fleet.controller(), fleet.problem(), fleet.hosts(), operations);
     }
 
+    /** Keeps only the records of recoveries and adoptions that concern visible groups. */
     private Ledger filter(Ledger ledger, Metadata state) {
         Map<ClusterId, Succession> successions = new LinkedHashMap<>();
         state.allGroups()
@@ -75,19 +84,26 @@ record CallerView(HostCaller caller) {
     /** Returns an operation that the caller may see. A denial does not name the operation's groups. */
     OperationRecord followed(Metadata state, long reference) {
         OperationRecord operation = state.operation(reference);
-        // Deletions can take all names from a creation. Only its own caller knows its token.
+        // Deleting a group removes its name from a pending creation, which may leave no name to check a role against.
+        // The submitter may still follow that creation, and proves who it is by knowing the token.
         boolean isOwnAndEmptied = reference < 0
                 && operation.goal().creates()
                 && groupsOf(operation).isEmpty();
-        if (!isOwnAndEmptied && !caller.isGranted(FLEET_MONITOR) && !isLimitedTo(operation, this::hasRoleOn)) {
+        boolean isVisible =
+                isOwnAndEmptied || caller.isGranted(FLEET_MONITOR) || isLimitedTo(operation, this::hasRoleOn);
+        if (!isVisible) {
             caller.require("follow operation " + operation.id(), FLEET_MONITOR);
         }
         return operation;
     }
 
-    /** Checks a cancellation. The result names the operation by its token, because a merge can change its id. */
+    /**
+     * Checks that the caller may cancel an operation, and returns the command. A merge of fleets can give the id to
+     * another operation after this check, so the command uses the token unless the caller may cancel all operations.
+     */
     Command.Cancel cancellation(Metadata state, long reference) {
         OperationRecord operation = state.operation(reference);
+        // Without groups, the check needs the admin role on the whole fleet, and a denial reveals no name.
         Set<String> groups = isLimitedTo(operation, this::hasRoleOn) ? groupsOf(operation) : Set.of();
         caller.requireAdminOf("cancel operation " + operation.id(), groups);
         return new Command.Cancel(caller.may(FLEET_ADMIN) ? reference : operation.token());
@@ -97,6 +113,7 @@ record CallerView(HostCaller caller) {
         return caller.isGranted(HostCaller.toSee(group));
     }
 
+    /** Returns whether an operation affects only named groups, all of which pass the test. */
     private static boolean isLimitedTo(OperationRecord operation, Predicate<String> groups) {
         Set<String> names = groupsOf(operation);
         return !operation.goal().movesReplicas()

@@ -35,8 +35,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Asks the fleet to decide on the clusters that it does not know, and lifts the fences of those that own their names.
- * Runs on the fleet's loop.
+ * Asks the fleet to decide on this host's clusters that the metadata does not list. The {@link Reconciler} calls it on
+ * the fleet's loop. The {@linkplain dev.pando.host.agent package description} defines the terms.
+ *
+ * <p>Such a cluster was created before the host entered the fleet, was recovered by an operator, or was forgotten by
+ * metadata that went back in time. {@link #submit} sends a <em>claim</em> with what the host knows of the cluster, and
+ * the metadata group makes the cluster an owner or an orphan. A recovered cluster's claim can <em>depose</em> the
+ * name's owner, if that has permanently lost its quorum. {@link #liftFences} then resumes the replicas that have won.
  */
 final class Claims {
     private static final int CLAIMS_PER_COMMAND = 1_024;
@@ -66,7 +71,11 @@ final class Claims {
         this.async = async;
     }
 
-    /** @param isEnrolling whether the replicas come with a host that the fleet has not enrolled */
+    /**
+     * Submits the claims that some replicas need. Fails unless the metadata knows all their clusters afterwards.
+     *
+     * @param isEnrolling whether the replicas come with a host that the fleet has not enrolled
+     */
     CompletableFuture<Boolean> submit(List<ReplicaView> replicas, boolean isEnrolling) {
         replicas.stream()
                 .map(ReplicaView::group)
@@ -76,25 +85,7 @@ final class Claims {
             return completedFuture(true);
         }
         return group.read()
-                .thenCompose(state -> {
-                    List<ReplicaView> unknown =
-                            replicas.stream().filter(this::isUnknown).toList();
-                    List<ReplicaView> recovered = unknown.stream()
-                            .filter(replica ->
-                                    !successionOf(replica, state).predecessors().isEmpty())
-                            .toList();
-                    return survey(recovered, state).thenCompose(survey -> {
-                        List<Command.Claim> claims = new ArrayList<>();
-                        unknown.forEach(replica -> claims.add(claimOf(replica, isEnrolling, state, survey)));
-                        claims.removeIf(claim -> claim.deposed()
-                                .filter(owner -> reportsLeader(owner, survey))
-                                .isPresent());
-                        replicas.stream()
-                                .filter(this::hasUnknownRival)
-                                .forEach(replica -> claims.add(claimOfRival(replica)));
-                        return Async.inOrder(Reconciler.batches(claims, CLAIMS_PER_COMMAND), this::commit);
-                    });
-                })
+                .thenCompose(state -> surveyAndClaim(replicas, isEnrolling, state))
                 .thenCompose(done -> group.read())
                 .thenApply(state -> {
                     if (replicas.stream().anyMatch(this::isUnknown)) {
@@ -104,9 +95,36 @@ final class Claims {
                 });
     }
 
+    /** Only a recovered cluster can depose an owner, so only the groups of those clusters are surveyed. */
+    private CompletableFuture<Boolean> surveyAndClaim(List<ReplicaView> replicas, boolean isEnrolling, Metadata state) {
+        List<ReplicaView> unknown = replicas.stream().filter(this::isUnknown).toList();
+        List<ReplicaView> recovered = unknown.stream()
+                .filter(replica -> !successionOf(replica, state).predecessors().isEmpty())
+                .toList();
+        return survey(recovered, state).thenCompose(survey -> {
+            List<Command.Claim> claims = new ArrayList<>();
+            for (ReplicaView replica : unknown) {
+                Command.Claim claim = claimOf(replica, isEnrolling, state, survey);
+                boolean mustWait = claim.deposed()
+                        .filter(owner -> reportsLeader(owner, survey))
+                        .isPresent();
+                if (!mustWait) {
+                    claims.add(claim);
+                }
+            }
+            for (ReplicaView replica : replicas) {
+                if (hasUnknownRival(replica)) {
+                    claims.add(claimOfRival(replica));
+                }
+            }
+            return commitInBatches(claims);
+        });
+    }
+
     /**
-     * Submits the groups and adoptions of this host's former metadata that the fleet lacks, because it went back in time or was rebuilt
-     * from an older copy. Their names must stay taken even if their replicas are out of reach.
+     * Submits the groups and adoptions that this host's {@link FormerMetadata} has and the fleet lacks. The fleet's
+     * metadata may have gone back in time, or have been rebuilt from an older copy. The names must stay taken even if
+     * their replicas are out of reach.
      */
     CompletableFuture<Boolean> submitForgotten(Metadata former) {
         Metadata state = group.state();
@@ -114,15 +132,23 @@ final class Claims {
             return completedFuture(true);
         }
         List<Command.Claim> claims = former.allGroups()
-                .map(known -> new Command.Claim(known, true, former.successionOf(known.cluster()), Optional.empty()))
+                .map(record -> new Command.Claim(
+                        record, /* mayHaveOwned= */ true, former.successionOf(record.cluster()), Optional.empty()))
                 .filter(claim ->
                         state.isUnknown(claim.group().name(), claim.group().cluster())
                                 || state.hasMissedAdoption(claim))
                 .toList();
+        return commitInBatches(claims);
+    }
+
+    private CompletableFuture<Boolean> commitInBatches(List<Command.Claim> claims) {
         return Async.inOrder(Reconciler.batches(claims, CLAIMS_PER_COMMAND), this::commit);
     }
 
-    /** Below protocol level 4, a report would make an orphan an owner. Such a replica stays fenced and unreported. */
+    /**
+     * Returns whether a replica's cluster needs a claim. A fleet without a ledger would make a reported orphan an
+     * owner, so such a replica stays fenced and unreported.
+     */
     private boolean isUnknown(ReplicaView replica) {
         boolean isWithheld = group.state().ledger().isEmpty()
                 && host.standingOf(replica.group()).kind() == Standing.Kind.ORPHAN;
@@ -133,16 +159,16 @@ final class Claims {
         return Objections.hasUnknownRival(host.standingOf(replica.group()), group.state(), replica.group());
     }
 
-    /** Below protocol level 4, a report that names the recovered member deposes the owner. */
     private CompletableFuture<Boolean> commit(List<Command.Claim> claims) {
         if (group.state().ledger().isPresent()) {
             return group.decide(new Command.Import(claims));
         }
+        // A fleet without a ledger has only reports. A report that names the recovered member deposes the owner.
         List<Command.Sighting> sightings = new ArrayList<>();
         for (Command.Claim claim : claims) {
             ReplicaView replica = host.view(claim.group().name());
-            sightings.add(new Command.Sighting(
-                    claim.group(), replica != null && claim.deposed().isPresent() ? replica.id() : null));
+            MemberId deposer = replica != null && claim.deposed().isPresent() ? replica.id() : null;
+            sightings.add(new Command.Sighting(claim.group(), deposer));
         }
         return group.submit(new Command.Report(resources.address(), sightings));
     }
@@ -151,53 +177,78 @@ final class Claims {
         Standing.Kind standing = host.standingOf(replica.group()).kind();
         Succession succession = successionOf(replica, state);
         boolean isRecovered = !succession.predecessors().isEmpty();
-        boolean mayHaveOwned = isRecovered
-                ? succession.hasServed()
-                : isEnrolling
-                        || standing == Standing.Kind.CONFLICT
-                        || state.lineage().hasIssued(replica.cluster());
+        boolean mayHaveOwned; // whether clients may have written to the cluster under this name
+        if (isRecovered) {
+            mayHaveOwned = succession.hasServed();
+        } else {
+            mayHaveOwned = isEnrolling
+                    || standing == Standing.Kind.CONFLICT
+                    || state.lineage().hasIssued(replica.cluster());
+        }
         boolean hasLostName = standing == Standing.Kind.ORPHAN || standing == Standing.Kind.DELETED;
-        List<GroupRecord> owners = state.active(replica.group());
-        Optional<GroupRecord> deposed = owners.stream()
-                .filter(owner -> owners.size() == 1 && succession.predecessors().contains(owner.cluster()))
-                .filter(owner -> survey.named(owner.name()).stream()
-                        .anyMatch(seen -> seen.cluster().equals(owner.cluster())
-                                && hasLostQuorum(seen, replica, succession, survey)))
-                .findFirst();
+        Optional<GroupRecord> deposed = ownerToDepose(replica, succession, state, survey);
         return new Command.Claim(describe(replica).asOrphan(hasLostName), mayHaveOwned, succession, deposed);
     }
 
-    /** The owner may reach voters that this host cannot. A claim therefore waits until the owner has no leader. */
+    /** Returns the name's only owner, if the replica was recovered from it and it has lost its quorum. */
+    private static Optional<GroupRecord> ownerToDepose(
+            ReplicaView replica, Succession succession, Metadata state, Survey survey) {
+        List<GroupRecord> owners = state.active(replica.group());
+        if (owners.size() != 1) {
+            return Optional.empty();
+        }
+        GroupRecord owner = owners.get(0);
+        if (!succession.predecessors().contains(owner.cluster())) {
+            return Optional.empty();
+        }
+        boolean isLost = survey.named(owner.name()).stream()
+                .filter(seen -> seen.cluster().equals(owner.cluster()))
+                .anyMatch(seen -> hasLostQuorum(seen, replica, succession, survey));
+        return isLost ? Optional.of(owner) : Optional.empty();
+    }
+
+    /**
+     * Returns whether any replica of the owner knows a leader. The owner may reach voters that this host cannot, so it
+     * is not deposed meanwhile.
+     */
     private static boolean reportsLeader(GroupRecord owner, Survey survey) {
         return survey.reports(owner.name()).stream()
                 .map(GroupView.Report::replica)
                 .anyMatch(replica -> replica.cluster().equals(owner.cluster()) && replica.leader() != null);
     }
 
-    /** A rival that other metadata has recorded is in conflict with the owner, until an operator decides. */
+    /**
+     * Returns a claim for the rival that a replica's fence names. The name is then in conflict until an operator
+     * decides.
+     */
     private Command.Claim claimOfRival(ReplicaView replica) {
         ClusterId rival = host.standingOf(replica.group()).rival();
         return new Command.Claim(
-                GroupRecord.withoutMembers(replica.group(), rival), true, Succession.NONE, Optional.empty());
+                GroupRecord.withoutMembers(replica.group(), rival),
+                /* mayHaveOwned= */ true,
+                Succession.NONE,
+                Optional.empty());
     }
 
-    /** A recovery by version 0.3 leaves no record, but only a recovery moves a member to another cluster. */
+    /** Returns the clusters from which a replica was recovered, or {@link Succession#NONE}. */
     private Succession successionOf(ReplicaView replica, Metadata state) {
         Ancestry ancestry = host.ancestryOf(replica.group());
         if (ancestry.isRecovered()) {
             boolean hasServed = host.standingOf(replica.group()).kind() != Standing.Kind.RECOVERED;
             return new Succession(ancestry.predecessors(), ancestry.lostAddresses(), hasServed);
         }
+        // A recovery by version 0.3 leaves no record. But only a recovery moves a member to another cluster,
+        // so an owner that lists this member is the predecessor.
         return state.active(replica.group()).stream()
                 .filter(owner -> owner.has(replica.id()))
                 .findFirst()
-                .map(owner -> new Succession(List.of(owner.cluster()), owner.hosts(), true))
+                .map(owner -> new Succession(List.of(owner.cluster()), owner.hosts(), /* hasServed= */ true))
                 .orElse(Succession.NONE);
     }
 
     /**
-     * Returns whether a cluster cannot regain a quorum without the hosts that the operator has given up. A recovery
-     * from a member that has left the cluster, or that still runs in it, was made from outdated data.
+     * Returns whether a cluster cannot regain a quorum without the hosts that the operator has given up. Returns false
+     * if the recovered member has left the cluster or still runs in it, because the recovery then used outdated data.
      */
     private static boolean hasLostQuorum(GroupView owner, ReplicaView recovered, Succession succession, Survey survey) {
         int voters = 0;
@@ -210,9 +261,15 @@ final class Claims {
                     || replica.state() == ReplicaState.State.MISSING
                     || succession.lostHosts().contains(replica.host())
                     || survey.isGivenUp(replica.host());
-            wasMember |= isRecoveredMember && !isUp;
-            voters += replica.isVoter() ? 1 : 0;
-            remaining += replica.isVoter() && (isUp || !isGivenUp) ? 1 : 0;
+            if (isRecoveredMember && !isUp) {
+                wasMember = true;
+            }
+            if (replica.isVoter()) {
+                voters++;
+                if (isUp || !isGivenUp) {
+                    remaining++;
+                }
+            }
         }
         return wasMember && 2 * remaining <= voters;
     }
@@ -229,7 +286,13 @@ final class Claims {
         }
         HostPacket.RosterEntry only =
                 new HostPacket.RosterEntry(new Server(id, resources.address()), HostPacket.Role.VOTER);
-        return new GroupRecord(replica.group(), replica.cluster(), false, 0, List.of(only), "");
+        return new GroupRecord(
+                replica.group(),
+                replica.cluster(),
+                /* isOrphan= */ false,
+                /* rosterIndex= */ 0,
+                List.of(only),
+                /* leader= */ "");
     }
 
     /** Resumes the fenced replicas whose clusters own their names, once the former owners have stopped. */
@@ -244,13 +307,18 @@ final class Claims {
         if (owners.isEmpty()) {
             return completedFuture(true);
         }
-        return survey(owners, group.state()).thenCompose(survey -> group.read()
-                .thenCompose(state -> Async.forAll(
-                        owners.stream()
-                                .filter(replica ->
-                                        ownsName(replica) && !isPredecessorRunning(replica.group(), state, survey))
-                                .toList(),
-                        replica -> liftFence(replica, state))));
+        return survey(owners, group.state()).thenCompose(survey -> liftConfirmedFences(owners, survey));
+    }
+
+    /** Checks the ownership again after a linearizable read, because the local metadata may be outdated. */
+    private CompletableFuture<List<Boolean>> liftConfirmedFences(List<ReplicaView> owners, Survey survey) {
+        return group.read().thenCompose(state -> {
+            List<ReplicaView> confirmed = owners.stream()
+                    .filter(this::ownsName)
+                    .filter(replica -> !isPredecessorRunning(replica.group(), state, survey))
+                    .toList();
+            return Async.forAll(confirmed, replica -> liftFence(replica, state));
+        });
     }
 
     private CompletableFuture<Boolean> liftFence(ReplicaView replica, Metadata state) {
@@ -266,7 +334,7 @@ final class Claims {
                 && !hasUnknownRival(replica);
     }
 
-    /** A host of an older version never stops an orphan, so it is not waited for. */
+    /** Counts only this fleet's hosts from version 0.4, which send an extension. Older hosts never stop an orphan. */
     private static boolean isPredecessorRunning(String name, Metadata state, Survey survey) {
         List<String> fencing = survey.census().found().stream()
                 .filter(other -> other.extension().isPresent()
@@ -279,6 +347,7 @@ final class Claims {
                         && state.superseded(name).contains(report.replica().cluster()));
     }
 
+    /** Asks the hosts about all clusters that have the names of these replicas. Asks no host if the list is empty. */
     private CompletableFuture<Survey> survey(List<ReplicaView> replicas, Metadata state) {
         Set<String> names = replicas.stream().map(ReplicaView::group).collect(Collectors.toCollection(TreeSet::new));
         List<GroupRecord> records =
@@ -286,7 +355,8 @@ final class Claims {
         Set<String> addresses =
                 new TreeSet<>(names.isEmpty() ? Set.of() : state.hosts().keySet());
         records.forEach(record -> addresses.addAll(record.hosts()));
-        Request.Directory directory = new Request.Directory(group.describe(), true, records, state.ledger());
+        Request.Directory directory =
+                new Request.Directory(group.describe(), /* isCurrent= */ true, records, state.ledger());
         return Census.take(hosts.within(async, 2 * resources.electionNanos()), addresses, other -> false)
                 .thenCompose(census -> Surveyor.survey(census, directory, names));
     }

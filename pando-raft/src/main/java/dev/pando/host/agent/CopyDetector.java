@@ -23,8 +23,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Sets and lifts the {@link HostFence}. A data directory at a new address was either moved or copied, and only a
- * running original tells which. Runs on the fleet's loop.
+ * Keeps a copy of a host's data directory from serving beside its <em>original</em>, by setting and lifting the
+ * {@link HostFence}. Runs on the fleet's loop. The {@linkplain dev.pando.host.agent package description} defines the
+ * terms.
+ *
+ * <p>A directory at a new address was either moved or copied, and only a running original tells which. There are three
+ * cases, each with its kind of fence:
+ *
+ * <ul>
+ *   <li>{@code COPY}: this host has found its original running.
+ *   <li>{@code DISPUTED}: another host has rebuilt this host's fleet from a directory at a new address. That was a real
+ *       recovery or a rehearsal on a copy. This host stops until the original appears, or an operator decides.
+ *   <li>{@code REBUILT_COPY}: this host is in such a rebuilt fleet, and the original has appeared in the old one.
+ * </ul>
+ *
+ * <p>Except for {@link #examine}, the futures only signal completion.
  */
 final class CopyDetector {
     private final FleetHost host;
@@ -64,18 +77,19 @@ final class CopyDetector {
             return completedFuture(false);
         }
         if (other.details().origin().isCopy()) {
+            // The other host's whole fleet is a copy, which only its own hosts believe.
             return completedFuture(
                     other.fleet().equals(resources.directory().fleet().id()));
         }
         HostInfo own = self.get();
         if (isCopyOf(own, other)) {
-            return set(new HostFence(HostFence.Kind.COPY, other.address(), List.of()))
-                    .thenApply(done -> false);
+            return setCopyFence(other.address()).thenApply(done -> false);
         }
         List<MemberId> originals = disputedOriginals(own, other);
-        return originals.isEmpty()
-                ? completedFuture(true)
-                : dispute(other, originals).thenApply(done -> false);
+        if (originals.isEmpty()) {
+            return completedFuture(true);
+        }
+        return dispute(other, originals).thenApply(done -> false);
     }
 
     /** Of two hosts with one id, the copy is the one that has changed its address, or that the fleet no longer lists. */
@@ -91,12 +105,16 @@ final class CopyDetector {
         return host.isEnrolled() && host.hasQuorum();
     }
 
-    /** Returns the hosts from whose relocated directories another host has rebuilt this fleet, without this host. */
+    /**
+     * If the other host has rebuilt this fleet without this host, returns the ids of the hosts that took part at a new
+     * address, and may thus have been copies. Otherwise returns none.
+     */
     private static List<MemberId> disputedOriginals(HostInfo own, HostInfo other) {
         Origin origin = other.details().origin();
-        if (!other.succeeds(own.fleet())
-                || other.lineage().merged().contains(own.fleet())
-                || origin.survivors().contains(own.address())) {
+        boolean isRebuild =
+                other.succeeds(own.fleet()) && !other.lineage().merged().contains(own.fleet());
+        boolean tookPart = origin.survivors().contains(own.address());
+        if (!isRebuild || tookPart) {
             return List.of();
         }
         return origin.relocationsSince(own.lineage()).stream()
@@ -104,22 +122,31 @@ final class CopyDetector {
                 .toList();
     }
 
+    /** Marks the rebuilt fleet as a copy if one of the originals runs. Otherwise fences this host. */
     private CompletableFuture<Boolean> dispute(HostInfo rebuilt, List<MemberId> originals) {
         ClusterId fleet = resources.directory().fleet().id();
         return isAnyRunning(originals).thenCompose(isRunning -> {
             if (isRunning) {
-                Request.Commit mark = new Request.Commit(new Command.MarkCopy(rebuilt.fleet(), true));
-                return Async.succeeds(hosts.call(rebuilt.address(), mark));
+                return Async.succeeds(markFleetAsCopy(rebuilt));
             }
             boolean isUndecided = fence().isEmpty()
                     && fleet.equals(resources.directory().fleet().id());
-            return isUndecided
-                    ? set(new HostFence(HostFence.Kind.DISPUTED, rebuilt.address(), originals))
-                    : completedFuture(true);
+            if (isUndecided) {
+                return set(new HostFence(HostFence.Kind.DISPUTED, rebuilt.address(), originals));
+            }
+            return completedFuture(true);
         });
     }
 
-    /** A lone original that returns long after a real recovery proves nothing, so it must be in contact with a quorum. */
+    private CompletableFuture<Boolean> markFleetAsCopy(HostInfo member) {
+        Command.MarkCopy mark = new Command.MarkCopy(member.fleet(), /* isCopy= */ true);
+        return hosts.call(member.address(), new Request.Commit(mark));
+    }
+
+    /**
+     * Returns whether an original runs in this fleet, in contact with a quorum. A lone original proves nothing, because
+     * it may have returned long after a real recovery.
+     */
     private CompletableFuture<Boolean> isAnyRunning(List<MemberId> originals) {
         FleetMembership fleet = resources.directory().fleet();
         return Census.take(hosts.within(async, resources.electionNanos()), fleet.contacts(), other -> false)
@@ -129,46 +156,58 @@ final class CopyDetector {
                                 && originals.contains(other.id())));
     }
 
-    /** A copy of the metadata group's only voter enrols itself at its new address, even while its original runs. */
+    /**
+     * Checks whether this host's original still runs at the previous address. Even an enrolled host must check: a copy
+     * of the metadata group's only voter has a quorum of its own, and enrols itself.
+     */
     CompletableFuture<Boolean> lookForOriginal() {
         if (movedFrom.isEmpty() || fence().isPresent()) {
             return completedFuture(true);
         }
         return hosts.within(async, resources.electionNanos())
                 .call(movedFrom, new Request.Describe())
-                .thenCompose(other -> {
-                    HostInfo own = self.get();
-                    if (!Objects.equals(own.id(), other.id()) || other.address().equals(own.address())) {
-                        movedFrom = "";
-                        return completedFuture(true);
-                    }
-                    // A starting host must load its metadata to tell how another fleet is related to its own.
-                    boolean isLoading =
-                            own.details().metadataIndex() == 0 && !other.fleet().equals(own.fleet());
-                    return async.after(isLoading ? resources.electionNanos() : 0)
-                            .thenCompose(done -> yieldTo(other, self.get()));
-                });
+                .thenCompose(this::onHostAtPreviousAddress);
     }
 
-    /** An original in the predecessor makes the whole rebuilt fleet a copy, unless an operator has confirmed the rebuild. */
+    private CompletableFuture<Boolean> onHostAtPreviousAddress(HostInfo other) {
+        HostInfo own = self.get();
+        boolean isOriginal =
+                Objects.equals(own.id(), other.id()) && !other.address().equals(own.address());
+        if (!isOriginal) {
+            movedFrom = "";
+            return completedFuture(true);
+        }
+        // A starting host must load its metadata to tell how another fleet is related to its own.
+        boolean isLoading = own.details().metadataIndex() == 0 && !other.fleet().equals(own.fleet());
+        return async.after(isLoading ? resources.electionNanos() : 0).thenCompose(done -> yieldTo(other, self.get()));
+    }
+
+    /** Fences this host, or its whole fleet, if the original is in service or in another rebuild of the fleet. */
     private CompletableFuture<Boolean> yieldTo(HostInfo original, HostInfo own) {
         boolean isActive = isInService(original) || original.lineage().isSiblingOf(own.lineage());
         if (!isActive || fence().isPresent()) {
             return completedFuture(true);
         }
         if (own.succeeds(original.fleet())) {
+            // This fleet was rebuilt from a copy. An operator's confirmation of the rebuild clears the relocations.
             boolean isConfirmed = own.details().origin().relocations().isEmpty();
-            Request.Commit mark = new Request.Commit(new Command.MarkCopy(own.fleet(), true));
-            return isConfirmed ? completedFuture(true) : hosts.call(own.address(), mark);
+            if (isConfirmed) {
+                return completedFuture(true);
+            }
+            return markFleetAsCopy(own);
         }
-        boolean isCopy = original.fleet().equals(own.fleet()) || own.details().metadataIndex() > 0;
-        return isCopy ? set(new HostFence(HostFence.Kind.COPY, original.address(), List.of())) : completedFuture(true);
+        // Without its metadata, this host cannot rule out that its fleet succeeds the original's.
+        boolean hasMetadata = own.details().metadataIndex() > 0;
+        if (original.fleet().equals(own.fleet()) || hasMetadata) {
+            return setCopyFence(original.address());
+        }
+        return completedFuture(true);
     }
 
     /** Fences a host whose fleet has rejected its replica of the metadata group, so that an operator decides. */
     void fenceAsCopyOf(String original) {
         if (fence().isEmpty()) {
-            set(new HostFence(HostFence.Kind.COPY, original, List.of()));
+            setCopyFence(original);
         }
     }
 
@@ -177,9 +216,13 @@ final class CopyDetector {
         if (!isFencedAs(HostFence.Kind.DISPUTED)) {
             return completedFuture(true);
         }
-        return isAnyRunning(fence().orElseThrow().originals())
-                .thenCompose(
-                        isRunning -> isRunning && isFencedAs(HostFence.Kind.DISPUTED) ? lift() : completedFuture(true));
+        List<MemberId> originals = fence().orElseThrow().originals();
+        return isAnyRunning(originals).thenCompose(isRunning -> {
+            if (isRunning && isFencedAs(HostFence.Kind.DISPUTED)) {
+                return lift();
+            }
+            return completedFuture(true);
+        });
     }
 
     /** Called after the host has entered another fleet, which ends the doubts about its former one. */
@@ -198,10 +241,17 @@ final class CopyDetector {
         if (isCopy || !isFencedAs(HostFence.Kind.REBUILT_COPY)) {
             return completedFuture(true);
         }
-        return group.read()
-                .thenCompose(state -> !state.origin().isCopy() && isFencedAs(HostFence.Kind.REBUILT_COPY)
-                        ? lift()
-                        : completedFuture(true));
+        // The local metadata may be outdated, so lifting the fence takes a linearizable read.
+        return group.read().thenCompose(state -> {
+            if (!state.origin().isCopy() && isFencedAs(HostFence.Kind.REBUILT_COPY)) {
+                return lift();
+            }
+            return completedFuture(true);
+        });
+    }
+
+    private CompletableFuture<Boolean> setCopyFence(String original) {
+        return set(new HostFence(HostFence.Kind.COPY, original, List.of()));
     }
 
     private CompletableFuture<Boolean> set(HostFence fence) {

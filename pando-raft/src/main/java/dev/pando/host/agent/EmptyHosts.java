@@ -16,14 +16,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Keeps a host that has lost its disk from forming a second fleet. The fleet's hosts keep dialling the addresses to
- * which they have lost their connection, and a host without a fleet waits long enough for such a claim. Runs on the
- * fleet's loop.
+ * Keeps a host that has lost its disk, and so looks like a new one, from forming a second fleet. Runs on the fleet's
+ * loop.
+ *
+ * <p>This class has both sides. A host in a fleet keeps dialling the addresses to which it has lost its connection, and
+ * {@linkplain #claim claims} an empty host there for the fleet. A host without a fleet {@linkplain #awaitClaims waits}
+ * after its start for long enough to be dialled.
  */
 final class EmptyHosts {
     /** A long election timeout does not slow the dialling, so it does not delay a new fleet either. */
     private static final long MAX_INTERVAL_NANOS = 500_000_000;
 
+    /** For how many dialling intervals a starting host waits. */
     private static final int WAIT_INTERVALS = 4;
 
     private final FleetHost.Resources resources;
@@ -41,6 +45,7 @@ final class EmptyHosts {
         this.startNanos = async.loop().nanoTime();
     }
 
+    /** Returns the time between two rounds of dialling. */
     long intervalNanos() {
         return Math.min(resources.electionNanos() / 2, MAX_INTERVAL_NANOS);
     }
@@ -54,13 +59,19 @@ final class EmptyHosts {
         for (String address : missing) {
             dialling.add(address);
             hosts.call(address, new Request.Describe())
-                    .thenCompose(other -> isEmpty(other)
-                            ? hosts.call(address, new Request.Enrol(self.get()))
-                            : completedFuture(false))
+                    .thenCompose(other -> enrolIfEmpty(address, other))
                     .whenComplete((done, failure) -> dialling.remove(address));
         }
     }
 
+    private CompletableFuture<Boolean> enrolIfEmpty(String address, HostInfo other) {
+        if (!isEmpty(other)) {
+            return completedFuture(false);
+        }
+        return hosts.call(address, new Request.Enrol(self.get()));
+    }
+
+    /** Returns whether a host supports fleets, has neither a fleet nor replicas, and is not looking for a fleet. */
     private static boolean isEmpty(HostInfo host) {
         return host.id() != null
                 && !host.hasFleet()

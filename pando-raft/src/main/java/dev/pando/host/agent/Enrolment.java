@@ -37,9 +37,25 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which fleet a host belongs to, and keeps a replica of that fleet's metadata group running. Runs on the fleet's loop. */
+/**
+ * Decides which fleet a host belongs to, and keeps its replica of that fleet's metadata group running. In this class,
+ * "the replica" always means that one. The {@linkplain dev.pando.host.agent package description} defines the other
+ * terms. Runs on the fleet's loop.
+ *
+ * <p>{@link FleetAgent} calls {@link #advance} every election timeout while the host is not in service:
+ *
+ * <ul>
+ *   <li>A host without a fleet asks the hosts that its options name. It enters their fleet, or forms one with them.
+ *   <li>A host with a fleet {@linkplain #meet meets} the other hosts, and follows them if the fleet was rebuilt or
+ *       merged. It starts the replica if that is missing, and repairs it if it has failed.
+ * </ul>
+ */
 final class Enrolment {
+    /** The time between two attempts to repair the replica, in election timeouts. */
     private static final int RETRY_ELECTIONS = 10;
+
+    /** After this many steps, a {@linkplain #isForgotten forgotten} replica is deleted, and the host joins again. */
+    private static final int MAX_FORGOTTEN_STEPS = 10;
 
     private final FleetHost host;
     private final FleetHost.Resources resources;
@@ -54,8 +70,12 @@ final class Enrolment {
     /** The other peers, or the hosts to join. */
     private final List<String> seeds;
 
+    /** The peers' decision on which of them forms the fleet; null unless that is in flight. */
     private @Nullable CompletableFuture<Discovered> discovery;
+
+    /** Completes when the replica that an interrupted rebuild had set aside is back from the trash. */
     private CompletableFuture<?> untrashing = completedFuture(true);
+
     private boolean isBootstrapping;
     private boolean isLaunching;
 
@@ -70,7 +90,7 @@ final class Enrolment {
     /** For how many steps in a row the replica has been {@linkplain #isForgotten forgotten}. */
     private int forgottenSteps;
 
-    /** Read by any thread. */
+    /** The latest obstacle to entering the fleet, or {@link HostInfo#ENTERING}. Read by any thread. */
     private volatile String problem = HostInfo.ENTERING;
 
     Enrolment(
@@ -115,7 +135,8 @@ final class Enrolment {
 
     /** Returns why no replica of the metadata group is running. */
     String problem() {
-        return isUnknown() && !problem.equals(HostInfo.ENTERING) ? whyIsolated() + " " + problem : problem;
+        boolean hasObstacle = !problem.equals(HostInfo.ENTERING);
+        return isUnknown() && hasObstacle ? whyIsolated() + " " + problem : problem;
     }
 
     /** Returns whether the metadata group has a quorum elsewhere, and does not list this host. Called by any thread. */
@@ -150,6 +171,7 @@ final class Enrolment {
         return seeds;
     }
 
+    /** Returns the fleet's hosts as recorded in the data directory. */
     List<String> contacts() {
         return resources.directory().fleet().contacts();
     }
@@ -177,43 +199,59 @@ final class Enrolment {
         if (isBootstrapping || copies.stopsMetadata()) {
             return completedFuture(true);
         }
-        if (replica != null
-                && (!hasFleet()
-                        || !(replica.cluster().equals(fleet())
-                                || replica.cluster().equals(ClusterId.UNKNOWN)))) {
-            return async.onLoop(host.purge(replica))
-                    .thenCompose(purged ->
-                            host.view(GroupNames.METADATA) == null ? Async.succeeds(advance()) : completedFuture(true));
+        if (replica != null && isOfOtherFleet(replica)) {
+            return purgeAndAdvance(replica);
         }
         if (replica == null && untrashing.isDone() && isReplicaSetAside()) {
             untrashing = async.onLoop(host.untrash(GroupNames.METADATA, fleet()));
         }
         forgottenSteps = isForgotten(replica) ? forgottenSteps + 1 : 0;
-        if (replica != null && forgottenSteps > RETRY_ELECTIONS) {
+        if (replica != null && forgottenSteps > MAX_FORGOTTEN_STEPS) {
             return saveMetadata.get().thenCompose(saved -> async.onLoop(host.purge(replica)));
         }
         List<String> others = otherHosts();
         if (hasFleet()) {
-            return Async.forAll(
-                            others,
-                            address -> Async.succeeds(hosts.call(address, new Request.Describe())
-                                    .whenComplete((other, failure) -> noteQuorum(address, other))
-                                    .thenCompose(this::meet)))
-                    .thenRun(() -> launch(List.of()));
+            return Async.forAll(others, this::visit).thenRun(() -> launch(List.of()));
         }
-        return isStandalone()
-                ? completedFuture(true)
-                : Census.take(hosts, others, other -> !other.hasFleet())
-                        .thenCompose(this::seek)
-                        .whenComplete((done, failure) -> {
-                            if (failure != null) {
-                                stopDiscovery();
-                                report(failure);
-                            }
-                        });
+        if (isStandalone()) {
+            return completedFuture(true);
+        }
+        return Census.take(hosts, others, other -> !other.hasFleet())
+                .thenCompose(this::enterOrFormFleet)
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        stopDiscovery();
+                        report(failure);
+                    }
+                });
     }
 
-    /** A metadata group that went back to before a member joined never contacts it, so the host must join again. */
+    private boolean isOfOtherFleet(ReplicaView replica) {
+        boolean mayBeOwn =
+                replica.cluster().equals(fleet()) || replica.cluster().equals(ClusterId.UNKNOWN);
+        return !hasFleet() || !mayBeOwn;
+    }
+
+    private CompletableFuture<Boolean> purgeAndAdvance(ReplicaView replica) {
+        return async.onLoop(host.purge(replica)).thenCompose(purged -> {
+            if (host.view(GroupNames.METADATA) != null) {
+                return completedFuture(true);
+            }
+            return Async.succeeds(advance());
+        });
+    }
+
+    /** Meets the host at an address, if it responds. */
+    private CompletableFuture<Boolean> visit(String address) {
+        return Async.succeeds(hosts.call(address, new Request.Describe())
+                .whenComplete((other, failure) -> noteQuorum(address, other))
+                .thenCompose(this::meet));
+    }
+
+    /**
+     * Returns whether the replica has no leader although this host can reach the leader's host. That happens if the
+     * metadata group's disks went back to before the replica joined: the leader then never contacts it.
+     */
     private boolean isForgotten(@Nullable ReplicaView replica) {
         LocalMember member = replica == null ? null : replica.member();
         HostInfo other = hostWithQuorum;
@@ -224,7 +262,11 @@ final class Enrolment {
         return isIsolated && reachesLeader && formerAddress().isEmpty();
     }
 
-    /** @param other null if the host did not respond */
+    /**
+     * Updates {@link #hostWithQuorum}.
+     *
+     * @param other null if the host did not respond
+     */
     private void noteQuorum(String address, @Nullable HostInfo other) {
         HostInfo before = hostWithQuorum;
         if (other != null
@@ -240,12 +282,18 @@ final class Enrolment {
         }
     }
 
-    /** Like {@link #follow}, once the replicas that the other host knows to be outdated have stopped. */
+    /**
+     * Acts on another host's description. First stops the replicas that its metadata shows to be outdated, and then
+     * {@linkplain #follow follows} it if it can be trusted. Returns whether both hosts now share a fleet.
+     */
     CompletableFuture<Boolean> meet(HostInfo other) {
         ClusterId before = fleet();
         CompletableFuture<Boolean> prepared = screening.meet(other).thenCompose(mayFollow -> {
             boolean leavesFleet = mayFollow && hasFleet() && other.succeeds(fleet());
-            return leavesFleet ? saveMetadata.get().thenApply(saved -> true) : completedFuture(mayFollow);
+            if (leavesFleet) {
+                return saveMetadata.get().thenApply(saved -> true);
+            }
+            return completedFuture(mayFollow);
         });
         return prepared.thenApply(mayFollow -> {
             if (!mayFollow || !before.equals(fleet())) {
@@ -257,10 +305,8 @@ final class Enrolment {
 
     /** Enters another host's fleet, if this host has none or one that was succeeded. Returns whether both now share it. */
     private boolean follow(HostInfo other) {
-        if (isBootstrapping
-                || other.details().isCopy()
-                || !other.hasFleet()
-                || other.lineage().isDissolved()) {
+        boolean hasLiveFleet = other.hasFleet() && !other.lineage().isDissolved();
+        if (isBootstrapping || other.details().isCopy() || !hasLiveFleet) {
             return false;
         }
         List<String> via = Stream.concat(Stream.of(other.address()), other.neighbours().stream())
@@ -280,16 +326,14 @@ final class Enrolment {
         return other.fleet().equals(fleet());
     }
 
-    /** @param via a host that is in contact with a quorum, if one is known */
+    /**
+     * Joins the metadata group if the replica is missing, and repairs the replica if it is down.
+     *
+     * @param via a host that is in contact with a quorum, if one is known
+     */
     private void launch(List<String> via) {
         ReplicaView replica = host.view(GroupNames.METADATA);
-        if (isLaunching
-                || isBootstrapping
-                || (replica == null
-                        ? via.isEmpty()
-                        : replica.member() != null
-                                || replica.state() == HostedGroup.State.STARTING
-                                || async.loop().nanoTime() - nextRepairNanos < 0)) {
+        if (isLaunching || isBootstrapping || !isLaunchDue(replica, via)) {
             return;
         }
         if (replica != null && !formerAddress().isEmpty()) {
@@ -302,8 +346,12 @@ final class Enrolment {
         }
         isLaunching = true;
         nextRepairNanos = async.loop().nanoTime() + RETRY_ELECTIONS * resources.electionNanos();
-        CompletableFuture<Boolean> launched =
-                replica == null ? run(Operation.JOIN_AS_READ_REPLICA, fleet(), via) : repair(via);
+        CompletableFuture<Boolean> launched;
+        if (replica == null) {
+            launched = run(Operation.JOIN_AS_READ_REPLICA, fleet(), via);
+        } else {
+            launched = repair(via);
+        }
         launched.whenComplete((done, failure) -> {
             isLaunching = false;
             if (failure != null) {
@@ -312,26 +360,48 @@ final class Enrolment {
         });
     }
 
-    /** A replica that starts and then fails again conflicts with the leader's log, which may have gone back in time. */
+    private boolean isLaunchDue(@Nullable ReplicaView replica, List<String> via) {
+        if (replica == null) {
+            return !via.isEmpty();
+        }
+        boolean isDown = replica.member() == null && replica.state() != HostedGroup.State.STARTING;
+        return isDown && async.loop().nanoTime() - nextRepairNanos >= 0;
+    }
+
+    /**
+     * Resumes the replica, and replaces it if that fails. A replica that resumes and then fails again is replaced too:
+     * it conflicts with the leader's log, which may have gone back in time.
+     */
     private CompletableFuture<Boolean> repair(List<String> via) {
         if (hasRetriedReplica && !via.isEmpty()) {
             hasRetriedReplica = false;
             return replace(via);
         }
         hasRetriedReplica = true;
-        return run(Operation.RESUME, fleet(), via)
-                .exceptionallyCompose(failure -> via.isEmpty() ? failedFuture(failure) : replace(via));
+        return run(Operation.RESUME, fleet(), via).exceptionallyCompose(failure -> {
+            if (via.isEmpty()) {
+                return failedFuture(failure);
+            }
+            return replace(via);
+        });
     }
 
     private CompletableFuture<Boolean> replace(List<String> via) {
         return saveMetadata.get().thenCompose(saved -> run(Operation.REPLACE, fleet(), via));
     }
 
-    private CompletableFuture<Boolean> seek(Census census) {
-        if (hasFleet() || census.found().stream().anyMatch(this::follow)) {
+    private CompletableFuture<Boolean> enterOrFormFleet(Census census) {
+        if (hasFleet()) {
             return completedFuture(true);
         }
+        for (HostInfo other : census.found()) {
+            boolean hasEntered = follow(other);
+            if (hasEntered) {
+                return completedFuture(true);
+            }
+        }
         census.requireCompatible();
+        // All peers must respond. Of the hosts to join, one is enough.
         if (!census.failures().isEmpty() && (hasPeers() || census.found().isEmpty())) {
             throw new NoLeaderException(String.join(" ", census.failures().values()));
         }
@@ -339,28 +409,32 @@ final class Enrolment {
             return census.bootstrap(ClusterId.UNKNOWN);
         }
         if (discovery == null) {
-            problem = "The host waits for its peers to form a fleet. All of them need the same list of peers;"
-                    + " see their logs.";
-            discovery = PeerDiscovery.forHost(
-                    async.loop(),
-                    resources.environment(),
-                    resources.mux().channels(GroupNames.METADATA),
-                    resources.options(),
-                    resources.address());
-            async.onLoop(discovery)
-                    .thenCompose(found -> found.intent() == MemberBootstrap.Intent.START && !hasFleet()
-                            ? bootstrap(
-                                    true,
-                                    resources.options().peers().stream()
-                                            .map(HostRecord::expected)
-                                            .toList(),
-                                    List.of(),
-                                    List.of())
-                            : hosts.call(found.via().get(0), new Request.Describe())
-                                    .thenCompose(this::meet))
-                    .whenComplete((done, failure) -> discovery = null);
+            startDiscovery();
         }
         return completedFuture(true);
+    }
+
+    private void startDiscovery() {
+        problem = "The host waits for its peers to form a fleet. All of them need the same list of peers;"
+                + " see their logs.";
+        discovery = PeerDiscovery.forHost(
+                async.loop(),
+                resources.environment(),
+                resources.mux().channels(GroupNames.METADATA),
+                resources.options(),
+                resources.address());
+        async.onLoop(discovery).thenCompose(this::onDiscovered).whenComplete((done, failure) -> discovery = null);
+    }
+
+    private CompletableFuture<Boolean> onDiscovered(Discovered found) {
+        boolean isChosen = found.intent() == MemberBootstrap.Intent.START;
+        if (isChosen && !hasFleet()) {
+            List<HostRecord> peers = resources.options().peers().stream()
+                    .map(HostRecord::expected)
+                    .toList();
+            return bootstrap(/* isDeclared= */ true, peers, List.of(), List.of());
+        }
+        return hosts.call(found.via().get(0), new Request.Describe()).thenCompose(this::meet);
     }
 
     private void stopDiscovery() {
@@ -372,6 +446,9 @@ final class Enrolment {
     /**
      * Starts a new fleet. No other host learns of it until this host has recorded it, so a crash leaves nothing in use.
      *
+     * @param isDeclared whether the fleet stems from a list of peers in the hosts' options
+     * @param expected the hosts that are to enter the fleet
+     * @param predecessors the fleets that this one replaces
      * @param inheritance the commands that carry over a predecessor's records
      */
     CompletableFuture<Boolean> bootstrap(
@@ -382,17 +459,9 @@ final class Enrolment {
         isBootstrapping = true;
         ClusterId id = new ClusterId(
                 resources.environment().random(), resources.environment().random());
-        ReplicaView old = host.view(GroupNames.METADATA);
-        return (old == null ? completedFuture(true) : async.onLoop(setAside(old)))
+        return setAsideOldReplica()
                 .thenCompose(purged -> run(Operation.START, id, List.of()))
-                .thenCompose(started -> {
-                    LocalMember member = Objects.requireNonNull(Objects.requireNonNull(host.view(GroupNames.METADATA))
-                            .member());
-                    MetadataGroup group =
-                            new MetadataGroup(member, async, resources.electionNanos(), this::whyIsolated);
-                    return group.submit(new Command.Init(Lineage.of(id, isDeclared, predecessors), expected))
-                            .thenCompose(done -> Async.inOrder(inheritance, group::submit));
-                })
+                .thenCompose(started -> initialize(Lineage.of(id, isDeclared, predecessors), expected, inheritance))
                 .thenApply(done -> {
                     save(id, expected.stream().map(HostRecord::address).toList());
                     resources.log().info("This host has formed fleet {}.", id);
@@ -401,11 +470,25 @@ final class Enrolment {
                 .whenComplete((done, failure) -> isBootstrapping = false);
     }
 
-    /** The replica may hold the last record of the fleet's names, which must outlast an interrupted rebuild. */
-    private CompletableFuture<?> setAside(ReplicaView replica) {
-        return hasFleet() && replica.cluster().equals(fleet())
-                ? host.trash(replica, "The fleet was rebuilt.")
-                : host.purge(replica);
+    private CompletableFuture<Boolean> initialize(
+            Lineage lineage, List<HostRecord> expected, List<Command> inheritance) {
+        ReplicaView replica = Objects.requireNonNull(host.view(GroupNames.METADATA));
+        LocalMember member = Objects.requireNonNull(replica.member());
+        MetadataGroup group = new MetadataGroup(member, async, resources.electionNanos(), this::whyIsolated);
+        return group.submit(new Command.Init(lineage, expected))
+                .thenCompose(done -> Async.inOrder(inheritance, group::submit));
+    }
+
+    private CompletableFuture<?> setAsideOldReplica() {
+        ReplicaView replica = host.view(GroupNames.METADATA);
+        if (replica == null) {
+            return completedFuture(true);
+        }
+        if (hasFleet() && replica.cluster().equals(fleet())) {
+            // It may hold the last record of the fleet's names, which must outlast an interrupted rebuild.
+            return async.onLoop(host.trash(replica, "The fleet was rebuilt."));
+        }
+        return async.onLoop(host.purge(replica));
     }
 
     /** Returns whether the replica that an unfinished rebuild has set aside has yet to resume. */
@@ -423,8 +506,8 @@ final class Enrolment {
     }
 
     private CompletableFuture<Boolean> run(Operation operation, ClusterId cluster, List<String> via) {
-        return async.onLoop(host.run(new Operate(0, operation, GroupNames.METADATA, cluster, null, via)))
-                .thenApply(done -> true);
+        Operate request = new Operate(/* id= */ 0, operation, GroupNames.METADATA, cluster, /* member= */ null, via);
+        return async.onLoop(host.run(request)).thenApply(done -> true);
     }
 
     /** Lists a new address among the contacts, so that a copy of this directory finds this host before it is enrolled. */

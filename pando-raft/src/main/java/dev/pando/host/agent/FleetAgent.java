@@ -16,6 +16,7 @@ import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.Lineage;
 import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.metadata.MetadataGroup;
+import dev.pando.host.fleet.protocol.CallerScope;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
 import dev.pando.host.fleet.protocol.Request;
@@ -28,6 +29,7 @@ import dev.pando.internal.loop.SingleFlight;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
@@ -40,15 +42,27 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a host's part in its fleet on one loop, which may block. Any thread may call the public methods. A standalone
- * host has no timer here unless it has recovered a group, and its calls pass straight through.
+ * Runs a host's part in its fleet: it creates this package's components, and decides when each runs. The
+ * {@linkplain dev.pando.host.agent package description} introduces them, and defines the terms.
+ *
+ * <p>Two things drive the work: {@link #wake} after a change, and {@link #tick} every election timeout. Both lead to
+ * {@link #react}, which brings the host in line with the metadata. A standalone host does neither, and creates and
+ * deletes groups without consulting other hosts' metadata.
+ *
+ * <p>Any thread may call the public methods. The work runs on the fleet's loop, which may block; {@code requests.run}
+ * moves a call there.
  */
 public final class FleetAgent implements Hosts {
+    /** How long a call waits for the host to be enrolled or to load its metadata, in election timeouts. */
     private static final int ENROL_ELECTIONS = 10;
+
+    /** How long joining the metadata group may take, in election timeouts. */
+    private static final int JOIN_ELECTIONS = 20;
+
+    private static final long MIN_JOIN_NANOS = 10_000_000_000L;
 
     final FleetHost host;
     final FleetHost.Resources resources;
@@ -66,15 +80,21 @@ public final class FleetAgent implements Hosts {
     private final DirectCalls direct;
     private final Screening screening;
     private final FormerMetadata former;
-    private final SingleFlight reviewFence = new SingleFlight(this::reviewFence);
+    private final HostDescriber describer;
     private final FleetServer server;
     private final StartChecks startChecks;
+
+    // The recurring jobs. Each has at most one run in flight.
+    private final SingleFlight reviewFence = new SingleFlight(this::reviewFence);
     final SingleFlight enrol;
     private final SingleFlight lookForOriginal;
     private final SingleFlight refresh = new SingleFlight(this::refresh);
     private final SingleFlight reconcile = new SingleFlight(this::reconcile);
     private final SingleFlight askLeaders = new SingleFlight(() -> activations.releaseIfLeaderRuns(this));
+
     private final AtomicBoolean isWakeQueued = new AtomicBoolean();
+
+    /** The groups whose replicas the next {@link #reconcile()} compares with the metadata. */
     private final NavigableSet<String> changed = new ConcurrentSkipListSet<>();
 
     /** The starts that began while the host was standalone. The host is enrolled only after them. */
@@ -83,8 +103,12 @@ public final class FleetAgent implements Hosts {
     /** Null unless the replica of the metadata group is running. Read by any thread. */
     private volatile @Nullable Attachment attachment;
 
+    /** Whether the host has tried to resume each replica since its start. */
     private volatile boolean hasResumed;
+
+    /** Null unless this host leads the metadata group. */
     private @Nullable Controller controller;
+
     private boolean isTicking;
 
     /** True from a start without data until the host's former fleet, if it had one, has had time to claim it. */
@@ -92,6 +116,7 @@ public final class FleetAgent implements Hosts {
 
     private String reconcileProblem = HostInfo.ENTERING;
 
+    /** The components that last as long as one running replica of the metadata group. */
     private record Attachment(MetadataGroup group, Reconciler reconciler) {}
 
     public FleetAgent(FleetHost host, FleetHost.Resources resources, EventLoop loop) {
@@ -115,7 +140,8 @@ public final class FleetAgent implements Hosts {
         this.startChecks = new StartChecks(this, requests, screening, lookForOriginal);
         this.enrol = new SingleFlight(() -> enrolment.advance().thenRun(this::wake));
         this.direct = new DirectCalls(host, resources, async, activations);
-        this.server = new FleetServer(this);
+        this.describer = new HostDescriber(this);
+        this.server = new FleetServer(this, describer);
     }
 
     public boolean isStandalone() {
@@ -124,8 +150,8 @@ public final class FleetAgent implements Hosts {
 
     /** Returns the options of the metadata group's replica. */
     public RaftOptions metadataOptions() {
-        RaftOptions options = MetadataGroup.options(this::wake)
-                .joinTimeout(Duration.ofNanos(Math.max(10_000_000_000L, 20 * resources.electionNanos())));
+        long joinNanos = Math.max(MIN_JOIN_NANOS, JOIN_ELECTIONS * resources.electionNanos());
+        RaftOptions options = MetadataGroup.options(this::wake).joinTimeout(Duration.ofNanos(joinNanos));
         return supportsLedger() ? options : options.maxProtocolLevel(FeatureLevel.FLEET_LEDGER - 1);
     }
 
@@ -169,7 +195,7 @@ public final class FleetAgent implements Hosts {
         wake();
     }
 
-    /** Has a replica compared with the metadata: at once, or within an election timeout. */
+    /** Schedules a comparison of a group's replica with the metadata: at once, or within an election timeout. */
     public void check(String group, boolean atOnce) {
         if (enrolment.hasFleet() && !group.equals(GroupNames.METADATA)) {
             changed.add(group);
@@ -179,12 +205,18 @@ public final class FleetAgent implements Hosts {
         }
     }
 
-    /** Creates a group. The function starts its first replica with a cluster id, or with {@link ClusterId#UNKNOWN} for any. */
+    /**
+     * Creates a group.
+     *
+     * @param launch starts its first replica with the given cluster id, or with a random one if that is
+     *     {@link ClusterId#UNKNOWN}
+     */
     public CompletableFuture<LocalMember> start(
             String group, Function<ClusterId, CompletableFuture<LocalMember>> launch) {
         if (mayBeWiped && isStandalone()) {
             return requests.run(this::followClaimants).thenCompose(done -> start(group, launch));
         }
+        // Count before the check, so that an enrolment on another thread cannot miss this start.
         standaloneStarts.incrementAndGet();
         if (isStandalone()) {
             CompletableFuture<LocalMember> started = Async.start(() -> launch.apply(ClusterId.UNKNOWN));
@@ -195,13 +227,22 @@ public final class FleetAgent implements Hosts {
         return whenEnrolled(attached -> direct.start(attached.group, attached.reconciler, group, launch));
     }
 
-    /** Runs a deletion, and passes it the action that records it. */
+    /**
+     * Deletes a group.
+     *
+     * @param deletion deletes the replica. It receives a function that removes a cluster from the metadata, and calls
+     *     that before it deletes the files
+     */
     public CompletableFuture<Void> delete(
             String group, Function<Function<ClusterId, CompletableFuture<?>>, CompletableFuture<Void>> deletion) {
-        return !enrolment.hasFleet()
-                ? deletion.apply(cluster -> completedFuture(true))
-                : whenEnrolled(attached -> deletion.apply(
-                        cluster -> requests.run(() -> attached.group.submit(new Command.Forget(group, cluster)))));
+        if (!enrolment.hasFleet()) {
+            return deletion.apply(cluster -> completedFuture(true));
+        }
+        return whenEnrolled(attached -> deletion.apply(cluster -> forget(attached, group, cluster)));
+    }
+
+    private CompletableFuture<Boolean> forget(Attachment attached, String group, ClusterId cluster) {
+        return requests.run(() -> attached.group.submit(new Command.Forget(group, cluster)));
     }
 
     /** Runs the discarding of a replica, and frees the name if that was its owner's last one. */
@@ -212,9 +253,10 @@ public final class FleetAgent implements Hosts {
     }
 
     private CompletableFuture<Boolean> onDiscarded(String group, ClusterId cluster) {
-        return !enrolment.hasFleet()
-                ? completedFuture(false)
-                : Async.succeeds(requests.run(() -> direct.forgetIfGone(metadata(), this, group, cluster)));
+        if (!enrolment.hasFleet()) {
+            return completedFuture(false);
+        }
+        return Async.succeeds(requests.run(() -> direct.forgetIfGone(metadata(), this, group, cluster)));
     }
 
     /** Completes when callers may use a new replica. The caller completes the future itself if the replica stops. */
@@ -249,14 +291,14 @@ public final class FleetAgent implements Hosts {
         if (attached != null) {
             return Optional.of(attached.group.describe());
         }
-        Optional<ClusterId> id = Optional.of(enrolment.fleet()).filter(known -> enrolment.hasFleet());
+        Optional<ClusterId> id = enrolment.hasFleet() ? Optional.of(enrolment.fleet()) : Optional.empty();
         return Optional.of(new Fleet(id, Optional.empty(), enrolment.problem(), List.of(), List.of()));
     }
 
     /** Returns the addresses of the fleet's hosts. */
     public Collection<String> hosts() {
-        Set<String> known = state().hosts().keySet();
-        return known.isEmpty() ? enrolment.contacts() : known;
+        Set<String> listed = state().hosts().keySet();
+        return listed.isEmpty() ? enrolment.contacts() : listed;
     }
 
     /** Fails the calls in flight, and ends all work. */
@@ -268,7 +310,7 @@ public final class FleetAgent implements Hosts {
     // ---- on the loop ----
 
     private HostInfo self() {
-        return server.describe();
+        return describer.describe(CallerScope.ADMINISTERS_FLEET);
     }
 
     /** Waits to be dialled, and enters the fleet that lists this host's address, if there is one. */
@@ -306,7 +348,7 @@ public final class FleetAgent implements Hosts {
                     attach();
                     return completedFuture(metadata());
                 },
-                failure -> isLoadingMetadata() && async.loop().nanoTime() - endNanos < 0);
+                failure -> isLoadingMetadata() && isBefore(endNanos));
     }
 
     private boolean isLoadingMetadata() {
@@ -317,9 +359,13 @@ public final class FleetAgent implements Hosts {
         return group().map(MetadataGroup::state).orElse(Metadata.EMPTY);
     }
 
+    /** Returns the history of the host's fleet, which has only the id until that fleet's metadata is loaded. */
     Lineage lineage() {
-        Lineage known = state().lineage();
-        return known.id().equals(enrolment.fleet()) ? known : Lineage.of(enrolment.fleet(), false, List.of());
+        Lineage loaded = state().lineage();
+        if (loaded.id().equals(enrolment.fleet())) {
+            return loaded;
+        }
+        return Lineage.of(enrolment.fleet(), /* isDeclared= */ false, List.of());
     }
 
     /** Returns why the host is not enrolled; empty if it is, or is standalone. */
@@ -329,55 +375,73 @@ public final class FleetAgent implements Hosts {
         }
         Attachment attached = attachment;
         if (attached == null || !state().lineage().id().equals(enrolment.fleet())) {
-            return isStandalone()
-                    ? ""
-                    : attached != null && attached.group.controller().isEmpty()
-                            ? enrolment.whyIsolated()
-                            : enrolment.problem();
+            if (isStandalone()) {
+                return "";
+            }
+            boolean isIsolated = attached != null && attached.group.controller().isEmpty();
+            return isIsolated ? enrolment.whyIsolated() : enrolment.problem();
         }
-        return attached.reconciler.isEnrolled()
-                ? ""
-                : attached.group.controller().isEmpty() ? enrolment.whyIsolated() : reconcileProblem;
+        if (attached.reconciler.isEnrolled()) {
+            return "";
+        }
+        return attached.group.controller().isEmpty() ? enrolment.whyIsolated() : reconcileProblem;
     }
 
+    /** Runs an action once the host is enrolled, or fails after {@link #ENROL_ELECTIONS}. */
     private <T extends @Nullable Object> CompletableFuture<T> whenEnrolled(
             Function<Attachment, CompletableFuture<T>> action) {
         long endNanos = async.loop().nanoTime() + ENROL_ELECTIONS * resources.electionNanos();
-        return requests.run(() -> async.retry(
-                        () -> metadata().read().thenApply(state -> {
-                            String problem = whyNotEnrolled();
-                            if (!problem.isEmpty()
-                                    || (!state.whyIncomplete().isEmpty()
-                                            && async.loop().nanoTime() - endNanos < -resources.electionNanos())) {
-                                throw new NoLeaderException(problem + state.whyIncomplete());
-                            }
-                            return Objects.requireNonNull(attachment);
-                        }),
-                        failure -> async.loop().nanoTime() - endNanos < 0)
-                .thenCompose(action));
+        return requests.run(() -> awaitEnrolment(endNanos).thenCompose(action));
+    }
+
+    private CompletableFuture<Attachment> awaitEnrolment(long endNanos) {
+        return async.retry(
+                () -> metadata().read().thenApply(state -> requireEnrolled(state, endNanos)),
+                failure -> isBefore(endNanos));
+    }
+
+    private Attachment requireEnrolled(Metadata state, long endNanos) {
+        String problem = whyNotEnrolled();
+        // The fleet may still await other hosts. Shortly before the deadline, the action is tried without them.
+        boolean awaitsOthers = !state.whyIncomplete().isEmpty() && isBefore(endNanos - resources.electionNanos());
+        if (!problem.isEmpty() || awaitsOthers) {
+            throw new NoLeaderException(problem + state.whyIncomplete());
+        }
+        return Objects.requireNonNull(attachment);
+    }
+
+    private boolean isBefore(long deadlineNanos) {
+        return async.loop().nanoTime() - deadlineNanos < 0;
     }
 
     /** Reacts to a change of the metadata, its leader, or a replica. Called by any thread. */
     void wake() {
-        if (!isStandalone() && isWakeQueued.compareAndSet(false, true)) {
-            async.loop().execute(() -> {
-                isWakeQueued.set(false);
-                refresh.run();
-                if (!isTicking && hasResumed) {
-                    isTicking = true;
-                    tick();
-                    claimEmptyHosts();
-                }
-            });
+        if (isStandalone()) {
+            return;
+        }
+        boolean isFirst = isWakeQueued.compareAndSet(false, true);
+        if (isFirst) {
+            async.loop().execute(this::onWake);
+        }
+    }
+
+    private void onWake() {
+        isWakeQueued.set(false);
+        refresh.run();
+        if (!isTicking && hasResumed) {
+            isTicking = true;
+            tick();
+            claimEmptyHosts();
         }
     }
 
     private void tick() {
         async.loop().schedule(resources.electionNanos(), this::tick);
         attach();
-        if (group().flatMap(MetadataGroup::controller).isEmpty()
-                || lineage().isDissolved()
-                || !whyNotEnrolled().isEmpty()) {
+        boolean hasQuorum = group().flatMap(MetadataGroup::controller).isPresent();
+        boolean isInService =
+                hasQuorum && !lineage().isDissolved() && whyNotEnrolled().isEmpty();
+        if (!isInService) {
             enrol.run();
             askLeaders.run();
         } else {
@@ -391,7 +455,10 @@ public final class FleetAgent implements Hosts {
         }
     }
 
-    /** The controller watches all hosts, and they watch the controller. Without one, each host watches all. */
+    /**
+     * Dials disconnected hosts periodically; see {@link EmptyHosts}. The controller's host watches all others, and they
+     * watch only that host. Without a controller, each host watches all.
+     */
     private void claimEmptyHosts() {
         async.loop().schedule(emptyHosts.intervalNanos(), this::claimEmptyHosts);
         if (!enrolment.hasFleet() || hasMoved() || copies.fence().isPresent()) {
@@ -418,6 +485,7 @@ public final class FleetAgent implements Hosts {
                 .thenRun(this::react);
     }
 
+    /** Updates {@link #attachment} after the replica of the metadata group has started, stopped or been replaced. */
     private void attach() {
         ReplicaView replica = host.view(GroupNames.METADATA);
         LocalMember member = replica != null && replica.cluster().equals(enrolment.fleet()) ? replica.member() : null;
@@ -437,6 +505,7 @@ public final class FleetAgent implements Hosts {
         }
     }
 
+    /** Lets each component act on the current metadata. */
     private void react() {
         screening.onChange();
         reviewFence.run();
@@ -446,53 +515,72 @@ public final class FleetAgent implements Hosts {
         if (controller != null && controller.isValid()) {
             controller.onChange();
         } else {
-            controller = group().map(group -> new Mandate(
-                            group.member().term().number(),
-                            group,
-                            this,
-                            calls::probe,
-                            server::describe,
-                            async,
-                            resources.electionNanos(),
-                            resources.environment()::random,
-                            resources.log()))
-                    .filter(Mandate::isValid)
-                    .map(mandate ->
-                            new Controller(mandate, resources.hostOptions().replaceAfter()))
-                    .orElse(null);
+            controller = newControllerIfLeader();
         }
+    }
+
+    private @Nullable Controller newControllerIfLeader() {
+        MetadataGroup group = group().orElse(null);
+        if (group == null) {
+            return null;
+        }
+        Mandate mandate = new Mandate(
+                group.member().term().number(),
+                group,
+                this,
+                calls::probe,
+                this::self,
+                async,
+                resources.electionNanos(),
+                resources.environment()::random,
+                resources.log());
+        if (!mandate.isValid()) {
+            return null;
+        }
+        return new Controller(mandate, resources.hostOptions().replaceAfter());
     }
 
     private CompletableFuture<?> reconcile() {
         Attachment attached = attachment;
-        if (attached == null
-                || !hasResumed
-                || copies.fence().isPresent()
-                || standaloneStarts.get() > 0
-                || attached.group.controller().isEmpty()
-                || lineage().isDissolved()) {
+        if (attached == null || !mayReconcile(attached)) {
             return completedFuture(true);
         }
-        List<String> names =
-                Stream.generate(changed::pollFirst).takeWhile(Objects::nonNull).toList();
+        List<String> names = takeChangedGroups();
         Metadata submitted = attached.reconciler.isEnrolled() ? Metadata.EMPTY : former.state();
         return attached.reconciler
                 .run(names, submitted)
                 .thenCompose(done -> direct.abandonInterrupted(attached.group))
-                .thenRun(() -> {
-                    Metadata state = attached.group.state();
-                    host.releaseUploads(state);
-                    if (state.lineage().id().equals(enrolment.fleet())) {
-                        enrolment.save(enrolment.fleet(), state.hosts().keySet());
-                        if (attached.equals(attachment)) {
-                            former.onSubmitted(submitted);
-                        }
-                    }
-                })
+                .thenRun(() -> onReconciled(attached, submitted))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         reconcileProblem = Failures.messageOf(Failures.unchecked(failure));
                     }
                 });
+    }
+
+    private boolean mayReconcile(Attachment attached) {
+        boolean isHostReady = hasResumed && copies.fence().isEmpty() && standaloneStarts.get() == 0;
+        return isHostReady
+                && attached.group.controller().isPresent()
+                && !lineage().isDissolved();
+    }
+
+    private List<String> takeChangedGroups() {
+        List<String> names = new ArrayList<>();
+        for (String name = changed.pollFirst(); name != null; name = changed.pollFirst()) {
+            names.add(name);
+        }
+        return names;
+    }
+
+    private void onReconciled(Attachment attached, Metadata submitted) {
+        Metadata state = attached.group.state();
+        host.releaseUploads(state);
+        if (state.lineage().id().equals(enrolment.fleet())) {
+            enrolment.save(enrolment.fleet(), state.hosts().keySet());
+            if (attached.equals(attachment)) {
+                former.onSubmitted(submitted);
+            }
+        }
     }
 }

@@ -20,7 +20,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What a fleet's components need from their host. Thread-safe. The futures complete on any thread. */
+/**
+ * What this package needs from the host's runtime, which implements the interface: the state of the replicas, and the
+ * means to start, stop and delete them. The {@linkplain dev.pando.host.agent package description} defines the terms.
+ * Thread-safe. The futures complete on any thread.
+ */
 public interface FleetHost {
 
     /**
@@ -42,17 +46,20 @@ public interface FleetHost {
         }
     }
 
+    /** Returns the state of a group's replica, or null if the host has none. */
     @Nullable ReplicaView view(String group);
 
     /** Returns the replicas of the application's groups. */
     List<ReplicaView> views();
 
+    /** Returns whether the host runs a group, and which other hosts a client could ask for it. */
     HostPacket.Located locate(String group);
 
     boolean isDiskStalled();
 
     AccessStatus accessStatus();
 
+    /** Returns whether the cluster of a group's replica owns its name, as far as the host knows. */
     Standing standingOf(String group);
 
     /** Returns the record of the recovery that has created a replica's cluster on this host, if any. */
@@ -82,6 +89,6 @@ public interface FleetHost {
     /** Deletes the kept uploads whose operations have ended, or were never recorded. */
     CompletableFuture<?> releaseUploads(Metadata state);
 
-    /** Serves a request of the host itself. */
+    /** Serves a request that the host sends to its own address. */
     <T> CompletableFuture<T> serve(Request<T> request);
 }

@@ -2,6 +2,7 @@ package dev.pando.host.agent;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.pando.Fleet;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.StaleRosterException;
@@ -15,9 +16,6 @@ import dev.pando.host.fleet.metadata.Ledger;
 import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.metadata.OperationRecord;
-import dev.pando.host.fleet.metadata.Origin;
-import dev.pando.host.fleet.protocol.CallerScope;
-import dev.pando.host.fleet.protocol.HostDetails;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Ownership;
 import dev.pando.host.fleet.protocol.Request;
@@ -30,38 +28,42 @@ import dev.pando.storage.host.HostFence;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Operate;
 import dev.pando.transport.HostPacket.Operation;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the requests of clients, other hosts and the controller. Runs on the fleet's loop. */
+/**
+ * Serves the fleet's {@link Request}s on one host. They come from clients, other hosts and the controller, and the
+ * host's admin server has already checked the caller's role. {@link #serve} passes each kind to its handler.
+ *
+ * <p>Runs on the fleet's loop. The {@linkplain dev.pando.host.agent package description} defines the terms.
+ */
 final class FleetServer {
-    /** A host with less free space takes no further replica. */
-    private static final long MIN_FREE_BYTES = 16 << 20;
-
+    /** How long a {@code Follow} request waits for its operation to change. */
     private static final long FOLLOW_NANOS = 1_000_000_000;
+
+    /** The operations that give this host a replica or a vote. */
     private static final Set<Operation> PLACING = EnumSet.of(
             Operation.START, Operation.RESTORE, Operation.JOIN, Operation.JOIN_AS_READ_REPLICA, Operation.TAKE_OVER);
 
     private final FleetAgent agent;
     private final FleetHost host;
     private final FleetHost.Resources resources;
+    private final HostDescriber describer;
 
-    private final List<Follower> followers = new ArrayList<>();
+    private final List<LongPoll> polls = new ArrayList<>();
 
     /** A request that waits until an operation differs from the one that it has seen. */
-    private record Follower(OperationRecord seen, CompletableFuture<Boolean> changed) {}
+    private record LongPoll(OperationRecord seen, CompletableFuture<Boolean> changed) {}
 
-    FleetServer(FleetAgent agent) {
+    FleetServer(FleetAgent agent, HostDescriber describer) {
+        this.describer = describer;
         this.agent = agent;
         this.host = agent.host;
         this.resources = agent.resources;
@@ -70,16 +72,13 @@ final class FleetServer {
     CompletableFuture<?> serve(Request<?> request, HostCaller caller) {
         CallerView view = new CallerView(caller);
         if (request instanceof Request.Describe) {
-            return completedFuture(describe(view.scope()));
+            return completedFuture(describer.describe(view.scope()));
         } else if (request instanceof Request.Find find) {
             return find(find.group());
         } else if (request instanceof Request.Read read) {
             return read(read, view);
         } else if (request instanceof Request.Wake wake) {
-            Optional.ofNullable(host.view(wake.group()))
-                    .map(ReplicaView::member)
-                    .filter(LocalMember::isQuiescent)
-                    .ifPresent(member -> member.sync().barrierAsync());
+            wakeGroup(wake.group());
             return completedFuture(true);
         } else if (request instanceof Request.Follow follow) {
             return follow(follow, view);
@@ -90,9 +89,7 @@ final class FleetServer {
         } else if (request instanceof Request.Enrol enrol) {
             return enrol(enrol.with()).whenComplete((done, failure) -> agent.wake());
         } else if (request instanceof Request.Export export) {
-            Metadata state = agent.state();
-            return completedFuture(
-                    state.excerpt(export.hasAllNames() ? state.groups().keySet() : state.contestedNames()));
+            return completedFuture(export(export));
         } else if (request instanceof Request.Supersede announcement) {
             return agent.standaloneRecoveries.supersede(announcement.successors());
         } else if (request instanceof Request.Screen) {
@@ -103,22 +100,48 @@ final class FleetServer {
             return untrash(untrash.group(), untrash.cluster());
         } else if (request instanceof Request.Unfence unfence) {
             return unfence(unfence.host()).whenComplete((done, failure) -> agent.wake());
-        }
-        MetadataGroup group = agent.metadata();
-        if (request instanceof Request.Merge merge) {
-            requireFleet(merge.fleet());
-            return group.read()
-                    .thenAccept(
-                            state -> state.checkMayDissolveInto(merge.command().into()))
-                    .thenCompose(checked -> group.submit(merge.command()))
-                    .thenCompose(done -> group.read());
+        } else if (request instanceof Request.Merge merge) {
+            return merge(merge);
         } else if (request instanceof Request.Cede cede) {
-            requireFleet(cede.fleet());
-            return group.submit(new Command.Cede(cede.into())).thenCompose(done -> group.read());
+            return cede(cede);
         }
+        return commit(((Request.Commit) request).command(), view);
+    }
+
+    /** Wakes a quiescent group with a read barrier, whose result does not matter. */
+    private void wakeGroup(String name) {
+        Optional.ofNullable(host.view(name))
+                .map(ReplicaView::member)
+                .filter(LocalMember::isQuiescent)
+                .ifPresent(member -> member.sync().barrierAsync());
+    }
+
+    private Metadata export(Request.Export request) {
+        Metadata state = agent.state();
+        return state.excerpt(request.hasAllNames() ? state.groups().keySet() : state.contestedNames());
+    }
+
+    /** Dissolves this fleet into another, if the rules allow that, and returns its final metadata. */
+    private CompletableFuture<Metadata> merge(Request.Merge merge) {
+        MetadataGroup group = agent.metadata();
+        requireFleet(merge.fleet());
+        return group.read()
+                .thenAccept(state -> state.checkMayDissolveInto(merge.command().into()))
+                .thenCompose(checked -> group.submit(merge.command()))
+                .thenCompose(done -> group.read());
+    }
+
+    /** Like {@link #merge}, for a merge that an operator has ordered. */
+    private CompletableFuture<Metadata> cede(Request.Cede cede) {
+        MetadataGroup group = agent.metadata();
+        requireFleet(cede.fleet());
+        return group.submit(new Command.Cede(cede.into())).thenCompose(done -> group.read());
+    }
+
+    private CompletableFuture<Boolean> commit(Command command, CallerView view) {
+        MetadataGroup group = agent.metadata();
         // Without a quorum, the read fails first, and the caller knows that nothing has changed.
         return group.read().thenCompose(state -> {
-            Command command = ((Request.Commit) request).command();
             if (command instanceof Command.Cancel cancel) {
                 return group.submit(view.cancellation(state, cancel.operation()));
             }
@@ -128,21 +151,26 @@ final class FleetServer {
             if (command instanceof Command.OfLedger && state.ledger().isEmpty()) {
                 throw new NotDoneException(Ledger.REQUIRED);
             }
-            return command instanceof Command.Assign decision ? group.decide(decision) : group.submit(command);
+            if (command instanceof Command.Assign decision) {
+                return group.decide(decision);
+            }
+            return group.submit(command);
         });
     }
 
-    /** A fleet that does not list this host's address comes second to one that does. */
+    /** Enters the inviter's fleet. If that does not list this host's address, a fleet that does may claim it first. */
     private CompletableFuture<Boolean> enrol(HostInfo inviter) {
         ClusterId before = agent.enrolment.fleet();
         boolean isListed = inviter.neighbours().contains(resources.address());
-        return (isListed ? completedFuture(true) : awaitClaims())
-                .thenCompose(done -> agent.enrolment.meet(inviter))
-                .whenComplete((isShared, failure) -> {
-                    if (!before.equals(ClusterId.UNKNOWN) && !before.equals(agent.enrolment.fleet())) {
-                        agent.enrol.run(); // replaces the former fleet's replica without waiting for a tick
-                    }
-                });
+        CompletableFuture<Boolean> mayEnter = completedFuture(true);
+        if (!isListed) {
+            mayEnter = awaitClaims();
+        }
+        return mayEnter.thenCompose(done -> agent.enrolment.meet(inviter)).whenComplete((isShared, failure) -> {
+            if (!before.equals(ClusterId.UNKNOWN) && !before.equals(agent.enrolment.fleet())) {
+                agent.enrol.run(); // replaces the former fleet's replica without waiting for a tick
+            }
+        });
     }
 
     /** Lets a host that may have lost its disk return to the fleet that had its address. */
@@ -153,7 +181,7 @@ final class FleetServer {
         return agent.followClaimants();
     }
 
-    /** A replica that was fenced comes back fenced, and resumes when the host next compares it with the metadata. */
+    /** Takes the replica of a name's owner out of the trash. */
     private CompletableFuture<Boolean> untrash(String name, ClusterId cluster) {
         return agent.metadata().read().thenCompose(state -> {
             if (!state.owners(name).equals(List.of(cluster))) {
@@ -161,8 +189,10 @@ final class FleetServer {
                         "Cluster " + cluster + " does not own the name '" + name + "', so it stays in the trash.");
             }
             return agent.async.onLoop(host.untrash(name, cluster)).handle((done, failure) -> {
+                // A replica that was fenced comes back fenced, and so fails to resume. The Reconciler resumes it later.
                 ReplicaView replica = host.view(name);
-                if (failure != null && (replica == null || !replica.cluster().equals(cluster))) {
+                boolean isBack = replica != null && replica.cluster().equals(cluster);
+                if (failure != null && !isBack) {
                     throw Failures.unchecked(failure);
                 }
                 return true;
@@ -170,6 +200,7 @@ final class FleetServer {
         });
     }
 
+    /** Lifts the host's fence for an operator. Returns false if it has none, or is not the expected host. */
     private CompletableFuture<Boolean> unfence(MemberId expected) {
         HostFence fence = agent.copies.fence().orElse(null);
         if (fence == null || !expected.equals(resources.directory().id())) {
@@ -177,106 +208,52 @@ final class FleetServer {
         }
         ClusterId fleet = agent.enrolment.fleet();
         if (fence.kind() == HostFence.Kind.REBUILT_COPY) {
-            return agent.metadata().submit(new Command.MarkCopy(fleet, false));
+            return agent.metadata().submit(new Command.MarkCopy(fleet, /* isCopy= */ false));
         }
         agent.enrolment.save(fleet, agent.enrolment.contacts()); // the operator has confirmed the present address
         return agent.copies.lift().thenApply(done -> true);
     }
 
-    HostInfo describe() {
-        return describe(CallerScope.ADMINISTERS_FLEET);
-    }
-
-    private HostInfo describe(CallerScope scope) {
-        List<ReplicaView> replicas = host.views();
-        String problem = agent.whyNotEnrolled();
-        boolean isEnrolled = problem.isEmpty() && !agent.isStandalone();
-        Set<String> neighbours = new TreeSet<>(agent.hosts());
-        if (!agent.enrolment.hasFleet() && !replicas.isEmpty()) {
-            neighbours.addAll(resources.mux().connectedHosts());
-            replicas.stream().map(ReplicaView::member).filter(Objects::nonNull).forEach(member -> GroupRecord.membersOf(
-                            member.roster())
-                    .forEach(each -> neighbours.add(each.server().address())));
-        }
-        int freeSlots = Math.max(0, resources.hostOptions().maxGroups() - replicas.size());
-        return new HostInfo(
-                resources.address(),
-                resources.directory().id(),
-                resources.options().electionTimeoutMs(),
-                agent.lineage(),
-                isEnrolled,
-                problem,
-                agent.group().flatMap(MetadataGroup::controller).isPresent(),
-                List.copyOf(neighbours),
-                resources.hostOptions().zone(),
-                condition(freeSlots),
-                replicas.size(),
-                freeSlots,
-                Optional.of(details(scope)));
-    }
-
-    private HostDetails details(CallerScope scope) {
-        Metadata state = agent.state();
-        boolean isOwn = state.lineage().id().equals(agent.enrolment.fleet());
-        return new HostDetails(
-                agent.supportsLedger(),
-                isOwn ? state.index() : 0,
-                agent.group().flatMap(MetadataGroup::controller).equals(Optional.of(resources.address())),
-                isOwn ? state.origin() : Origin.NONE,
-                agent.copies.fence(),
-                agent.enrolment.formerAddress(),
-                agent.enrolment.isUnknown(),
-                state.isEstablished(),
-                host.trashEntries().size(),
-                host.accessStatus(),
-                scope);
-    }
-
-    private String condition(int freeSlots) {
-        if (agent.copies.fence().isPresent()) {
-            return "fenced";
-        }
-        if (host.isDiskStalled()) {
-            return "unhealthy";
-        }
-        try {
-            long usable = resources
-                    .environment()
-                    .disk()
-                    .usableBytes(resources.directory().path());
-            return freeSlots == 0 || (usable >= 0 && usable < MIN_FREE_BYTES) ? "full" : "ok";
-        } catch (IOException e) {
-            return "unhealthy";
-        }
-    }
-
-    /** Hides a replica that is about to be stopped or deleted. Without a quorum, responds with what it has. */
+    /** Tells a client whether a group runs here, and which clusters own its name. Works without a quorum too. */
     private CompletableFuture<Request.Location> find(String name) {
         HostPacket.Located local = host.locate(name);
         ReplicaView replica = host.view(name);
         return confirm().thenApply(isCurrent -> {
-            Metadata state = agent.state();
-            boolean isHidden = replica != null
-                    && ((isCurrent && state.isDeleted(name, replica.cluster()))
-                            || state.superseded(name).contains(replica.cluster()));
-
+            HostPacket.Located visible = local;
+            if (replica != null && isAboutToStop(replica, isCurrent)) {
+                visible = new HostPacket.Located(ClusterId.UNKNOWN, false, local.otherHosts());
+            }
             return new Request.Location(
-                    isHidden ? new HostPacket.Located(ClusterId.UNKNOWN, false, local.otherHosts()) : local,
+                    visible,
                     agent.enrolment.hasFleet(),
-                    Optional.of(state.owners(name))
-                            .filter(clusters -> isCurrent
-                                    && state.whyIncomplete().isEmpty()
-                                    && agent.copies.fence().isEmpty()
-                                    && !isAwaitingDecision(replica)),
+                    confirmedOwners(name, replica, isCurrent),
                     Optional.of(ownershipOf(name, replica)));
         });
+    }
+
+    private boolean isAboutToStop(ReplicaView replica, boolean isCurrent) {
+        Metadata state = agent.state();
+        boolean isDeleted = isCurrent && state.isDeleted(replica.group(), replica.cluster());
+        return isDeleted || state.superseded(replica.group()).contains(replica.cluster());
+    }
+
+    /** Returns a name's owners only if they are certain, because an empty list means that the group does not exist. */
+    private Optional<List<ClusterId>> confirmedOwners(String name, @Nullable ReplicaView replica, boolean isCurrent) {
+        Metadata state = agent.state();
+        boolean isReliable = isCurrent
+                && state.whyIncomplete().isEmpty()
+                && agent.copies.fence().isEmpty();
+        if (!isReliable || isAwaitingDecision(replica)) {
+            return Optional.empty();
+        }
+        return Optional.of(state.owners(name));
     }
 
     private boolean isAwaitingDecision(@Nullable ReplicaView replica) {
         return replica != null && agent.state().isUnknown(replica.group(), replica.cluster());
     }
 
-    /** A fenced host's metadata is not to be believed. */
+    /** Returns which clusters have lost a name, and why the group is down. A fenced host reports only its fence. */
     private Ownership ownershipOf(String name, @Nullable ReplicaView replica) {
         if (agent.copies.fence().isPresent()) {
             return new Ownership(Metadata.EMPTY.lineage(), 0, List.of(), agent.whyNotEnrolled());
@@ -295,34 +272,23 @@ final class FleetServer {
     }
 
     private CompletableFuture<Request.Directory> read(Request.Read request, CallerView view) {
-        return confirm()
-                .thenApply(isCurrent -> view.directory(
-                        request,
-                        agent.describe().orElseGet(() -> agent.metadata().describe()),
-                        agent.state(),
-                        isCurrent));
+        return confirm().thenApply(isCurrent -> {
+            Fleet fleet = agent.describe().orElseGet(() -> agent.metadata().describe());
+            return view.directory(request, fleet, agent.state(), isCurrent);
+        });
     }
 
+    /** Returns whether a quorum confirms that this host's metadata is current. */
     private CompletableFuture<Boolean> confirm() {
         return agent.group().map(MetadataGroup::confirm).orElseGet(() -> completedFuture(false));
     }
 
+    /** Responds with an operation's state once it differs from what the caller has seen, or after a short wait. */
     private CompletableFuture<Request.Update> follow(Request.Follow request, CallerView view) {
         MetadataGroup group = agent.metadata();
         return group.read()
-                .thenCompose(state -> {
-                    OperationRecord operation = view.followed(state, request.operation());
-                    if (!request.seen().equals(Optional.of(operation.summary()))) {
-                        return completedFuture(true);
-                    }
-                    CompletableFuture<Boolean> changed = agent.async.after(FOLLOW_NANOS);
-                    followers.add(new Follower(operation, changed));
-                    return changed;
-                })
-                .thenCompose(done -> {
-                    Metadata state = group.state();
-                    return agent.async.onLoop(host.releaseUploads(state)).thenApply(released -> state);
-                })
+                .thenCompose(state -> awaitChange(request, view.followed(state, request.operation())))
+                .thenCompose(done -> releaseUploads(group.state()))
                 .thenApply(state -> {
                     OperationRecord operation = view.followed(state, request.operation());
                     return new Request.Update(
@@ -330,52 +296,83 @@ final class FleetServer {
                 });
     }
 
-    void onChange() {
-        Map<Long, OperationRecord> operations = agent.state().operations();
-        followers.removeIf(follower -> {
-            if (!follower.seen.equals(operations.get(follower.seen.token()))) {
-                follower.changed.complete(true);
-            }
-            return follower.changed.isDone();
-        });
+    private CompletableFuture<Boolean> awaitChange(Request.Follow request, OperationRecord operation) {
+        if (!request.seen().equals(Optional.of(operation.summary()))) {
+            return completedFuture(true);
+        }
+        CompletableFuture<Boolean> changed = agent.async.after(FOLLOW_NANOS);
+        polls.add(new LongPoll(operation, changed));
+        return changed;
     }
 
-    /**
-     * A discard rests on evidence that cannot expire, and must work on a full disk, so it needs no read. Nor does a step in
-     * a cluster that is known to be bound: if it has been abandoned since, its replica stays hidden and is deleted.
-     */
+    /** Deletes the backups of finished restores before the caller learns of their end. Returns the given state. */
+    private CompletableFuture<Metadata> releaseUploads(Metadata state) {
+        return agent.async.onLoop(host.releaseUploads(state)).thenApply(released -> state);
+    }
+
+    /** Ends the waits for the operations that have changed. Called after the metadata may have changed. */
+    void onChange() {
+        Map<Long, OperationRecord> operations = agent.state().operations();
+        for (LongPoll poll : polls) {
+            if (!poll.seen.equals(operations.get(poll.seen.token()))) {
+                poll.changed.complete(true);
+            }
+        }
+        polls.removeIf(poll -> poll.changed.isDone());
+    }
+
+    /** Runs one step of the controller's plan on this host, unless the step is outdated. */
     private CompletableFuture<GroupRecord> step(Request.Step step) {
         requireFleet(step.fleet());
         Operate operation = step.operation();
         String name = GroupNames.check(operation.group());
-        Operation kind = operation.operation();
-        return (kind == Operation.DISCARD || agent.state().bindings().containsKey(operation.cluster())
-                        ? completedFuture(agent.state())
-                        : agent.metadata().read())
-                .thenCompose(state -> {
-                    if (step.term()
-                            < Math.max(
-                                    state.term(),
-                                    agent.group()
-                                            .map(group -> group.member().term().number())
-                                            .orElse(0L))) {
-                        throw new NoLeaderException("The controller of term " + step.term() + " was deposed.");
-                    }
-                    if (PLACING.contains(kind)
-                            && (state.isDrained(resources.address()) || state.isDeleted(name, operation.cluster()))) {
-                        throw new StaleRosterException(
-                                "The host was drained, or the group was deleted, after the step was planned.");
-                    }
-                    CompletableFuture<?> done = agent.async.onLoop(host.run(operation));
-                    return state.bindings().containsKey(operation.cluster())
-                            ? agent.activations
-                                    .whenReady(operation.cluster(), done)
-                                    .thenApply(member -> Reconciler.describe(name, member))
-                            : done.thenApply(result -> {
-                                agent.check(name, /* atOnce= */ true);
-                                return GroupRecord.withoutMembers(name, operation.cluster());
-                            });
-                });
+        return metadataToCheck(operation).thenCompose(state -> {
+            requireCurrent(step, state);
+            return runStep(name, operation, state);
+        });
+    }
+
+    /** Returns the metadata against which to check a step. That takes a linearizable read, with two exceptions. */
+    private CompletableFuture<Metadata> metadataToCheck(Operate operation) {
+        // A discard rests on evidence that cannot expire, and must work on a full disk.
+        boolean isDiscard = operation.operation() == Operation.DISCARD;
+        // If a creation has been abandoned meanwhile, its replica stays hidden from callers and is deleted.
+        boolean isCreation = agent.state().bindings().containsKey(operation.cluster());
+        if (isDiscard || isCreation) {
+            return completedFuture(agent.state());
+        }
+        return agent.metadata().read();
+    }
+
+    private void requireCurrent(Request.Step step, Metadata state) {
+        long raftTerm =
+                agent.group().map(group -> group.member().term().number()).orElse(0L);
+        if (step.term() < Math.max(state.term(), raftTerm)) {
+            throw new NoLeaderException("The controller of term " + step.term() + " was deposed.");
+        }
+        Operate operation = step.operation();
+        if (!PLACING.contains(operation.operation())) {
+            return;
+        }
+        if (state.isDrained(resources.address()) || state.isDeleted(operation.group(), operation.cluster())) {
+            throw new StaleRosterException(
+                    "The host was drained, or the group was deleted, after the step was planned.");
+        }
+    }
+
+    private CompletableFuture<GroupRecord> runStep(String name, Operate operation, Metadata state) {
+        CompletableFuture<?> done = agent.async.onLoop(host.run(operation));
+        boolean isCreation = state.bindings().containsKey(operation.cluster());
+        if (isCreation) {
+            // The launch completes only after the activation, for which the controller needs this response.
+            return agent.activations
+                    .whenReady(operation.cluster(), done)
+                    .thenApply(member -> Reconciler.describe(name, member));
+        }
+        return done.thenApply(result -> {
+            agent.check(name, /* atOnce= */ true);
+            return GroupRecord.withoutMembers(name, operation.cluster());
+        });
     }
 
     private void requireFleet(ClusterId fleet) {
@@ -384,29 +381,35 @@ final class FleetServer {
         }
     }
 
+    /** Forms a new fleet, or rebuilds the one that the request names. Returns false if another caller was first. */
     private CompletableFuture<Boolean> bootstrap(Request.Bootstrap request) {
-        Enrolment enrolment = agent.enrolment;
         if (request.replaced().equals(ClusterId.UNKNOWN)) {
-            List<HostRecord> expected =
-                    request.expected().stream().map(HostRecord::expected).toList();
-            return awaitClaims()
-                    .thenCompose(done -> agent.isStandalone()
-                            ? enrolment.bootstrap(false, expected, List.of(), List.of())
-                            : completedFuture(false));
+            return awaitClaims().thenCompose(done -> formFleet(request));
         }
         return Async.succeeds(agent.awaitMetadata().thenCompose(MetadataGroup::read))
-                .thenCompose(hasQuorum -> {
-                    if (!request.replaced().equals(enrolment.fleet())) {
-                        return completedFuture(false);
-                    }
-                    if (hasQuorum) {
-                        throw new NotDoneException(MetadataGroup.HAS_QUORUM);
-                    }
-                    if (agent.copies.stopsMetadata()) {
-                        throw new NotDoneException(agent.whyNotEnrolled());
-                    }
-                    return new Rebuilder(enrolment, agent)
-                            .rebuild(request.replaced(), agent.state(), request.expected());
-                });
+                .thenCompose(hasQuorum -> rebuildFleet(request, hasQuorum));
+    }
+
+    private CompletableFuture<Boolean> formFleet(Request.Bootstrap request) {
+        if (!agent.isStandalone()) {
+            return completedFuture(false);
+        }
+        List<HostRecord> expected =
+                request.expected().stream().map(HostRecord::expected).toList();
+        return agent.enrolment.bootstrap(/* isDeclared= */ false, expected, List.of(), List.of());
+    }
+
+    private CompletableFuture<Boolean> rebuildFleet(Request.Bootstrap request, boolean hasQuorum) {
+        Enrolment enrolment = agent.enrolment;
+        if (!request.replaced().equals(enrolment.fleet())) {
+            return completedFuture(false);
+        }
+        if (hasQuorum) {
+            throw new NotDoneException(MetadataGroup.HAS_QUORUM);
+        }
+        if (agent.copies.stopsMetadata()) {
+            throw new NotDoneException(agent.whyNotEnrolled());
+        }
+        return new Rebuilder(enrolment, agent).rebuild(request.replaced(), agent.state(), request.expected());
     }
 }

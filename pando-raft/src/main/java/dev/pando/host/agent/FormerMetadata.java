@@ -9,12 +9,21 @@ import dev.pando.storage.host.FormerMetadataFile;
 import java.io.IOException;
 
 /**
- * The newest state of a host's earlier replicas of the metadata group. It may be the last record of a name or an
- * adoption, so it is kept until the host has {@linkplain Claims#submitForgotten submitted} it. Runs on the fleet's loop.
+ * Keeps the state of a replica of the metadata group that its host has given up. Runs on the fleet's loop.
+ *
+ * <p>A host replaces that replica when it enters a rebuilt fleet, or rejoins one whose disks went back in time. The old
+ * state may be the last record of which cluster owns a name. It is therefore kept in a file until the host has
+ * {@linkplain Claims#submitForgotten submitted} it to the fleet.
  */
 final class FormerMetadata {
+    private static final long NOT_SAVED = 0;
+
     private final FormerMetadataFile file;
+
+    /** {@link Metadata#EMPTY} if there is nothing to submit. */
     private Metadata state;
+
+    /** The index of the state in the file, or {@link #NOT_SAVED}, which is also the index of the empty state. */
     private long savedIndex;
 
     FormerMetadata(FormerMetadataFile file) {
@@ -62,7 +71,7 @@ final class FormerMetadata {
         if (submitted.index() != state.index()) {
             return;
         }
-        if (savedIndex != 0) {
+        if (savedIndex != NOT_SAVED) {
             try {
                 file.delete();
             } catch (IOException e) {
@@ -70,7 +79,7 @@ final class FormerMetadata {
             }
         }
         state = Metadata.EMPTY;
-        savedIndex = 0;
+        savedIndex = NOT_SAVED;
     }
 
     private StorageFailedException failure(IOException cause) {

@@ -13,7 +13,12 @@ import dev.pando.runtime.env.LoopKind;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Sends a host's requests to other hosts, or to itself. Runs on the fleet's loop. */
+/**
+ * Sends a host's requests to other hosts, or to itself. Runs on the fleet's loop.
+ *
+ * <p>A request normally uses the link that two hosts share for all their traffic. Where such a link is impossible or
+ * unwanted, the host {@linkplain #callAsClient connects as a client} for one request.
+ */
 record HostCalls(FleetHost host, FleetHost.Resources resources, HostRequests requests, Async async) implements Hosts {
     @Override
     public <T> CompletableFuture<T> call(String address, Request<T> request) {
@@ -28,10 +33,14 @@ record HostCalls(FleetHost host, FleetHost.Resources resources, HostRequests req
                 failure -> describeTwin(address, failure).thenApply(request.responseType()::cast));
     }
 
-    /** Two hosts with one id reject each other's links, so a copy and its original can meet only as clients. */
+    /**
+     * Retries a rejected {@code Describe} as a client, in case the other host is a <em>twin</em>: a copy of this host,
+     * or its original. Twins have one id, and so reject each other's links. For any other host, the failure stands.
+     */
     private CompletableFuture<HostInfo> describeTwin(String address, Throwable failure) {
         RuntimeException rejection = Failures.unchecked(failure);
-        if (!(rejection.getCause() instanceof NoResponseException cause && cause.isIncompatible())) {
+        boolean isLinkRejected = rejection.getCause() instanceof NoResponseException cause && cause.isIncompatible();
+        if (!isLinkRejected) {
             throw rejection;
         }
         return probe(address).thenApply(other -> {
@@ -42,11 +51,15 @@ record HostCalls(FleetHost host, FleetHost.Resources resources, HostRequests req
         });
     }
 
+    /** Asks whichever host runs at an address to describe itself, without opening a link between hosts. */
     CompletableFuture<HostInfo> probe(String address) {
         return callAsClient(address, new Request.Describe());
     }
 
-    /** Uses a connection of its own. An unrelated host at the address would otherwise lead its clients to this host. */
+    /**
+     * Sends a request over a temporary client connection. The address may now belong to an unrelated host. With a link
+     * between hosts, that host would take this one for a neighbour, and send its clients here.
+     */
     <T> CompletableFuture<T> callAsClient(String address, Request<T> request) {
         Environment environment = resources.environment();
         Consumer<Throwable> onFailure =

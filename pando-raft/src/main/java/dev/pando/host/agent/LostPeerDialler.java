@@ -11,9 +11,12 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps a standalone host dialling the lost hosts of its groups, which an idle group does not do. A lost host may return
- * with a disk from when it was the group's only member, and can learn of that only from a host that connects to it.
- * Runs on the fleet's loop.
+ * Keeps a standalone host dialling the disconnected hosts of its groups' voters, which an idle group does not do. Runs
+ * on the fleet's loop.
+ *
+ * <p>A lost host may return with an old disk snapshot, from when it was a group's only member. It then knows no peer to
+ * ask, and would serve outdated data. It does ask the hosts that connect to it ({@link StandaloneScreening}), so only
+ * the connection matters here, and the response is ignored.
  */
 final class LostPeerDialler {
     /** Reading all rosters is costly with many groups, so it is repeated rarely unless a link has opened or closed. */

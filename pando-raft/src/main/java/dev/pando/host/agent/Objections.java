@@ -6,7 +6,13 @@ import dev.pando.storage.host.Standing;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds what a fleet's metadata holds against a cluster. Each objection rests on a record, never on its absence. */
+/**
+ * Finds <em>objections</em>: reasons in a fleet's metadata why a cluster must not serve under a group's name. An
+ * objection is the {@link Standing} with which to fence the cluster's replica. The
+ * {@linkplain dev.pando.host.agent package description} defines the terms.
+ *
+ * <p>The metadata may be outdated, so a cluster that is merely missing from it gets no objection.
+ */
 final class Objections {
     private Objections() {}
 
@@ -28,10 +34,13 @@ final class Objections {
      */
     static Optional<Standing> ofOtherHost(Metadata state, ClusterId ownFleet, String name, ClusterId cluster) {
         Optional<Standing> recorded = recorded(state, name, cluster);
-        if (recorded.isPresent()
-                || cluster.equals(ClusterId.UNKNOWN)
-                || state.find(name, cluster).isPresent()) {
+        if (recorded.isPresent()) {
             return recorded;
+        }
+        boolean isUnlisted =
+                !cluster.equals(ClusterId.UNKNOWN) && state.find(name, cluster).isEmpty();
+        if (!isUnlisted) {
+            return Optional.empty();
         }
         if (state.hasTombstone(cluster)) {
             return Optional.of(standing(Standing.Kind.DELETED, state, name, cluster));
@@ -41,6 +50,7 @@ final class Objections {
         return isTaken ? Optional.of(standing(Standing.Kind.CONFLICT, state, name, cluster)) : Optional.empty();
     }
 
+    /** Returns a standing that cites the metadata as its evidence, and any other owner of the name as the rival. */
     static Standing standing(Standing.Kind kind, Metadata state, String name, ClusterId cluster) {
         ClusterId rival = state.owners(name).stream()
                 .filter(owner -> !owner.equals(cluster))
@@ -49,7 +59,10 @@ final class Objections {
         return new Standing(kind, cluster, rival, state.lineage().id(), state.index());
     }
 
-    /** Returns whether a standing names a rival that some metadata has never seen, so that it cannot overrule it. */
+    /**
+     * Returns whether a standing names a rival that the given metadata has never seen. That metadata may have gone back
+     * in time, so it is no reason to lift the fence.
+     */
     static boolean hasUnknownRival(Standing standing, Metadata state, String name) {
         return state.isUnknown(name, standing.rival())
                 && !state.superseded(name).contains(standing.rival());

@@ -18,39 +18,50 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Replaces a metadata group that has lost its quorum, and carries over what the survivors know. Runs on the fleet's loop. */
+/**
+ * Rebuilds a fleet whose metadata group has permanently lost its quorum. {@link FleetServer} calls it for an operator,
+ * on the fleet's loop.
+ *
+ * <p>The <em>survivors</em> are the fleet's hosts that still respond. This host fetches the newest metadata among them,
+ * and bootstraps a new fleet that inherits it. The other hosts enter that fleet when they meet this host.
+ */
 record Rebuilder(Enrolment enrolment, Hosts hosts) {
     /**
-     * @param known this host's metadata, which may be empty
+     * Rebuilds a fleet. Returns false if another caller was first.
+     *
+     * @param own this host's metadata, which may be empty
      * @param expected the addresses of the fleet's hosts, as the caller knows them
      */
-    CompletableFuture<Boolean> rebuild(ClusterId fleet, Metadata known, List<String> expected) {
-        return Census.take(hosts, expected, host -> false).thenCompose(census -> {
-            if (census.found().stream()
-                    .anyMatch(host ->
-                            host.succeeds(fleet) && !host.details().origin().isCopy())) {
-                return completedFuture(false); // another caller was first
-            }
-            List<HostInfo> survivors = census.found().stream()
-                    .filter(host ->
-                            host.fleet().equals(fleet) && !host.details().isCopy())
-                    .toList();
-            return requireNoQuorum(survivors)
-                    .thenCompose(checked -> newest(survivors, known))
-                    .thenCompose(state -> fleet.equals(enrolment.fleet())
-                            ? bootstrap(fleet, state, survivors, expected)
-                            : completedFuture(false));
-        });
+    CompletableFuture<Boolean> rebuild(ClusterId fleet, Metadata own, List<String> expected) {
+        return Census.take(hosts, expected, host -> false)
+                .thenCompose(census -> rebuildFrom(census, fleet, own, expected));
     }
 
-    /** This host may reach a working part of the fleet that the caller did not. */
+    private CompletableFuture<Boolean> rebuildFrom(
+            Census census, ClusterId fleet, Metadata own, List<String> expected) {
+        boolean isAlreadyRebuilt = census.found().stream()
+                .anyMatch(
+                        host -> host.succeeds(fleet) && !host.details().origin().isCopy());
+        if (isAlreadyRebuilt) {
+            return completedFuture(false);
+        }
+        List<HostInfo> survivors = census.found().stream()
+                .filter(host -> host.fleet().equals(fleet) && !host.details().isCopy())
+                .toList();
+        return requireNoQuorum(survivors)
+                .thenCompose(checked -> newestMetadata(survivors, own))
+                .thenCompose(state -> bootstrap(fleet, state, survivors, expected));
+    }
+
+    /** Repeats the caller's check, because this host may reach a working part of the fleet that the caller did not. */
     private CompletableFuture<?> requireNoQuorum(List<HostInfo> survivors) {
         List<HostInfo> working = survivors.stream().filter(HostInfo::hasQuorum).toList();
-        return Async.<HostInfo, Request.Directory>forAll(
-                        working, host -> hosts.call(host.address(), new Request.Read("", 0)))
+        Request.Read quorumCheck = new Request.Read(/* after= */ "", /* limit= */ 0);
+        return Async.<HostInfo, Request.Directory>forAll(working, host -> hosts.call(host.address(), quorumCheck))
                 .thenAccept(reads -> {
                     if (reads.stream().anyMatch(Request.Directory::isCurrent)) {
                         throw new NotDoneException(MetadataGroup.HAS_QUORUM);
@@ -58,32 +69,35 @@ record Rebuilder(Enrolment enrolment, Hosts hosts) {
                 });
     }
 
-    private CompletableFuture<Metadata> newest(List<HostInfo> survivors, Metadata known) {
-        return survivors.stream()
-                .filter(host -> host.details().metadataIndex() > known.index())
-                .max(Comparator.comparingLong(host -> host.details().metadataIndex()))
-                .map(host -> hosts.call(host.address(), new Request.Export(true)))
-                .orElseGet(() -> completedFuture(known.excerpt(known.groups().keySet())));
+    private CompletableFuture<Metadata> newestMetadata(List<HostInfo> survivors, Metadata own) {
+        Optional<HostInfo> newest = survivors.stream()
+                .filter(host -> host.details().metadataIndex() > own.index())
+                .max(Comparator.comparingLong(host -> host.details().metadataIndex()));
+        if (newest.isEmpty()) {
+            return completedFuture(own.excerpt(own.groups().keySet()));
+        }
+        return hosts.call(newest.get().address(), new Request.Export(/* hasAllNames= */ true));
     }
 
     private CompletableFuture<Boolean> bootstrap(
             ClusterId fleet, Metadata state, List<HostInfo> survivors, List<String> expected) {
+        if (!fleet.equals(enrolment.fleet())) {
+            return completedFuture(false); // this host has entered another fleet meanwhile
+        }
+        List<HostRecord> allHosts = Stream.concat(
+                        state.hosts().values().stream().map(HostRecord::unenrolled),
+                        expected.stream().map(HostRecord::expected))
+                .toList();
+        List<ClusterId> predecessors = Stream.concat(state.lineage().predecessors().stream(), Stream.of(fleet))
+                .toList();
         boolean supportsLedger =
                 survivors.stream().allMatch(host -> host.details().supportsLedger());
-        return enrolment.bootstrap(
-                state.lineage().isDeclared(),
-                Stream.concat(
-                                state.hosts().values().stream().map(HostRecord::unenrolled),
-                                expected.stream().map(HostRecord::expected))
-                        .toList(),
-                Stream.concat(state.lineage().predecessors().stream(), Stream.of(fleet))
-                        .toList(),
-                List.of(
-                        supportsLedger
-                                ? new Command.Rebuild(originOf(fleet, state, survivors), state)
-                                : namesOf(state)));
+        Command inheritance =
+                supportsLedger ? new Command.Rebuild(originOf(fleet, state, survivors), state) : namesOf(state);
+        return enrolment.bootstrap(state.lineage().isDeclared(), allHosts, predecessors, List.of(inheritance));
     }
 
+    /** Records which survivors run at a new address. They may be copies, which {@link CopyDetector} checks later. */
     private static Origin originOf(ClusterId fleet, Metadata state, List<HostInfo> survivors) {
         List<Origin.Relocation> relocations = new ArrayList<>(state.origin().relocations());
         for (HostInfo host : survivors) {
@@ -98,13 +112,12 @@ record Rebuilder(Enrolment enrolment, Hosts hosts) {
                 state.origin().isCopy());
     }
 
-    /** Keeps the names with a command that older hosts can apply. */
+    /** Returns a command that hosts without a ledger can apply. It carries over only the owners of the names. */
     private static Command namesOf(Metadata state) {
-        return new Command.Report(
-                "",
-                state.allGroups()
-                        .filter(group -> !group.isOrphan())
-                        .map(group -> new Command.Sighting(group, null))
-                        .toList());
+        List<Command.Sighting> owners = state.allGroups()
+                .filter(group -> !group.isOrphan())
+                .map(group -> new Command.Sighting(group, /* replica= */ null))
+                .toList();
+        return new Command.Report(/* host= */ "", owners);
     }
 }

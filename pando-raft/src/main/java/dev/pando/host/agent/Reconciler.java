@@ -25,16 +25,30 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a host's replicas with the metadata. It reports those whose members have changed, submits the {@link Claims}
- * of unknown ones, enrols the host, and deletes obsolete replicas or moves them to the trash. Runs on the fleet's loop.
+ * Brings a host's replicas and the metadata into agreement. {@link FleetAgent} runs it on the fleet's loop while
+ * the host is in contact with a quorum. The {@linkplain dev.pando.host.agent package description} defines the terms.
+ *
+ * <p>Each {@link #run} takes these steps:
+ *
+ * <ol>
+ *   <li>It tells the fleet of unknown clusters ({@link Claims}) and of changed members. The first run enrols the host.
+ *   <li>It removes the <em>obsolete</em> replicas: those whose group was deleted, or that were removed from it.
+ *   <li>It fences the replicas whose clusters have lost their names, and resumes those whose clusters own them again.
+ * </ol>
  */
 final class Reconciler {
     private static final int REPORTS_PER_COMMAND = 1_024;
 
     /** Leaves the disk pool to the running replicas. */
     private static final int PURGES_AT_ONCE = 16;
+
+    private static final long UNCHECKED = -1;
+
+    /** The index that is reported for a roster which may not be committed, so that it is no evidence of a removal. */
+    private static final long UNCOMMITTED = 0;
 
     private final FleetHost host;
     private final FleetHost.Resources resources;
@@ -44,8 +58,8 @@ final class Reconciler {
     private final Claims claims;
     private final Screening screening;
 
-    /** The {@link Metadata#removals} up to which all replicas have been checked; -1 if they must be checked again. */
-    private long checkedRemovals = -1;
+    /** The value of {@link Metadata#removals} when all replicas were last checked, or {@link #UNCHECKED}. */
+    private long checkedRemovals = UNCHECKED;
 
     private boolean hasReportedAll;
 
@@ -84,45 +98,53 @@ final class Reconciler {
      */
     CompletableFuture<?> run(Collection<String> changed, Metadata former) {
         long removals = group.state().removals();
-        List<ReplicaView> replicas = !isEnrolled() || removals != checkedRemovals
-                ? host.views()
-                : changed.stream().map(host::view).filter(Objects::nonNull).toList();
-        checkedRemovals = -1;
-        changed.stream().map(host::view).filter(Objects::nonNull).forEach(this::wakeGroupIfLeftBehind);
+        boolean mustCheckAll = !isEnrolled() || removals != checkedRemovals;
+        List<ReplicaView> replicas = mustCheckAll ? host.views() : viewsOf(changed);
+        checkedRemovals = UNCHECKED; // if this run fails, the next one checks all replicas
+        viewsOf(changed).forEach(this::wakeGroupIfLeftBehind);
         replicas.forEach(replica -> screening.stopIfRolledBack(replica, group.state()));
         boolean wasEnrolled = isEnrolled();
-        CompletableFuture<?> reported = wasEnrolled
-                ? claims.submit(replicas, false).thenCompose(done -> report(replicas))
-                : enrol(replicas, former);
-        return reported.thenCompose(done -> collect(
-                        replicas.stream()
-                                .filter(replica -> isObsolete(replica, group.state()))
-                                .toList(),
-                        wasEnrolled))
-                .thenCompose(done -> fence(replicas.stream()
-                        .filter(replica -> objectionTo(replica).isPresent())
-                        .toList()))
+        CompletableFuture<?> reported;
+        if (wasEnrolled) {
+            reported = claims.submit(replicas, /* isEnrolling= */ false).thenCompose(done -> report(replicas));
+        } else {
+            reported = enrol(replicas, former);
+        }
+        return reported.thenCompose(done -> removeObsolete(obsoleteAmong(replicas, group.state()), wasEnrolled))
+                .thenCompose(done -> fenceContested(replicas))
                 .thenCompose(done -> claims.liftFences())
                 .thenRun(() -> checkedRemovals = removals);
+    }
+
+    private List<ReplicaView> viewsOf(Collection<String> names) {
+        return names.stream().map(host::view).filter(Objects::nonNull).toList();
     }
 
     private CompletableFuture<Boolean> enrol(List<ReplicaView> replicas, Metadata former) {
         return group.read()
                 .thenCompose(state -> requireOriginal())
-                .thenCompose(done -> claims.submit(replicas, true))
+                .thenCompose(done -> claims.submit(replicas, /* isEnrolling= */ true))
                 .thenCompose(done -> claims.submitForgotten(former))
                 .thenCompose(done -> report(replicas))
                 .thenCompose(done -> register());
     }
 
-    /** {@link Screening} ignores metadata that seems outdated. A linearizable read overrules any earlier standing. */
-    private CompletableFuture<?> fence(List<ReplicaView> replicas) {
-        if (replicas.isEmpty()) {
+    /**
+     * Fences the replicas to which the metadata objects. {@link Screening} usually does that first, but ignores
+     * metadata that seems older than a replica's standing. The linearizable read here overrules any standing.
+     */
+    private CompletableFuture<?> fenceContested(List<ReplicaView> replicas) {
+        List<ReplicaView> contested = replicas.stream()
+                .filter(replica -> objectionTo(replica).isPresent())
+                .toList();
+        if (contested.isEmpty()) {
             return completedFuture(true);
         }
-        return group.read()
-                .thenRun(() -> replicas.forEach(replica ->
-                        objectionTo(replica).ifPresent(objection -> host.setStanding(replica.group(), objection))));
+        return group.read().thenRun(() -> {
+            for (ReplicaView replica : contested) {
+                objectionTo(replica).ifPresent(objection -> host.setStanding(replica.group(), objection));
+            }
+        });
     }
 
     private Optional<Standing> objectionTo(ReplicaView replica) {
@@ -130,17 +152,24 @@ final class Reconciler {
                 .filter(objection -> !host.standingOf(replica.group()).isFenced());
     }
 
-    /** An idle leader waits for a lost member to dial it, which a member that has missed the leader's joining cannot. */
+    /**
+     * Wakes a replica's group if the replica has missed a change of members and has no leader. A quiescent leader waits
+     * for a returning member to dial it, but this member may not know the leader's address.
+     */
     private void wakeGroupIfLeftBehind(ReplicaView replica) {
         LocalMember member = replica.member();
-        GroupRecord known =
-                group.state().find(replica.group(), replica.cluster()).orElse(null);
-        if (member != null
-                && known != null
-                && known.rosterIndex() > member.roster().index()
-                && member.term().leader().isEmpty()) {
-            known.hosts().forEach(address -> hosts.call(address, new Request.Wake(replica.group())));
+        GroupRecord recorded = recordOf(replica);
+        if (member == null || recorded == null) {
+            return;
         }
+        boolean isBehind = recorded.rosterIndex() > member.roster().index();
+        if (isBehind && member.term().leader().isEmpty()) {
+            recorded.hosts().forEach(address -> hosts.call(address, new Request.Wake(replica.group())));
+        }
+    }
+
+    private @Nullable GroupRecord recordOf(ReplicaView replica) {
+        return group.state().find(replica.group(), replica.cluster()).orElse(null);
     }
 
     private CompletableFuture<Boolean> report(List<ReplicaView> replicas) {
@@ -151,65 +180,80 @@ final class Reconciler {
                 batch -> group.submit(new Command.Report(resources.address(), batch)));
     }
 
+    /** Returns a report if a replica has a committed change of members that the metadata lacks. */
     private Optional<Command.Sighting> news(ReplicaView replica) {
-        GroupRecord known =
-                group.state().find(replica.group(), replica.cluster()).orElse(null);
+        GroupRecord recorded = recordOf(replica);
         LocalMember member = replica.member();
-        if (known == null
-                || member == null
-                || member.roster().index() <= known.rosterIndex()
-                || GroupRecord.membersOf(member.roster()).equals(known.members())) {
+        if (recorded == null || member == null) {
+            return Optional.empty();
+        }
+        boolean isNewer = member.roster().index() > recorded.rosterIndex();
+        if (!isNewer || GroupRecord.membersOf(member.roster()).equals(recorded.members())) {
             return Optional.empty();
         }
         GroupRecord seen = describe(replica.group(), member);
-        return seen.rosterIndex() == 0 ? Optional.empty() : Optional.of(new Command.Sighting(seen, replica.id()));
+        if (seen.rosterIndex() == UNCOMMITTED) {
+            return Optional.empty();
+        }
+        return Optional.of(new Command.Sighting(seen, replica.id()));
     }
 
-    /** Gives the index 0 to a roster that is not known to be committed, so that it is no evidence of a removal. */
+    /** Returns the record of a group as one of its members sees it. */
     static GroupRecord describe(String name, LocalMember member) {
         Roster roster = member.roster();
+        // The member runs on another thread, so its roster may be replaced while the commit index is read.
         boolean isCommitted = roster.index() <= member.briefStatus().commitIndex() && roster.equals(member.roster());
         return new GroupRecord(
                 name,
                 member.cluster(),
-                false,
-                isCommitted ? roster.index() : 0,
+                /* isOrphan= */ false,
+                isCommitted ? roster.index() : UNCOMMITTED,
                 GroupRecord.membersOf(roster),
                 member.term().leader().map(Peer::address).orElse(""));
     }
 
-    /** A host that has moved takes its member of the metadata group along. A copy of its directory does not. */
+    /**
+     * Fails if this host may be a copy of another. A host that has moved takes its member of the metadata group along.
+     * If that group still has a member at another address with this host's id, the original may run there.
+     */
     private CompletableFuture<Boolean> requireOriginal() {
         MemberId id = resources.directory().id();
         List<String> members = GroupRecord.membersOf(group.member().roster()).stream()
                 .map(member -> member.server().address())
                 .toList();
         for (HostRecord other : group.state().hosts().values()) {
-            if (id.equals(other.id())
-                    && !other.address().equals(resources.address())
-                    && members.contains(other.address())) {
-                return hosts.call(other.address(), new Request.Describe()).handle((there, failure) -> {
-                    if (failure == null && !id.equals(there.id())) {
-                        return true; // another host has taken the former address
-                    }
-
-                    throw new NotDoneException("The data directory belongs to host " + other.address()
-                            + ". If it is a copy, restart this host with an empty one. Otherwise"
-                            + " remove that host from the fleet.");
-                });
+            boolean isSameHostElsewhere =
+                    id.equals(other.id()) && !other.address().equals(resources.address());
+            if (isSameHostElsewhere && members.contains(other.address())) {
+                return requireAddressReused(other.address(), id);
             }
         }
         return completedFuture(true);
     }
 
+    /** Fails unless a host with another id responds at this host's former address. */
+    private CompletableFuture<Boolean> requireAddressReused(String address, MemberId id) {
+        return hosts.call(address, new Request.Describe()).handle((there, failure) -> {
+            if (failure == null && !id.equals(there.id())) {
+                return true;
+            }
+            throw new NotDoneException("The data directory belongs to host " + address
+                    + ". If it is a copy, restart this host with an empty one. Otherwise"
+                    + " remove that host from the fleet.");
+        });
+    }
+
     private CompletableFuture<Boolean> register() {
         MemberId id = resources.directory().id();
-        return (isRecorded()
-                        ? completedFuture(true)
-                        : group.submit(new Command.Register(
-                                resources.address(), id, resources.hostOptions().zone())))
-                .thenCompose(done -> group.refresh())
-                .thenApply(state -> hasReportedAll = true);
+        CompletableFuture<Boolean> recorded = completedFuture(true);
+        if (!isRecorded()) {
+            recorded = group.submit(new Command.Register(
+                    resources.address(), id, resources.hostOptions().zone()));
+        }
+        return recorded.thenCompose(done -> group.refresh()).thenApply(state -> {
+            hasReportedAll = true;
+            return true;
+        });
     }
 
     /**
@@ -217,22 +261,27 @@ final class Reconciler {
      *
      * @param wasInContact false if the host is catching up with what it has missed
      */
-    CompletableFuture<Boolean> collect(List<ReplicaView> replicas, boolean wasInContact) {
-        return replicas.isEmpty()
-                ? completedFuture(true)
-                : group.read().thenCompose(state -> {
-                    List<ReplicaView> obsolete = replicas.stream()
-                            .filter(replica -> isObsolete(replica, state))
-                            .toList();
-                    return Async.inOrder(
-                            batches(obsolete, PURGES_AT_ONCE),
-                            batch -> Async.forAll(
-                                    batch,
-                                    replica -> Async.succeeds(async.onLoop(remove(replica, state, wasInContact)))));
-                });
+    CompletableFuture<Boolean> removeObsolete(List<ReplicaView> replicas, boolean wasInContact) {
+        if (replicas.isEmpty()) {
+            return completedFuture(true);
+        }
+        return group.read().thenCompose(state -> {
+            List<ReplicaView> obsolete = obsoleteAmong(replicas, state);
+            return Async.inOrder(batches(obsolete, PURGES_AT_ONCE), batch -> removeAll(batch, state, wasInContact));
+        });
     }
 
-    /** Frees the space at once only for a deletion that the host takes part in, or a replica that has never served. */
+    private CompletableFuture<?> removeAll(List<ReplicaView> replicas, Metadata state, boolean wasInContact) {
+        return Async.forAll(replicas, replica -> {
+            CompletableFuture<?> removed = remove(replica, state, wasInContact);
+            return Async.succeeds(async.onLoop(removed));
+        });
+    }
+
+    /**
+     * Moves an obsolete replica to the trash, from which an operator can get it back. Its files are deleted at once
+     * only if the deletion of its group is still in flight, or if the replica has never served.
+     */
     private CompletableFuture<?> remove(ReplicaView replica, Metadata state, boolean wasInContact) {
         if (!state.isDeleted(replica.group(), replica.cluster())) {
             return host.trash(replica, "The replica was removed from its group while this host was out of contact.");
@@ -256,23 +305,29 @@ final class Reconciler {
                 .toList();
     }
 
-    private static boolean isObsolete(ReplicaView replica, Metadata state) {
-        LocalMember member = replica.member();
-        return state.isDeleted(replica.group(), replica.cluster())
-                || (member != null
-                        && state.find(replica.group(), replica.cluster())
-                                .filter(known -> wasRemoved(member, known))
-                                .isPresent());
+    private static List<ReplicaView> obsoleteAmong(List<ReplicaView> replicas, Metadata state) {
+        return replicas.stream().filter(replica -> isObsolete(replica, state)).toList();
     }
 
-    /** Finds a replica that missed its removal, and none of whose former peers is left to tell it. */
-    private static boolean wasRemoved(LocalMember member, GroupRecord known) {
+    private static boolean isObsolete(ReplicaView replica, Metadata state) {
+        return state.isDeleted(replica.group(), replica.cluster()) || hasMissedRemoval(replica, state);
+    }
+
+    /** Returns whether a replica was removed from its group, and none of its former peers is left to tell it. */
+    private static boolean hasMissedRemoval(ReplicaView replica, Metadata state) {
+        LocalMember member = replica.member();
+        GroupRecord recorded = state.find(replica.group(), replica.cluster()).orElse(null);
+        if (member == null || recorded == null) {
+            return false;
+        }
         Roster own = member.roster();
         MemberId id = member.self().id();
-        return known.rosterIndex() > own.index()
-                && !known.has(id)
-                && member.readiness().state() == Readiness.State.NO_QUORUM
-                && GroupRecord.membersOf(own).stream()
-                        .anyMatch(each -> each.server().id().equals(id));
+        boolean isMissingFromNewerRoster = recorded.rosterIndex() > own.index() && !recorded.has(id);
+        if (!isMissingFromNewerRoster || member.readiness().state() != Readiness.State.NO_QUORUM) {
+            return false;
+        }
+        // A member that is still joining is not in its own roster either.
+        return GroupRecord.membersOf(own).stream()
+                .anyMatch(entry -> entry.server().id().equals(id));
     }
 }

@@ -9,13 +9,18 @@ import dev.pando.storage.host.TrashEntry;
 import java.util.Collections;
 import java.util.List;
 
-/** Counts what a host and its fleet keep stopped or have lost. Runs on the caller's thread, and does no I/O. */
+/**
+ * Counts, for a host's status, what may need an operator after a disaster: fenced replicas, lost groups, names in
+ * conflict, and the trash. The {@linkplain dev.pando.host.agent package description} defines these terms. Runs on the
+ * caller's thread, and does no I/O.
+ */
 public final class RecoveryCounts {
     private RecoveryCounts() {}
 
     /** @param replicas the host's replicas, without that of the metadata group */
     public static HostStatus.RecoveryState of(FleetAgent agent, List<ReplicaView> replicas) {
         boolean isFenced = agent.resources.directory().fences().ofHost().isPresent();
+        // A fenced replica is listed as stopped, with the reason for the fence as its problem.
         List<Standing.Kind> fenced = replicas.stream()
                 .filter(replica -> replica.state() == HostedGroup.State.STOPPED
                         && !replica.problem().isEmpty())

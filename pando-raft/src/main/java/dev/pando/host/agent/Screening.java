@@ -29,9 +29,15 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Fences the replicas whose clusters have lost their names, as soon as any metadata shows that. A host that was given
- * up for lost has only outdated metadata, so it also reads that of the hosts that it meets. This needs no quorum;
- * only lifting a fence does. Runs on the fleet's loop.
+ * Stops replicas that would serve outdated data, as soon as any host's metadata shows that. Runs on the fleet's loop.
+ * The {@linkplain dev.pando.host.agent package description} defines the terms.
+ *
+ * <p>While a host is down, an operator may recover or delete its groups. The host's own metadata does not show that
+ * when it returns. It therefore {@linkplain #meet meets} other hosts, fetches their metadata if that is newer, and
+ * fences the replicas whose clusters have lost their names. This needs no quorum; only lifting a fence does.
+ *
+ * <p>The same metadata reveals a leader that was <em>rolled back</em>: its disk was restored to before a committed
+ * change of members.
  */
 final class Screening {
     private final FleetHost host;
@@ -47,6 +53,7 @@ final class Screening {
     /** The clusters whose ownership a linearizable read has confirmed since this host last learned other metadata. */
     private final Set<ClusterId> confirmed = ConcurrentHashMap.newKeySet();
 
+    /** The index of the host's own metadata when {@link #onChange} last acted on it. */
     private long screenedOwnIndex;
 
     Screening(
@@ -67,34 +74,38 @@ final class Screening {
     /** Meets the hosts that respond within an election timeout, and those that they name. */
     CompletableFuture<?> meetAll(List<String> addresses) {
         long endNanos = async.loop().nanoTime() + resources.electionNanos();
-        Supplier<CompletableFuture<Census>> attempt = () -> Census.take(
-                        hosts.within(
-                                async, Math.max(endNanos - async.loop().nanoTime(), resources.electionNanos() / 4)),
-                        addresses,
-                        other -> true)
+        return async.retry(() -> findLoadedHosts(addresses, endNanos), Hosts::isTransient)
+                .thenCompose(this::meetNewestFirst);
+    }
+
+    /** Takes a census. Until the deadline, it fails while a host is loading its metadata, so that it is retried. */
+    private CompletableFuture<Census> findLoadedHosts(List<String> addresses, long endNanos) {
+        long minTimeoutNanos = resources.electionNanos() / 4;
+        long timeoutNanos = Math.max(endNanos - async.loop().nanoTime(), minTimeoutNanos);
+        return Census.take(hosts.within(async, timeoutNanos), addresses, other -> true)
                 .thenApply(census -> {
-                    if (async.loop().nanoTime() - endNanos < 0
-                            && census.found().stream().anyMatch(this::isLoading)) {
+                    boolean hasTimeLeft = async.loop().nanoTime() - endNanos < 0;
+                    if (hasTimeLeft && census.found().stream().anyMatch(this::isLoading)) {
                         throw new NoLeaderException("A host is still loading its metadata.");
                     }
                     return census;
                 });
-        return async.retry(attempt, Hosts::isTransient)
-                .thenCompose(census -> Async.inOrder(
-                        census.found().stream()
-                                .sorted(Comparator.comparingLong(
-                                        other -> -other.details().metadataIndex()))
-                                .toList(),
-                        other -> Async.succeeds(meet(other))));
+    }
+
+    private CompletableFuture<Boolean> meetNewestFirst(Census census) {
+        List<HostInfo> newestFirst = census.found().stream()
+                .sorted(Comparator.comparingLong(other -> -other.details().metadataIndex()))
+                .toList();
+        return Async.inOrder(newestFirst, other -> Async.succeeds(meet(other)));
     }
 
     private boolean isLoading(HostInfo other) {
-        return other.extension().isPresent()
-                && other.hasFleet()
-                && other.details().metadataIndex() == 0
-                && !other.details().hasMoved()
-                && other.details().fence().isEmpty()
-                && !other.address().equals(resources.address());
+        boolean reportsIndex = other.extension().isPresent(); // from version 0.4
+        boolean lacksMetadata =
+                reportsIndex && other.hasFleet() && other.details().metadataIndex() == 0;
+        boolean mayNeverLoad =
+                other.details().hasMoved() || other.details().fence().isPresent();
+        return lacksMetadata && !mayNeverLoad && !other.address().equals(resources.address());
     }
 
     /** Acts on what another host knows. Returns false if this host must not follow it into its fleet. */
@@ -107,11 +118,18 @@ final class Screening {
             if (!isTrusted || !hasNews(other)) {
                 return completedFuture(isTrusted);
             }
-            boolean needsAllNames =
-                    !other.fleet().equals(ownFleet()) || !host.views().isEmpty();
-            return hosts.call(other.address(), new Request.Export(needsAllNames))
-                    .thenCompose(state ->
-                            state.lineage().id().equals(other.fleet()) ? learn(state) : completedFuture(false));
+            return fetchMetadata(other);
+        });
+    }
+
+    private CompletableFuture<Boolean> fetchMetadata(HostInfo other) {
+        boolean needsAllNames =
+                !other.fleet().equals(ownFleet()) || !host.views().isEmpty();
+        return hosts.call(other.address(), new Request.Export(needsAllNames)).thenCompose(state -> {
+            if (!state.lineage().id().equals(other.fleet())) {
+                return completedFuture(false); // the host has changed its fleet since it described itself
+            }
+            return learn(state);
         });
     }
 
@@ -122,7 +140,10 @@ final class Screening {
         }
     }
 
-    /** A leader that a quorum confirms has every committed configuration, unless that quorum's disks went back. */
+    /**
+     * Stops a leader that lacks a configuration which the metadata records as committed. A deposed leader may lack it
+     * harmlessly, so a read barrier first checks that a quorum follows this one. That quorum's disks then went back.
+     */
     void stopIfRolledBack(ReplicaView replica, Metadata state) {
         LocalMember member = replica.member();
         if (member == null) {
@@ -142,6 +163,7 @@ final class Screening {
         });
     }
 
+    /** Returns whether another host has unseen metadata of this fleet, of a successor, or of a sibling. */
     private boolean hasNews(HostInfo other) {
         Metadata own = ownState.get();
         long index = other.details().metadataIndex();
@@ -169,7 +191,11 @@ final class Screening {
         return fence(host.views());
     }
 
-    /** After the metadata has gone back in time, what was learned earlier has a higher index although it is obsolete. */
+    /**
+     * Exempts a cluster from the objections that were learned from this fleet's hosts, after a linearizable read has
+     * shown that it owns its name. If the metadata went back in time, those objections would otherwise stand, because
+     * they have the higher index.
+     */
     void confirmOwner(ClusterId cluster) {
         if (learned.containsKey(ownFleet())) {
             confirmed.add(cluster);
@@ -192,6 +218,7 @@ final class Screening {
                 .toList());
     }
 
+    /** Returns whether the host's own metadata makes the other obsolete. */
     private static boolean covers(Metadata own, Metadata other) {
         ClusterId fleet = other.lineage().id();
         return own.lineage().id().equals(fleet)
@@ -200,10 +227,15 @@ final class Screening {
     }
 
     private CompletableFuture<Boolean> fence(List<ReplicaView> replicas) {
-        return Async.succeeds(Async.forAll(replicas, replica -> objectionTo(replica.group(), replica.cluster())
-                .filter(host.standingOf(replica.group())::yieldsTo)
-                .map(objection -> Async.succeeds(async.onLoop(host.setStanding(replica.group(), objection))))
-                .orElseGet(() -> completedFuture(true))));
+        return Async.succeeds(Async.forAll(replicas, this::fenceOnObjection));
+    }
+
+    private CompletableFuture<Boolean> fenceOnObjection(ReplicaView replica) {
+        Standing objection = objectionTo(replica.group(), replica.cluster()).orElse(null);
+        if (objection == null || !host.standingOf(replica.group()).yieldsTo(objection)) {
+            return completedFuture(true);
+        }
+        return Async.succeeds(async.onLoop(host.setStanding(replica.group(), objection)));
     }
 
     /** Returns why a cluster must not serve, according to any metadata that this host has. Called by any thread. */
@@ -224,7 +256,7 @@ final class Screening {
         return Objections.recorded(own, name, cluster);
     }
 
-    /** Called by any thread. */
+    /** Returns the index of a cluster's newest configuration in any metadata, or 0. Called by any thread. */
     long recordedRosterIndex(String name, ClusterId cluster) {
         return Stream.concat(learned.values().stream(), Stream.of(ownState.get()))
                 .flatMap(state -> state.find(name, cluster).stream())

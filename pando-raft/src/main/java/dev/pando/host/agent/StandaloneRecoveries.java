@@ -15,8 +15,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Stops the predecessors of recovered groups on hosts that have no fleet, and so no metadata to ask. The recovered host
- * keeps announcing its recoveries to the hosts that were declared lost. Runs on the fleet's loop.
+ * Stops the old cluster of a recovered group on hosts that have no fleet, and so no metadata to ask. Runs on the
+ * fleet's loop.
+ *
+ * <p>A recovery makes a new cluster, the <em>successor</em>, from one replica, and declares the other hosts lost. If
+ * those return, they would serve the old cluster, the <em>predecessor</em>. The successor's host therefore keeps
+ * {@linkplain #announce announcing} the recovery to them, and they {@linkplain #supersede fence} their replicas.
  */
 final class StandaloneRecoveries {
     private final FleetHost host;
@@ -43,7 +47,10 @@ final class StandaloneRecoveries {
                 .whenComplete((done, failure) -> async.loop().schedule(resources.electionNanos(), this::announce));
     }
 
-    /** A replica that was recovered at a new address may be a copy, which must not stop its original's cluster. */
+    /**
+     * Returns the clusters that were recovered on this host at its present address. A replica that was recovered at a
+     * new address may be a copy, which must not stop its original's cluster.
+     */
     List<Request.Successor> successors() {
         List<Request.Successor> successors = new ArrayList<>();
         for (ReplicaView replica : host.views()) {
@@ -67,7 +74,10 @@ final class StandaloneRecoveries {
 
     /** Handles another host's announcement. In a fleet, only the metadata group decides. */
     CompletableFuture<Boolean> supersede(List<Request.Successor> successors) {
-        return hasFleet() ? completedFuture(false) : Async.succeeds(Async.forAll(successors, this::fencePredecessor));
+        if (hasFleet()) {
+            return completedFuture(false);
+        }
+        return Async.succeeds(Async.forAll(successors, this::fencePredecessor));
     }
 
     private CompletableFuture<Boolean> fencePredecessor(Request.Successor successor) {
@@ -78,8 +88,12 @@ final class StandaloneRecoveries {
                 || host.standingOf(name).isFenced()) {
             return completedFuture(false);
         }
-        Standing orphan =
-                new Standing(Standing.Kind.ORPHAN, replica.cluster(), successor.cluster(), ClusterId.UNKNOWN, 0);
+        Standing orphan = new Standing(
+                Standing.Kind.ORPHAN,
+                replica.cluster(),
+                successor.cluster(),
+                /* fleet= */ ClusterId.UNKNOWN,
+                /* index= */ 0);
         return Async.succeeds(async.onLoop(host.setStanding(name, orphan)));
     }
 

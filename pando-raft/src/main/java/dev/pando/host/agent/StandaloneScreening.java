@@ -18,8 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The counterpart of {@link Screening} for a starting host without a fleet. Only its replicas' logs name other hosts, so
- * each replica waits until its peers were asked. Each peer is asked once. Runs on the fleet's loop.
+ * Checks whether the replicas of a starting host without a fleet are outdated. It is the counterpart of
+ * {@link Screening}, and runs on the fleet's loop.
+ *
+ * <p>While the host was down, a group may have been recovered elsewhere, or the host's disk may have been restored from
+ * a snapshot. Before a replica resumes, the host therefore asks that replica's peers for <em>evidence</em>: their
+ * recoveries and commit indexes. A response covers all groups, so each peer is asked only once.
  */
 final class StandaloneScreening {
     private final FleetHost host;
@@ -29,10 +33,10 @@ final class StandaloneScreening {
     private final StandaloneRecoveries recoveries;
     private final Screening screening;
 
-    /** By address. */
+    /** The inquiry to each peer, finished or not, by address. */
     private final Map<String, CompletableFuture<Boolean>> inquiries = new HashMap<>();
 
-    /** By group. */
+    /** The recovered clusters that peers have reported, by group. */
     private final Map<String, List<Request.Successor>> successors = new HashMap<>();
 
     private final Map<ClusterId, Long> commitIndexes = new ConcurrentHashMap<>();
@@ -47,12 +51,23 @@ final class StandaloneScreening {
         this.screening = screening;
     }
 
-    /** A replica without peers may have gained some after its disk was copied. Those hosts dial this one. */
+    /** Collects the evidence of a replica's peers, and fences the replica if one has recovered its group. */
     CompletableFuture<Boolean> screen(String group, List<String> peers) {
-        CompletableFuture<List<String>> others =
-                peers.isEmpty() && resources.hasFixedPort() ? emptyHosts.awaitCallers() : completedFuture(peers);
-        return others.thenCompose(all -> Async.forAll(all, address -> inquiries.computeIfAbsent(address, this::ask)))
+        return hostsToAsk(peers)
+                .thenCompose(addresses -> Async.forAll(addresses, this::askOnce))
                 .thenCompose(done -> recoveries.supersede(successors.getOrDefault(group, List.of())));
+    }
+
+    /** A replica without peers may have gained some after its disk snapshot was taken. Their hosts dial this one. */
+    private CompletableFuture<List<String>> hostsToAsk(List<String> peers) {
+        if (peers.isEmpty() && resources.hasFixedPort()) {
+            return emptyHosts.awaitCallers();
+        }
+        return completedFuture(peers);
+    }
+
+    private CompletableFuture<Boolean> askOnce(String address) {
+        return inquiries.computeIfAbsent(address, this::ask);
     }
 
     private CompletableFuture<Boolean> ask(String address) {
@@ -71,13 +86,14 @@ final class StandaloneScreening {
         }
     }
 
-    /** A fleet that lists this host may have been formed after the host's disk was copied. */
+    /** Fetches the metadata of a fleet that lists this host. It may have formed after the disk snapshot was taken. */
     private CompletableFuture<Boolean> learnMetadata(HostInfo other) {
         boolean listsThisHost = other.hasFleet() && other.neighbours().contains(resources.address());
         if (!listsThisHost || other.details().fence().isPresent()) {
             return completedFuture(false);
         }
-        return hosts.call(other.address(), new Request.Export(true)).thenCompose(screening::learn);
+        return hosts.call(other.address(), new Request.Export(/* hasAllNames= */ true))
+                .thenCompose(screening::learn);
     }
 
     /** Returns the highest commit index that a peer has reported, or 0. Called by any thread. */

@@ -13,7 +13,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Gives starting replicas the evidence that other hosts have against their data. Thread-safe. */
+/**
+ * Keeps a starting host from serving outdated data. While it was down, its groups may have been recovered or deleted,
+ * or its disk may have been restored from a snapshot. Only other hosts can tell, and asking them is called
+ * <em>screening</em>. Thread-safe.
+ *
+ * <p>The host's runtime calls {@link #screenHost} once, and each resuming replica waits for {@link #screenReplica}.
+ * {@link #objectionTo} and {@link #rollbackCheck} return the findings. A host in a fleet is screened as a whole
+ * ({@link Screening}), and any other host replica by replica ({@link StandaloneScreening}).
+ */
 public final class StartChecks {
     private final FleetAgent agent;
     private final HostRequests requests;
@@ -36,19 +44,26 @@ public final class StartChecks {
     public CompletableFuture<?> screenHost() {
         agent.enrolment.recordNewAddress();
         if (agent.enrolment.hasFleet()) {
-            hostScreened = Async.succeeds(requests.run(() ->
-                    CompletableFuture.allOf(hostsToAsk().thenCompose(screening::meetAll), lookForOriginal.run())));
+            hostScreened = Async.succeeds(requests.run(this::askOtherHosts));
         } else {
             asksPeers = true;
         }
         return hostScreened;
     }
 
+    private CompletableFuture<Void> askOtherHosts() {
+        CompletableFuture<?> metadataCheck = hostsToAsk().thenCompose(screening::meetAll);
+        CompletableFuture<?> copyCheck = lookForOriginal.run();
+        return CompletableFuture.allOf(metadataCheck, copyCheck);
+    }
+
     /** A disk from before the second host joined names no other host, but the fleet dials this one. */
     private CompletableFuture<List<String>> hostsToAsk() {
-        List<String> known = agent.enrolment.otherHosts();
-        boolean mayBeDialled = known.isEmpty() && agent.resources.hasFixedPort();
-        return mayBeDialled ? agent.emptyHosts.awaitCallers() : completedFuture(known);
+        List<String> remembered = agent.enrolment.otherHosts();
+        if (remembered.isEmpty() && agent.resources.hasFixedPort()) {
+            return agent.emptyHosts.awaitCallers();
+        }
+        return completedFuture(remembered);
     }
 
     /** Completes normally once the evidence about a resuming replica has been collected. */

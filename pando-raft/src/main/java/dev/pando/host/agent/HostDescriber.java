@@ -1,0 +1,112 @@
+package dev.pando.host.agent;
+
+import dev.pando.host.fleet.metadata.GroupRecord;
+import dev.pando.host.fleet.metadata.Metadata;
+import dev.pando.host.fleet.metadata.MetadataGroup;
+import dev.pando.host.fleet.metadata.Origin;
+import dev.pando.host.fleet.protocol.CallerScope;
+import dev.pando.host.fleet.protocol.HostDetails;
+import dev.pando.host.fleet.protocol.HostInfo;
+import dev.pando.runtime.local.ReplicaView;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Builds the {@link HostInfo} with which a host describes itself. Clients, other hosts and the controller learn from it
+ * which fleet the host is in, which hosts it knows, and whether it can take replicas. Runs on the fleet's loop.
+ */
+final class HostDescriber {
+    /** A host with less free space takes no further replica. */
+    private static final long MIN_FREE_BYTES = 16 << 20;
+
+    private final FleetAgent agent;
+    private final FleetHost host;
+    private final FleetHost.Resources resources;
+
+    HostDescriber(FleetAgent agent) {
+        this.agent = agent;
+        this.host = agent.host;
+        this.resources = agent.resources;
+    }
+
+    /** @param scope how much of the fleet the caller may see, which the description tells it */
+    HostInfo describe(CallerScope scope) {
+        List<ReplicaView> replicas = host.views();
+        String problem = agent.whyNotEnrolled();
+        boolean isEnrolled = problem.isEmpty() && !agent.isStandalone();
+        boolean hasQuorum = agent.group().flatMap(MetadataGroup::controller).isPresent();
+        int freeSlots = Math.max(0, resources.hostOptions().maxGroups() - replicas.size());
+        return new HostInfo(
+                resources.address(),
+                resources.directory().id(),
+                resources.options().electionTimeoutMs(),
+                agent.lineage(),
+                isEnrolled,
+                problem,
+                hasQuorum,
+                neighbours(replicas),
+                resources.hostOptions().zone(),
+                condition(freeSlots),
+                replicas.size(),
+                freeSlots,
+                Optional.of(details(scope)));
+    }
+
+    /** Returns the fleet's hosts. A host with replicas but no fleet names their members' hosts and its connections. */
+    private List<String> neighbours(List<ReplicaView> replicas) {
+        Set<String> neighbours = new TreeSet<>(agent.hosts());
+        if (!agent.enrolment.hasFleet() && !replicas.isEmpty()) {
+            neighbours.addAll(resources.mux().connectedHosts());
+            replicas.stream()
+                    .map(ReplicaView::member)
+                    .filter(Objects::nonNull)
+                    .flatMap(member -> GroupRecord.membersOf(member.roster()).stream())
+                    .forEach(entry -> neighbours.add(entry.server().address()));
+        }
+        return List.copyOf(neighbours);
+    }
+
+    private HostDetails details(CallerScope scope) {
+        Metadata state = agent.state();
+        // Just after the host has entered another fleet, the loaded metadata is still that of the former one.
+        boolean isOwn = state.lineage().id().equals(agent.enrolment.fleet());
+        boolean isController =
+                agent.group().flatMap(MetadataGroup::controller).equals(Optional.of(resources.address()));
+        return new HostDetails(
+                agent.supportsLedger(),
+                isOwn ? state.index() : 0,
+                isController,
+                isOwn ? state.origin() : Origin.NONE,
+                agent.copies.fence(),
+                agent.enrolment.formerAddress(),
+                agent.enrolment.isUnknown(),
+                state.isEstablished(),
+                host.trashEntries().size(),
+                host.accessStatus(),
+                scope);
+    }
+
+    /** Returns a value of {@link dev.pando.Fleet.HostState#condition}. */
+    private String condition(int freeSlots) {
+        if (agent.copies.fence().isPresent()) {
+            return "fenced";
+        }
+        if (host.isDiskStalled()) {
+            return "unhealthy";
+        }
+        try {
+            long usable = resources
+                    .environment()
+                    .disk()
+                    .usableBytes(resources.directory().path());
+            boolean isLowOnSpace = usable >= 0 && usable < MIN_FREE_BYTES; // negative if the disk cannot tell
+            return freeSlots == 0 || isLowOnSpace ? "full" : "ok";
+        } catch (IOException e) {
+            return "unhealthy";
+        }
+    }
+}
