@@ -38,7 +38,7 @@ final class HostMutants {
             Mutant.of(
                     "host-discards-a-running-voter",
                     "A replica's files are deleted before its removal is committed.",
-                    RAFT.edit("host/runtime/Replica", "runner.checkNotRunning(\"discarded\");", "")),
+                    RAFT.edit("host/runtime/ReplicaRemoval", "runner.checkNotRunning(\"discarded\");", "")),
             Mutant.of(
                     "host-ignores-a-tombstone",
                     "A host that has left a group starts a second cluster with its name.",

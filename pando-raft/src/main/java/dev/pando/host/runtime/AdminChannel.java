@@ -12,7 +12,12 @@ import dev.pando.transport.HostPacket;
 import dev.pando.transport.Principal;
 import java.util.concurrent.CompletableFuture;
 
-/** One admin channel on a host, with the caller that has opened it. Thread-safe. */
+/**
+ * The host's end of an admin channel, which carries one request and its response. It identifies the caller for
+ * {@link AdminServer}, and adapts responses to older clients. Thread-safe.
+ *
+ * @param knowsDenials whether the client is new enough to understand denials and filtered listings
+ */
 record AdminChannel(Connection connection, HostCaller caller, boolean knowsDenials) {
     /** The first protocol level whose clients can recreate an {@link AccessDeniedException}. */
     private static final int DENIALS_LEVEL = 4;
@@ -21,7 +26,11 @@ record AdminChannel(Connection connection, HostCaller caller, boolean knowsDenia
         return new AdminChannel(connection, callerOf(host, connection, hello), hello.maxLevel() >= DENIALS_LEVEL);
     }
 
-    /** Over TCP without TLS, any process can claim to be a host, with a link of either kind. */
+    /**
+     * Identifies the caller. Another host has all rights. It normally uses a link between hosts, but may also
+     * <em>probe</em> over a client's link, and then marks its handshake. That mark needs a member certificate, except
+     * over plain TCP, where any process can claim to be a host anyway.
+     */
     private static HostCaller callerOf(HostResources host, Connection connection, Hello hello) {
         Principal principal = connection.principal().orElse(Principal.ANONYMOUS);
         boolean isPlainTcp = host.options.tls() == null && host.options.transport() == null;
@@ -33,7 +42,10 @@ record AdminChannel(Connection connection, HostCaller caller, boolean knowsDenia
         return new HostCaller(host.access, new Caller(principal, connection.remoteAddress()));
     }
 
-    /** An older client would take a filtered listing as complete, and could report that a host is safe to stop. */
+    /**
+     * Denies a listing to an older client unless it may see all groups. It would take a filtered listing as complete,
+     * and could report that a host is safe to stop.
+     */
     void checkListing() {
         if (!knowsDenials) {
             caller.requireQuietly("list groups with a client older than 0.4", HostCaller.FLEET_MONITOR);
@@ -41,7 +53,8 @@ record AdminChannel(Connection connection, HostCaller caller, boolean knowsDenia
     }
 
     void respond(HostPacket response) {
-        boolean isQueued = connection.send(0, knowsDenials ? response : forOlderClient(response));
+        HostPacket understood = knowsDenials ? response : forOlderClient(response);
+        boolean isQueued = connection.send(/* group= */ 0, understood);
         if (!isQueued) {
             close();
         }

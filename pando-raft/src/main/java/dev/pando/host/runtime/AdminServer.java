@@ -33,8 +33,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Serves a host's admin channels, each of which carries one request. Clients and other hosts use them, and
- * {@link HostRules} decides what each may request. Called on the transport's threads.
+ * Serves the requests that go to a host rather than to one of its groups: lookups, listings, operations on replicas,
+ * uploads of backups, and the fleet's requests. Clients and other hosts open one {@link AdminChannel} for each.
+ *
+ * <p>A request arrives on a transport thread, where {@link HostRules} checks the caller's role. It then moves to one of
+ * three loops, so that listings and uploads do not delay the other requests.
  */
 final class AdminServer implements Transport.Acceptor {
     /** Beyond this, the channel of a request is closed, and its client retries. */
@@ -57,7 +60,10 @@ final class AdminServer implements Transport.Acceptor {
     /** Separate from Raft's threads, because a listing is long and may call the application. */
     private final EventLoop listingLoop;
 
+    /** The requests that wait in any of the three loops. */
     private final AtomicInteger queued = new AtomicInteger();
+
+    /** The {@code Inspect} requests that were decoded, and now wait in the listing loop. */
     private final AtomicInteger inspections = new AtomicInteger();
 
     /** The open channels that have requested an operation, with its group. */
@@ -65,13 +71,14 @@ final class AdminServer implements Transport.Acceptor {
 
     AdminServer(HostRuntime host) {
         this.resources = host.resources;
+        long incarnation = resources.environment.random(); // lets a client notice a restart
         this.welcome = new Verdict.Welcome(
                 ProtocolLevel.HIGHEST,
                 HostPacket.SUPPORTS_FLEETS,
                 resources.directory.id(),
                 MetadataGroup.MAX_BYTES,
-                resources.environment.random(),
-                0,
+                incarnation,
+                /* priority= */ 0,
                 resources.options.electionTimeoutMs());
         this.loop = resources.loop(LoopKind.RAFT, "pando-host-admin");
         this.listingLoop = resources.loop(LoopKind.NOTIFIER, "pando-host-listing");
@@ -153,6 +160,7 @@ final class AdminServer implements Transport.Acceptor {
         dispatch(channel, request);
     }
 
+    /** Returns whether a packet is a response, or an oversized chunk of an upload. */
     private static boolean isInvalid(HostPacket packet) {
         return packet instanceof HostPacket.Located
                 || packet instanceof HostPacket.ReplicaPage
@@ -167,11 +175,7 @@ final class AdminServer implements Transport.Acceptor {
             Request.Find find = new Request.Find(locate.group());
             enqueue(loop, channel, () -> channel.respond(serve(find, caller).thenApply(Request.Location::replica)));
         } else if (packet instanceof HostPacket.FleetMessage message) {
-            enqueue(
-                    loop,
-                    channel,
-                    () -> channel.respond(
-                            Async.<HostPacket>start(() -> serveEncoded(Request.decode(message.bytes()), channel))));
+            enqueue(loop, channel, () -> respondToFleetMessage(channel, message));
         } else if (packet instanceof HostPacket.ListReplicas list) {
             enqueue(listingLoop, channel, () -> channel.respond(reports.pageAfter(list.after(), List.of(), caller)));
         } else if (packet instanceof HostPacket.Operate operate) {
@@ -184,6 +188,13 @@ final class AdminServer implements Transport.Acceptor {
         }
     }
 
+    private void respondToFleetMessage(AdminChannel channel, HostPacket.FleetMessage message) {
+        CompletableFuture<HostPacket> response =
+                Async.start(() -> serveEncoded(Request.decode(message.bytes()), channel));
+        channel.respond(response);
+    }
+
+    /** After a change of the access policy, disconnects the waiting callers that have lost their role. */
     private void endWithdrawnWaits() {
         waiting.forEach((channel, group) -> {
             if (!channel.caller().mayAdminister(group)) {
@@ -205,16 +216,21 @@ final class AdminServer implements Transport.Acceptor {
                         ByteBuffer.wrap(new RecordCodec<>(request.responseType()).encode(response))));
     }
 
-    /** Only a denial of these requests fails a listing. A client counts a host that denies an inspection as down. */
+    /**
+     * Returns whether a client sends this request at the start of a listing. A listing must be denied there: if a later
+     * {@code Inspect} were denied, the client would merely count the host as down.
+     */
     private boolean beginsListing(Request<?> request) {
         return (request instanceof Request.Read read && read.limit() > 0)
                 || (request instanceof Request.Describe && fleet.isStandalone());
     }
 
+    /** Serves a decoded request whose caller has been checked. Called by any thread. */
     <T> CompletableFuture<T> serve(Request<T> request, HostCaller caller) {
         CompletableFuture<?> response;
         if (request instanceof Request.Inspect inspect) {
-            if (inspections.incrementAndGet() > MAX_QUEUED) {
+            int waitingInspections = inspections.incrementAndGet();
+            if (waitingInspections > MAX_QUEUED) {
                 inspections.decrementAndGet();
                 return failedFuture(new OverloadedException("The host is busy with other listings. Retry later."));
             }
@@ -235,7 +251,8 @@ final class AdminServer implements Transport.Acceptor {
     }
 
     private void enqueue(EventLoop target, AdminChannel channel, Runnable task) {
-        if (queued.incrementAndGet() > MAX_QUEUED) {
+        int queueLength = queued.incrementAndGet();
+        if (queueLength > MAX_QUEUED) {
             queued.decrementAndGet();
             channel.close();
             return;

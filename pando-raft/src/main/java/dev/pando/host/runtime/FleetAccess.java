@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the fleet's components access to a host. Thread-safe. */
+/**
+ * Implements {@link FleetHost} by forwarding each call to a part of the host's runtime, so that the fleet's agent does
+ * not depend on this package. A change to a replica is queued on that replica's loop. Thread-safe.
+ */
 record FleetAccess(HostRuntime host) implements FleetHost {
     @Override
     public @Nullable ReplicaView view(String group) {

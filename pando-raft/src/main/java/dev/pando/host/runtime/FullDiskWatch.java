@@ -4,7 +4,10 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import java.util.Objects;
 
-/** Tells a host's replicas when its disk fills up or has space again. Runs on the watchdog's loop. */
+/**
+ * Tells a host's replicas when its disk fills up or has space again. An idle replica writes nothing, and would not
+ * notice by itself. {@link HostWatchdog}'s loop runs the check periodically.
+ */
 final class FullDiskWatch {
     private final HostResources host;
     private final ReplicaTable replicas;

@@ -21,8 +21,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The table of what each request to a host needs. A request that has no rule is denied. Each check audits its request,
- * and throws {@link AccessDeniedException} unless the request may proceed. Thread-safe.
+ * Checks that a caller has the role that its request to a host needs. {@link AdminServer} calls it for each request. A
+ * check throws {@link AccessDeniedException} unless the request may proceed, and a request without a rule is denied.
+ * Thread-safe.
+ *
+ * <p>The administrator of one group must not affect others. A request that refers to a foreign address, cluster or
+ * upload therefore needs the admin role on the whole fleet. Such extra checks use {@code requireQuietly}, so that a
+ * permitted request is audited only once.
  *
  * <p>A listing needs a role on any group, and its response is filtered. The groups of a recorded operation are known
  * only after a read of the metadata, so the fleet's server checks them then.
@@ -139,7 +144,10 @@ record HostRules(Supplier<Metadata> metadata, Predicate<String> isKnownHost) {
         caller.requireAdminOf(action, List.of(name));
     }
 
-    /** The ledger records a cluster by its id alone, so the id of another group's cluster would affect that group. */
+    /**
+     * Requires the fleet's admin role if the cluster belongs to another group than the named one. The metadata records
+     * deletions and recoveries by cluster id alone, so the request would affect that other group.
+     */
     private void checkCluster(HostCaller caller, String action, String name, ClusterId cluster) {
         if (caller.isGranted(FLEET_ADMIN)) {
             return;
@@ -161,6 +169,7 @@ record HostRules(Supplier<Metadata> metadata, Predicate<String> isKnownHost) {
             return;
         }
         String action = goal.kind() == Goal.Kind.DELETE_CLUSTER ? kind + " " + goal.clusters() : kind + " groups";
+        // Clients choose negative tokens. Any other token could be mistaken for the id of another caller's operation.
         boolean mayEqualAnId = submit.token() >= 0;
         if (mayEqualAnId || reusesUpload(submit)) {
             caller.requireQuietly(action, FLEET_ADMIN);
@@ -168,6 +177,7 @@ record HostRules(Supplier<Metadata> metadata, Predicate<String> isKnownHost) {
         caller.requireAdminOf(action, goal.names());
     }
 
+    /** Returns whether a restore refers to a backup that was uploaded for another operation. */
     private boolean reusesUpload(Command.Submit submit) {
         Set<Long> ids =
                 submit.goal().backups().values().stream().map(Goal.Upload::id).collect(Collectors.toSet());

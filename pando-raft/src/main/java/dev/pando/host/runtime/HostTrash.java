@@ -15,8 +15,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.event.Level;
 
 /**
- * Fills a host's {@link Trash}, and deletes its replicas when they expire or the disk needs the space. Thread-safe; the
- * deletions run on a loop of their own.
+ * Manages a host's {@link Trash}, which keeps the files of removed replicas so that an operator can get them back. It
+ * deletes them when they expire or the disk needs the space. Thread-safe; the deletions run on a loop of their own.
+ *
+ * <p>Replicas age only while the host runs, so neither a wrong date nor a long outage empties the trash. Each
+ * <em>sweep</em> adds the elapsed time to their ages in memory, and an occasional {@link Trash#tidy} stores the ages.
  */
 final class HostTrash {
     /** A restart forgets at most this much of the replicas' age. */
@@ -33,7 +36,7 @@ final class HostTrash {
     /** The monotonic time up to which the replicas have aged. */
     private volatile long agedUntilMs;
 
-    /** Belongs to the loop. */
+    /** The running time until the next {@link #tidy}. Used only on the loop. */
     private long untilTidyMs;
 
     HostTrash(HostResources host) {

@@ -7,12 +7,14 @@ import java.util.function.Function;
 /**
  * Keeps a starting host from resuming replicas faster than they catch up and quiesce. Thread-safe.
  *
- * <p>Behind a long queue in the Raft pool, replicas confirm their leaders' requests to quiesce too late, and their ticks
- * then keep the queue long. Waiting for one turn does not prevent that, so the pause is a multiple of that wait.
+ * <p>Each resumed replica ticks until its group quiesces. With too many at once, the Raft pool's queue grows, replicas
+ * confirm their leaders' requests to quiesce too late, and their ticks keep the queue long. The pacer therefore
+ * measures how long a task waits in that queue, and delays the next replica by a multiple of that time.
  *
  * @param loops creates a loop in a pool
  */
 record RecoveryPacer(Function<LoopKind, EventLoop> loops) {
+    /** The pause as a multiple of the measured wait. The wait alone is too short to let the queue drain. */
     private static final int PAUSE_PER_WAIT = 8;
 
     /** Lets a host finish starting even if its running groups keep it busy. */
@@ -31,7 +33,8 @@ record RecoveryPacer(Function<LoopKind, EventLoop> loops) {
         EventLoop raft = loops.apply(LoopKind.RAFT);
         long queuedNanos = raft.nanoTime();
         raft.execute(() -> {
-            long pauseNanos = Math.min(PAUSE_PER_WAIT * (raft.nanoTime() - queuedNanos), MAX_PAUSE_NANOS);
+            long waitedNanos = raft.nanoTime() - queuedNanos;
+            long pauseNanos = Math.min(PAUSE_PER_WAIT * waitedNanos, MAX_PAUSE_NANOS);
             raft.schedule(pauseNanos, () -> {
                 raft.close();
                 task.run();

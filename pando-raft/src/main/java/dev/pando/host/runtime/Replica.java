@@ -5,7 +5,6 @@ import dev.pando.GroupExistsException;
 import dev.pando.InvalidDataException;
 import dev.pando.NotDoneException;
 import dev.pando.RaftOptions;
-import dev.pando.StorageFailedException;
 import dev.pando.UnknownGroupException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
@@ -28,13 +27,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * The operations on one group name of a host: they check the replica's state, and create, start or delete it. Runs on
- * a loop of its own, which may block on the disk; any thread may call {@link #submit} and {@link #view}.
+ * The operations on one group name of a host: they check the replica's state, and create, start or delete it. The
+ * object also exists while the name has no replica yet, or only the record of one that has left. The
+ * {@linkplain dev.pando.host.runtime package description} defines the terms.
+ *
+ * <p>{@link ReplicaFiles} keeps the files, {@link ReplicaRunner} runs the member, {@link ReplicaFence} decides whether
+ * it may run, and {@link ReplicaRemoval} deletes it. Each operation completes its {@code result} parameter, or throws.
+ *
+ * <p>Runs on a loop of its own, which may block on the disk. Any thread may call {@link #submit} and {@link #view}.
  */
 final class Replica {
-    /** How long a caller waits for a deleted replica to stop, in election timeouts. */
-    private static final long PURGE_ELECTIONS = 10;
-
     private final HostResources host;
     private final ReplicaTable table;
     private final String group;
@@ -116,7 +118,11 @@ final class Replica {
 
     // ---- operations ----
 
-    /** Continues where the host's last run ended. Completes when that is done, or depends on other hosts. */
+    /**
+     * Continues where the host's last run ended: finishes an interrupted deletion, or restarts the member.
+     *
+     * @param settled completes when that has succeeded or failed, or has to wait for other hosts
+     */
     void recover(CompletableFuture<Void> settled) throws IOException {
         CompletableFuture<LocalMember> started = new CompletableFuture<>();
         started.whenComplete((running, failure) -> settled.complete(null));
@@ -138,8 +144,11 @@ final class Replica {
     }
 
     /**
+     * Creates a group with this replica as its only member.
+     *
      * @param cluster the id that the fleet has issued; {@link ClusterId#UNKNOWN} on a standalone host
-     * @param evenIfLeft whether the caller knows that the group that an earlier replica left no longer exists
+     * @param evenIfLeft whether to proceed although this host has left a group of this name, because the caller knows
+     *     that the group no longer exists
      */
     void start(ClusterId cluster, boolean evenIfLeft, CompletableFuture<LocalMember> result) throws IOException {
         checkAbsent();
@@ -154,12 +163,8 @@ final class Replica {
     /** Starts a cluster whose other voters will join from the given hosts. The fleet has issued its id. */
     void startWith(List<String> others, ClusterId cluster, CompletableFuture<LocalMember> result) throws IOException {
         checkAbsent();
-        create(
-                cluster,
-                table.optionsOf(group),
-                others.isEmpty() ? Intent.START : Intent.START_TOGETHER,
-                others,
-                result);
+        Intent intent = others.isEmpty() ? Intent.START : Intent.START_TOGETHER;
+        create(cluster, table.optionsOf(group), intent, others, result);
     }
 
     void restore(ClusterId cluster, Restoration backup, CompletableFuture<LocalMember> result) throws IOException {
@@ -169,7 +174,12 @@ final class Replica {
         runner.launch(options, Intent.RESUME, List.of(), backup, result, () -> {});
     }
 
-    /** @param cluster the only cluster to join, or {@link ClusterId#UNKNOWN} for any */
+    /**
+     * Joins a group, or continues a join that was interrupted.
+     *
+     * @param cluster the only cluster to join, or {@link ClusterId#UNKNOWN} for any
+     * @param role adapts the group's options, for example to join as a read replica
+     */
     void join(
             ClusterId cluster, List<String> via, UnaryOperator<RaftOptions> role, CompletableFuture<LocalMember> result)
             throws IOException {
@@ -193,7 +203,11 @@ final class Replica {
         }
     }
 
-    /** The successor joins only the replica's own cluster. See {@link #expect} for {@code expected}. */
+    /**
+     * Replaces a replica that is down with a new member of the same cluster, its <em>successor</em>.
+     *
+     * @param expected see {@link #expect}
+     */
     void replace(ClusterId expected, List<String> via, CompletableFuture<LocalMember> result) throws IOException {
         checkPresent();
         ClusterId cluster = expect(expected);
@@ -203,6 +217,7 @@ final class Replica {
             createSuccessor(cluster, options, via, result);
             return;
         }
+        // An earlier join was interrupted. Continue it, and start afresh only if its files are unusable.
         CompletableFuture<LocalMember> continued = new CompletableFuture<>();
         continued.whenComplete((joined, failure) -> {
             if (failure == null) {
@@ -224,53 +239,20 @@ final class Replica {
         create(cluster, lost == null ? options : options.replaces(lost), Intent.JOIN, via, result);
     }
 
-    /** @param record records the deletion in the fleet, once the member has stopped */
+    /** See {@link ReplicaRemoval#delete}. */
     void delete(Function<ClusterId, CompletableFuture<?>> record, CompletableFuture<Void> result) {
         checkPresent();
-        LocalMember running = runner.member();
-        if (running == null) {
-            throw new NotDoneException(
-                    "Group '" + group + "' cannot be deleted, because its replica on this host is not"
-                            + " running. Resume the replica first, or discard it.");
-        }
-        CompletableFuture<Void> stopped = runner.idle();
-        long launch = runner.launchId();
-        running.stopIfAlone()
-                .whenComplete((isAlone, failure) -> loop.execute(() -> {
-                    if (Boolean.TRUE.equals(isAlone)) {
-                        runner.expectStop(running);
-                        runner.failIfBlocked(result);
-                        stopped.thenCompose(done -> record.apply(running.cluster()))
-                                .whenComplete((done, unrecorded) -> {
-                                    if (unrecorded == null) {
-                                        loop.execute(() -> removeStopped(launch, this::discard, result));
-                                    } else {
-                                        result.completeExceptionally(Failures.unchecked(unrecorded));
-                                    }
-                                });
-                    } else {
-                        result.completeExceptionally(new NotDoneException("Group '" + group + "' cannot be deleted"
-                                + " unless its only member runs on this host. Let the other members leave first."));
-                    }
-                }));
+        removal().delete(record, result);
     }
 
     /** Stops the replica at once and deletes it, unless it was started again after the given launch. */
     void purge(long launch, CompletableFuture<Void> result) {
-        stopAndRemove(launch, this::discard, result);
+        removal().purge(launch, result);
     }
 
     /** Like {@link #purge}, but keeps the files in the trash. An ephemeral host has none. */
     void trash(long launch, String reason, CompletableFuture<Void> result) {
-        stopAndRemove(launch, host.options.isEphemeral() ? this::discard : done -> moveToTrash(reason, done), result);
-    }
-
-    private void moveToTrash(String reason, CompletableFuture<Void> result) throws IOException {
-        runner.checkNotRunning("moved to the trash");
-        files.trashAll(reason);
-        runner.setCluster(ClusterId.UNKNOWN);
-        runner.publishStopped("");
-        result.complete(null);
+        removal().trash(launch, reason, result);
     }
 
     /** Takes a cluster's replica out of the trash, unless this host has one already, and resumes it. */
@@ -299,53 +281,9 @@ final class Replica {
         resume(result);
     }
 
-    private void stopAndRemove(long launch, Operation<Void> removal, CompletableFuture<Void> result) {
-        if (runner.launchId() == launch) {
-            runner.abort();
-            EventLoop.Timer timeout = loop.schedule(
-                    PURGE_ELECTIONS * host.options.electionTimeoutMs() * 1_000_000L,
-                    () -> result.completeExceptionally(
-                            new NotDoneException("The replica of group '" + group + "' at " + host.address
-                                    + " has not stopped. " + runner.describeDelay()
-                                    + " Its files are deleted when it stops, or when the host"
-                                    + " restarts.")));
-            runner.idle().thenRun(() -> {
-                timeout.cancel();
-                removeStopped(launch, removal, result);
-            });
-        } else {
-            removeStopped(launch, removal, result);
-        }
-    }
-
-    private void removeStopped(long launch, Operation<Void> removal, CompletableFuture<Void> result) {
-        try {
-            if (!files.hasReplica()) {
-                result.complete(null);
-            } else if (runner.launchId() == launch) {
-                removal.run(result);
-            } else {
-                throw new NotDoneException("The replica of group '" + group + "' at " + host.address
-                        + " was restarted or replaced after it was listed, so it was not deleted.");
-            }
-        } catch (IOException e) {
-            runner.reportFailure(e);
-            result.completeExceptionally(new StorageFailedException(Failures.messageOf(e), e));
-        } catch (RuntimeException e) { // another operation came first
-            result.completeExceptionally(e);
-        }
-    }
-
+    /** Deletes the files and the records of a replica that is not running. */
     void discard(CompletableFuture<Void> result) throws IOException {
-        if (files.isEmpty()) {
-            throw table.unknown(group);
-        }
-        runner.checkNotRunning("discarded");
-        files.deleteAll();
-        runner.setCluster(ClusterId.UNKNOWN);
-        runner.publishStopped("");
-        host.log.logLimited(Level.INFO, "The replica of group '{}' was deleted.", group);
-        result.complete(null);
+        removal().discard(result);
     }
 
     /**
@@ -391,6 +329,7 @@ final class Replica {
         result.complete(null);
     }
 
+    /** Notes that a fence keeps the replica stopped. */
     private void holdBack(String reason) {
         if (!isHeldByFence || !reason.equals(loggedFence)) {
             loggedFence = reason;
@@ -400,12 +339,17 @@ final class Replica {
         runner.publishStopped("");
     }
 
+    private ReplicaRemoval removal() {
+        return new ReplicaRemoval(host, table, group, files, runner, loop);
+    }
+
     // ---- checks ----
 
     /**
-     * Rejects a request that means another cluster, and returns the cluster as far as the replica or the request knows it.
+     * Checks that a request means this replica's cluster, because the caller may act on an outdated listing.
      *
-     * @param expected {@link ClusterId#UNKNOWN} if the request names no cluster
+     * @param expected the request's cluster; {@link ClusterId#UNKNOWN} if it names none
+     * @return the replica's cluster, or {@code expected} if the replica does not know its own
      */
     ClusterId expect(ClusterId expected) {
         ReplicaView view = view();
@@ -427,11 +371,14 @@ final class Replica {
 
     private void checkAbsent() {
         if (files.hasReplica()) {
-            String remedy = runner.member() != null
-                    ? ". Get it with member(), or choose another name."
-                    : runner.isInUse()
-                            ? ", which is starting. Wait for that, or choose another name."
-                            : ", which is not running. Resume or replace it, or choose another name.";
+            String remedy;
+            if (runner.member() != null) {
+                remedy = ". Get it with member(), or choose another name.";
+            } else if (runner.isInUse()) {
+                remedy = ", which is starting. Wait for that, or choose another name.";
+            } else {
+                remedy = ", which is not running. Resume or replace it, or choose another name.";
+            }
             throw new GroupExistsException(
                     "The host at " + host.address + " already has a replica of group '" + group + "'" + remedy);
         }
@@ -469,6 +416,11 @@ final class Replica {
         runner.setCluster(cluster);
     }
 
+    /**
+     * Starts the member from its files, unless it is fenced or was removed from its group.
+     *
+     * @param waitsForOthers called if the launch has to wait for other hosts
+     */
     private void restart(CompletableFuture<LocalMember> result, Runnable waitsForOthers) throws IOException {
         Identity identity = files.checkedIdentity();
         runner.setCluster(identity.cluster());

@@ -12,8 +12,12 @@ import java.io.IOException;
 import org.slf4j.event.Level;
 
 /**
- * Decides whether a replica may run. A fenced replica has no member, so no lookup, connection or caller can reach its
- * data. Runs on the replica's loop; any thread may read the standing and the ancestry.
+ * Decides whether a replica may run. It is <em>fenced</em> if its cluster may have lost the group's name to another,
+ * for example in a recovery, or if the whole host is fenced. A fenced replica keeps its files but has no member, so no
+ * lookup, connection or caller can reach its data.
+ *
+ * <p>The {@link Standing} tells whether the cluster owns the name, and the {@link Ancestry} from which clusters it was
+ * recovered. Any thread may read those two; the rest runs on the replica's loop.
  */
 final class ReplicaFence {
     private final HostResources host;
@@ -45,19 +49,20 @@ final class ReplicaFence {
         if (stored.kind() == Standing.Kind.UNREADABLE) {
             standing = Standing.of(Standing.Kind.UNREADABLE, cluster);
         } else if (stored.cluster().equals(cluster)) {
-            standing = stored;
+            standing = stored; // a record for another cluster would be from before a recovery
         } else if (!ancestry.isRecovered()) {
             standing = Standing.UNCONTESTED;
         } else if (host.directory.fleet().id().equals(ClusterId.UNKNOWN)) {
             record(Standing.of(Standing.Kind.OWNER, cluster)); // there is no fleet to decide
         } else {
-            standing = Standing.of(Standing.Kind.RECOVERED, cluster);
+            standing = Standing.of(Standing.Kind.RECOVERED, cluster); // fenced until the fleet decides
         }
-        host.fleet
-                .startChecks()
-                .objectionTo(group, cluster)
-                .filter(standing::yieldsTo)
-                .ifPresent(this::record);
+        // The metadata may show that the cluster has lost its name while the replica was down.
+        Standing objection =
+                host.fleet.startChecks().objectionTo(group, cluster).orElse(null);
+        if (objection != null && standing.yieldsTo(objection)) {
+            record(objection);
+        }
     }
 
     /** Forgets the previous replica of this name. */
@@ -66,6 +71,7 @@ final class ReplicaFence {
         ancestry = Ancestry.NONE;
     }
 
+    /** Changes the standing and stores it. The change takes effect even if it cannot be stored. */
     void record(Standing changed) {
         standing = changed;
         try {

@@ -25,11 +25,18 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks and starts the operations that clients and the controller request. A caller acts on a listing that may be
- * old, so each operation on an existing group is bound to the cluster or member that it means. Never
- * blocks. Stateless.
+ * Checks and starts the {@link Operate} requests with which clients and the fleet's controller change one replica.
+ * Stateless, and never blocks.
+ *
+ * <p>A caller may act on an outdated listing. A request for an existing group therefore names the cluster or member
+ * that it means, and is rejected if the replica has another.
+ *
+ * <p>The controller <em>moves</em> a voter in two requests: a new replica joins without a vote, and then <em>takes
+ * over</em> the vote of the old one.
  */
 record ReplicaOperations(HostRuntime host, Uploads uploads) {
+    /** The argument of a {@code TAKE_OVER} that does not state how many voters the group should have. */
+    private static final long ANY_VOTER_COUNT = 0;
 
     /** Like {@link #run}, for a request that a caller has sent to this host. */
     CompletableFuture<?> runForCaller(Operate request, HostCaller caller) {
@@ -42,7 +49,6 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
     /** Throws, or returns a failed future, if the request is rejected. */
     CompletableFuture<?> run(Operate request) {
         String group = GroupNames.check(request.group());
-        MemberId member = request.member();
         return switch (request.operation()) {
             case START -> host.start(group, /* evenIfLeft= */ true); // the client has asked all hosts
             case JOIN, JOIN_AS_READ_REPLICA -> join(request);
@@ -50,7 +56,7 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
             case RESUME -> resume(request);
             case REPLACE -> replace(request);
             case DELETE -> {
-                LocalMember unused = running(request);
+                LocalMember unused = running(request); // checks the cluster
                 yield host.delete(group);
             }
             case DISCARD -> host.resources.fleet.discard(group, () -> discard(request));
@@ -59,8 +65,12 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
                 LocalMember local = running(request);
                 yield local.transferLeadershipAsync(local.self().id());
             }
-            case TAKE_OVER ->
-                takeOver(running(request), request.argument() == 0 ? subject(request) : member, request.argument());
+            case TAKE_OVER -> {
+                LocalMember local = running(request);
+                long expectedVoters = request.argument();
+                MemberId predecessor = expectedVoters == ANY_VOTER_COUNT ? subject(request) : request.member();
+                yield takeOver(local, predecessor, expectedVoters);
+            }
             case REMOVE -> running(request).removeAsync(subject(request));
             case REMOVE_NON_VOTER -> removeNonVoter(running(request), subject(request));
         };
@@ -117,6 +127,7 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
         return via;
     }
 
+    /** Returns the member that the request must name. */
     private static MemberId subject(Operate request) {
         MemberId member = request.member();
         if (member == null) {
@@ -125,6 +136,7 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
         return member;
     }
 
+    /** Returns the local member of the request's group. Throws unless it runs in the request's cluster. */
     private LocalMember running(Operate request) {
         ReplicaView view = host.replicas.view(request.group());
         if (view == null) {
@@ -145,13 +157,14 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
         String group = request.group();
         uploads.requireMayBecome(request.id(), group);
         return uploads.use(request.id(), "The backup of group '" + group + "'", source -> {
-            MemberLauncher.checkAdvance(request.argument());
-            Restoration backup = new Restoration(source, request.argument());
+            long advanceIndexBy = request.argument();
+            MemberLauncher.checkAdvance(advanceIndexBy);
+            Restoration backup = new Restoration(source, advanceIndexBy);
             return launch(request, (replica, result) -> replica.restore(cluster, backup, result));
         });
     }
 
-    /** A replica that was started again after the listing may have become a voter, or be another member. */
+    /** Deletes a replica, unless it was started again after the listing: it may now be a voter, or another member. */
     private CompletableFuture<Void> discard(Operate request) {
         return host.replicas.submit(request.group(), (replica, result) -> {
             ReplicaView view = replica.view();
@@ -160,7 +173,8 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
                         describe(view) + " was restarted or replaced after it was listed, so it was not deleted.");
             }
             replica.expect(request.cluster());
-            replica.purge(request.argument(), result);
+            long listedLaunch = request.argument();
+            replica.purge(listedLaunch, result);
         });
     }
 
@@ -170,17 +184,24 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
     }
 
     /**
-     * The change is conditional on the roster that it was checked against, so the number of voters stays the same. If
-     * the roster already shows it, the leader still confirms that it is committed, because a discard may follow.
+     * Promotes the local member and removes its predecessor, in one change.
+     *
+     * <p>The change is conditional on the roster that was checked here, so a concurrent change cannot lead to an
+     * unplanned number of voters. If the roster already shows the change, the leader still confirms that it is
+     * committed, because the predecessor's files may be deleted next.
+     *
+     * @param predecessor null to add a voter without removing one
+     * @param expectedVoters the number of voters before the change, or {@link #ANY_VOTER_COUNT}
      */
     private static CompletableFuture<?> takeOver(
             LocalMember local, @Nullable MemberId predecessor, long expectedVoters) {
         Roster roster = local.roster();
         MemberId self = local.self().id();
         boolean isAppended = has(roster.voters(), self) && !has(roster.voters(), predecessor);
-        boolean isAsPlanned = has(roster.replicas(), self)
-                && (predecessor == null || has(roster.voters(), predecessor))
-                && (expectedVoters == 0 || expectedVoters == roster.voters().size());
+        boolean isPredecessorAsPlanned = predecessor == null || has(roster.voters(), predecessor);
+        boolean isCountAsPlanned = expectedVoters == ANY_VOTER_COUNT
+                || expectedVoters == roster.voters().size();
+        boolean isAsPlanned = has(roster.replicas(), self) && isPredecessorAsPlanned && isCountAsPlanned;
         if (!isAppended && !isAsPlanned) {
             throw new StaleRosterException("Member " + local.self()
                     + " cannot take the vote that was planned for it, because the voters are now " + roster.voters()
@@ -189,22 +210,29 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
         Reconfiguration wanted = predecessor == null
                 ? Reconfiguration.of(new Change.Promote(self))
                 : Reconfiguration.of(new Change.Promote(self), new Change.Remove(predecessor));
-        boolean isStuck = local.readiness().state() == Readiness.State.STUCK; // the leader waits for that to end
+        // An older leader promotes an unhealthy member, so the health is checked here too.
+        // A stuck member passes, because the leader waits for it to continue.
+        boolean isStuck = local.readiness().state() == Readiness.State.STUCK;
         String problem = isStuck ? "" : ReplicaReports.problemOf(local);
-        CompletableFuture<Void> change = isAppended || problem.isEmpty() // a leader of an older version does not check
-                ? local.reconfigureAsync(wanted.ifCurrentIs(roster.index()))
-                : CompletableFuture.failedFuture(new NotDoneException("Only a healthy member can become a voter. "
-                        + Failures.sentence(problem) + " Fix that first."));
+        CompletableFuture<Void> change;
+        if (isAppended || problem.isEmpty()) {
+            change = local.reconfigureAsync(wanted.ifCurrentIs(roster.index()));
+        } else {
+            change = CompletableFuture.failedFuture(new NotDoneException(
+                    "Only a healthy member can become a voter. " + Failures.sentence(problem) + " Fix that first."));
+        }
+        // After the clean-up, the caller gets the original failure.
         return change.exceptionallyCompose(failure -> abandonIfUnhealthy(local).thenCompose(removed -> change));
     }
 
     /** Removes the new replica of a failed move, so that the group is as it was. */
     private static CompletableFuture<?> abandonIfUnhealthy(LocalMember local) {
         MemberId self = local.self().id();
-        return has(local.roster().replicas(), self)
-                        && !ReplicaReports.problemOf(local).isEmpty()
-                ? removeNonVoter(local, self).handle((done, failure) -> true)
-                : CompletableFuture.completedFuture(false);
+        boolean isNonVoter = has(local.roster().replicas(), self);
+        if (isNonVoter && !ReplicaReports.problemOf(local).isEmpty()) {
+            return removeNonVoter(local, self).handle((done, failure) -> true);
+        }
+        return CompletableFuture.completedFuture(false);
     }
 
     private static CompletableFuture<?> removeNonVoter(LocalMember local, MemberId member) {

@@ -36,20 +36,23 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
     /** Ends a page early, so that large rosters do not make it exceed a frame. */
     private static final int MAX_PAGE_ROSTER_ENTRIES = 2_048;
 
+    /** Returns whether this host has a replica of a group, its cluster if it runs, and the other hosts to ask. */
     HostPacket.Located locate(String group) {
         ReplicaView view = GroupNames.isValid(group) ? replicas.view(group) : null;
         LocalMember member = view == null ? null : view.member();
-        Stream<String> inRoster = member == null
-                ? Stream.empty()
-                : GroupRecord.membersOf(member.roster()).stream()
-                        .map(entry -> entry.server().address());
-        return new HostPacket.Located(
-                view == null || member == null ? ClusterId.UNKNOWN : view.cluster(),
-                view != null,
-                otherHosts(inRoster));
+        boolean hasReplica = view != null;
+        if (view == null || member == null) {
+            return new HostPacket.Located(ClusterId.UNKNOWN, hasReplica, otherHosts(Stream.empty()));
+        }
+        Stream<String> inRoster = GroupRecord.membersOf(member.roster()).stream()
+                .map(entry -> entry.server().address());
+        return new HostPacket.Located(view.cluster(), hasReplica, otherHosts(inRoster));
     }
 
-    /** Adds the predecessors of a recovered group, which a fleet's host would take from its metadata. */
+    /**
+     * Like {@link #locate}, for a standalone host. It adds the clusters that a recovery of the group has replaced, so
+     * that the client avoids them. A host in a fleet takes those from its metadata.
+     */
     Request.Location locateWithoutFleet(String group) {
         Optional<Ownership> ownership = replicas.fenceOf(group)
                 .map(fence -> new Ownership(
@@ -60,19 +63,16 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
         return new Request.Location(locate(group), false, Optional.empty(), ownership);
     }
 
-    /** @param names sorted, and known to be visible to the caller; none for all visible ones */
+    /**
+     * Returns one page of the replicas whose names sort after {@code group}.
+     *
+     * @param names the groups to list, sorted, which the caller is known to see; empty for all groups that it may see
+     */
     ReplicaPage pageAfter(String group, List<String> names, HostCaller caller) {
         host.diskBudget.measureFreeSpace();
         List<HostPacket.Replica> page = new ArrayList<>();
         int rosterEntries = 0;
-        Iterator<ReplicaView> views = (names.isEmpty()
-                        ? replicas.viewsAfter(group)
-                        : names.stream()
-                                .filter(name -> name.compareTo(group) > 0)
-                                .map(replicas::view)
-                                .filter(Objects::nonNull))
-                .filter(view -> !names.isEmpty() || caller.sees(view.group()))
-                .iterator();
+        Iterator<ReplicaView> views = viewsAfter(group, names, caller).iterator();
         while (views.hasNext() && page.size() < ReplicaPage.MAX_REPLICAS && rosterEntries < MAX_PAGE_ROSTER_ENTRIES) {
             HostPacket.Replica report = report(views.next(), caller);
             page.add(report);
@@ -81,15 +81,26 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
         return new ReplicaPage(host.address, otherHosts(Stream.empty()), page, !views.hasNext());
     }
 
+    private Stream<ReplicaView> viewsAfter(String group, List<String> names, HostCaller caller) {
+        if (names.isEmpty()) {
+            return replicas.viewsAfter(group).filter(view -> caller.sees(view.group()));
+        }
+        return names.stream()
+                .filter(name -> name.compareTo(group) > 0)
+                .map(replicas::view)
+                .filter(Objects::nonNull);
+    }
+
     boolean isKnownHost(String address) {
         return address.equals(host.address) || otherHosts(Stream.empty()).contains(address);
     }
 
+    /** Returns the given addresses, followed by those of the other hosts that this one knows. */
     private List<String> otherHosts(Stream<String> first) {
-        // A host of another fleet may be connected, because it remembers this address.
+        // Connections count only without a fleet, because a host of another fleet may still dial this address.
         Collection<String> fleet = host.fleet.hosts();
-        return Stream.of(first, (fleet.isEmpty() ? host.mux.connectedHosts() : fleet).stream())
-                .flatMap(addresses -> addresses)
+        Collection<String> neighbours = fleet.isEmpty() ? host.mux.connectedHosts() : fleet;
+        return Stream.concat(first, neighbours.stream())
                 .filter(address -> !address.equals(host.address))
                 .distinct()
                 .limit(HostPacket.MAX_HOSTS)
@@ -108,19 +119,22 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
                     view.cluster(),
                     view.id(),
                     wantsNoVote,
-                    0,
-                    0,
-                    null,
-                    List.of(),
+                    /* term= */ 0,
+                    /* commitIndex= */ 0,
+                    /* leader= */ null,
+                    /* roster= */ List.of(),
                     view.launch());
         }
-        String problem = problemFor(caller, view.group(), member); // lags behind the disk
+        String problem = problemFor(caller, view.group(), member);
+        if (problem.isEmpty() && host.diskBudget.isFull()) {
+            problem = Failures.DISK_FULL; // the member has not noticed yet
+        }
         Status status = member.briefStatus();
         Roster roster = member.roster();
         return new HostPacket.Replica(
                 view.group(),
                 state,
-                problem.isEmpty() && host.diskBudget.isFull() ? Failures.DISK_FULL : problem,
+                problem,
                 view.cluster(),
                 view.id(),
                 !roster.replicas().isEmpty() && wantsNoVote(view.group()),
@@ -143,7 +157,7 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
         return problemOf(member.readiness());
     }
 
-    /** The cause of a halt can quote a command. */
+    /** Hides the cause of a halt from a caller that may not read the group, because the cause can quote a command. */
     private static String problemFor(HostCaller caller, String group, LocalMember member) {
         Readiness readiness = member.readiness();
         if (readiness.state() == Readiness.State.HALTED
@@ -154,14 +168,16 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
     }
 
     private static String problemOf(Readiness readiness) {
-        return readiness.state() == Readiness.State.HALTED
-                        || readiness.state() == Readiness.State.DISK_UNWRITABLE
-                        || readiness.state() == Readiness.State.STUCK
-                ? readiness.reason()
-                : "";
+        return switch (readiness.state()) {
+            case HALTED, DISK_UNWRITABLE, STUCK -> readiness.reason();
+            default -> "";
+        };
     }
 
-    /** Asks the application, because a member that joined for a move has modified options. */
+    /**
+     * Returns whether the application has configured a read replica. The member's own options cannot tell, because the
+     * target of a move also joins as a read replica.
+     */
     private boolean wantsNoVote(String group) {
         try {
             return replicas.optionsOf(group).isReadReplica();

@@ -27,7 +27,10 @@ final class ReplicaRestarter {
         this.restart = restart;
     }
 
-    /** A start repairs more kinds of corruption than a running member does, provided that there is another member. */
+    /**
+     * Restarts a member that has stopped on corruption, if there is another member to repair it from. A start repairs
+     * more kinds of corruption than a running member does.
+     */
     void onStopped(LocalMember stopped, Throwable cause, long ranNanos) {
         if (ranNanos > MAX_BACKOFF_ELECTIONS * electionNanos) {
             backoffNanos = 0;
@@ -38,13 +41,17 @@ final class ReplicaRestarter {
         }
     }
 
-    /** @param stopped null if no member was started */
+    /**
+     * Retries a start that may succeed later.
+     *
+     * @param stopped null if no member was started
+     */
     void onLaunchFailed(@Nullable LocalMember stopped, Throwable cause) {
         if (FailureCause.is(cause, FailureCause.Kind.REPAIR_TIMEOUT) || isCausedBy(cause, StorageFullException.class)) {
             backoffNanos = Math.max(backoffNanos, electionNanos); // the peers or the space will not be back at once
             schedule();
         } else if (stopped != null) {
-            onStopped(stopped, cause, 0);
+            onStopped(stopped, cause, /* ranNanos= */ 0);
         }
     }
 
