@@ -1,9 +1,14 @@
 package dev.pando.core.feature;
 
 /**
- * The protocol level from which each feature may be used. Code compares a cluster's or connection's level with the
- * feature's own constant, so that a search finds all its branches. A released value never changes. The recipes use
- * only the public API, so their constants are in {@code RecipeLevel}.
+ * The protocol level from which each feature may be used.
+ *
+ * <p>Members of different releases can run in one cluster. Each cluster and each connection therefore has a protocol
+ * level, which all its participants support. Code compares that level with the feature's own constant, so that a search
+ * finds all its branches.
+ *
+ * <p>A released value never changes. The recipes use only the public API, so their constants are in
+ * {@code RecipeLevel}.
  */
 public final class FeatureLevel {
     /** Configurations list the cluster's state machines. */
@@ -75,7 +80,10 @@ public final class FeatureLevel {
     /** Configurations mark the members that are witnesses. */
     public static final int WITNESSES = 4;
 
-    /** Part of every message that rejects a member whose level is too low. Not all of them have a code. */
+    /**
+     * Part of every message that rejects a member whose level is too low. Not all such rejections have an error code,
+     * so the testkit recognizes them by this text.
+     */
     public static final String REACHED = " has reached protocol level ";
 
     private FeatureLevel() {}

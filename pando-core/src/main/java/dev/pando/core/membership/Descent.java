@@ -9,12 +9,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The clusters from which a cluster was recovered. Every member of a recovered cluster stores this record, and sends it
- * in its handshakes.
+ * The clusters from which a cluster was recovered.
+ *
+ * <p>When a cluster has permanently lost its majority, an operator recovers one member's data into a new cluster with a
+ * new id. The old cluster is then a <i>predecessor</i>. Every member of the new cluster stores this record and sends it
+ * in its handshakes, so that a returning member of a predecessor learns that its cluster was replaced.
+ *
+ * <p>The operator may also have recovered a copy of the data, as a rehearsal. The member whose data was copied, the
+ * <i>original</i>, then still runs in the predecessor, and that cluster must not be replaced.
  *
  * @param predecessors the replaced clusters, oldest first; only the latest {@value #MAX_PREDECESSORS} are kept
- * @param originals the recovered member of each predecessor in which that member may still run, because the recovered
- *     data may be a copy
+ * @param originals by predecessor, the member whose data was recovered; absent once that data is known to be no copy
  * @param addresses where the predecessors had members, latest first; only as many are kept as fit into a handshake
  * @apiNote Extension point.
  * @since 0.4

@@ -6,8 +6,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The kind field of an encoded {@link CatalogEntry}, which from protocol level 4 on ends with the version and the seed.
- * These have no fields of their own, because older clients must decode a configuration to make a backup.
+ * Encodes the field of a {@link CatalogEntry} that holds the state machine's kind.
+ *
+ * <p>From protocol level 4 on, an entry also has a version and a random seed. They cannot have fields of their own,
+ * because older clients must decode a configuration to make a backup. They are therefore appended to the kind as a
+ * suffix, which is left out if both are 0.
  */
 final class KindField {
     /** A NUL character, 8 hexadecimal digits of the version, and 16 of the seed. */
@@ -21,9 +24,9 @@ final class KindField {
         if (level < FeatureLevel.MACHINE_VERSIONS) {
             return entry.kind();
         }
-        if (entry.version() == 0
-                && entry.seed() == 0
-                && !WITH_SUFFIX.matcher(entry.kind()).matches()) {
+        boolean hasDefaults = entry.version() == 0 && entry.seed() == 0;
+        // A kind that itself ends like a suffix needs a real one, or decoding would cut off its end.
+        if (hasDefaults && !WITH_SUFFIX.matcher(entry.kind()).matches()) {
             return entry.kind();
         }
         HexFormat hex = HexFormat.of();

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The words of one command in a script. Reading a word removes it, so a misspelled word remains and is rejected. */
+/**
+ * The words of one command in a {@link Script}, such as {@code tick A count=3}. Each method removes the words that it
+ * reads, so a misspelled word remains, and {@link #requireEnd} rejects it.
+ */
 final class Command {
     private final List<String> words;
 
@@ -16,7 +19,10 @@ final class Command {
 
     /** Returns the next word, or an empty string at the end. */
     String next() {
-        return words.isEmpty() ? "" : words.remove(0);
+        if (words.isEmpty()) {
+            return "";
+        }
+        return words.remove(0);
     }
 
     boolean flag(String name) {

@@ -19,7 +19,11 @@ import java.util.Locale;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Formats the Raft core's values for scripts. The testkit's {@code StepFormatter} must use the same notation. */
+/**
+ * Formats the Raft core's values as the output lines of a {@link Script}. Members are letters, {@code A>B} is a message
+ * from A to B, and {@code 3@2} is index 3 in term 2. {@code scenarios/README.txt} describes the rest. The testkit's
+ * {@code StepFormatter} must use the same notation.
+ */
 final class Notation {
     private Notation() {}
 
@@ -38,27 +42,29 @@ final class Notation {
         String role = core.role().name().toLowerCase(Locale.ROOT).replace('_', '-');
         String terms = join(
                 LongStream.rangeClosed(core.baseIndex() + 1, core.lastIndex()).mapToObj(core::termAt));
+        String durable = core.durableIndex() < core.lastIndex() ? " durable=" + core.durableIndex() : "";
         return "=> " + name(core.self()) + " " + role + " term=" + core.term() + " commit=" + core.commitIndex()
-                + field("base", core.baseIndex()) + field("log", terms)
-                + (core.durableIndex() < core.lastIndex() ? " durable=" + core.durableIndex() : "");
+                + field("base", core.baseIndex()) + field("log", terms) + durable;
     }
 
     static String message(Message message) {
         String term = " term=" + message.term();
         String text;
         if (message instanceof Message.VoteRequest m) {
-            text = (m.pre() ? "request-pre-vote" : "request-vote") + term + " last=" + m.lastIndex() + "@"
-                    + m.lastTerm() + (m.transfer() ? " transfer" : "");
+            String verb = m.pre() ? "request-pre-vote" : "request-vote";
+            text = verb + term + position("last", m.lastIndex(), m.lastTerm()) + flag("transfer", m.transfer());
         } else if (message instanceof Message.VoteResponse m) {
-            text = (m.granted() ? "grant" : "deny") + (m.pre() ? "-pre-vote" : "-vote") + term;
+            String verb = m.granted() ? "grant" : "deny";
+            String ballot = m.pre() ? "-pre-vote" : "-vote";
+            text = verb + ballot + term;
         } else if (message instanceof Message.AppendRequest m) {
-            text = "append" + term + " prev=" + m.previousIndex() + "@" + m.previousTerm()
+            text = "append" + term + position("prev", m.previousIndex(), m.previousTerm())
                     + field("entries", entries(m.entries()))
-                    + " commit=" + m.commitIndex() + field("round", m.round()) + (m.leaseFree() ? " lease-free" : "");
+                    + " commit=" + m.commitIndex() + field("round", m.round()) + flag("lease-free", m.leaseFree());
         } else if (message instanceof Message.AppendResponse m && m.success()) {
             text = "ack" + term + " match=" + m.index() + field("round", m.round());
         } else if (message instanceof Message.AppendResponse m) {
-            text = "reject" + term + " prev=" + m.index() + " hint=" + m.hintIndex() + "@" + m.hintTerm()
+            text = "reject" + term + " prev=" + m.index() + position("hint", m.hintIndex(), m.hintTerm())
                     + field("round", m.round());
         } else if (message instanceof Message.InstallRequest m) {
             text = "install" + term + " index=" + m.index() + " source=" + name(m.source());
@@ -97,12 +103,21 @@ final class Notation {
     }
 
     private static String persist(Persist persist) {
+        StringBuilder line = new StringBuilder("persist");
         HardState state = persist.hardState();
+        if (state != null) {
+            line.append(" term=").append(state.term());
+            if (state.vote() != null) {
+                line.append(" vote=").append(name(state.vote()));
+            }
+        }
         SnapshotPoint snapshot = persist.restart();
-        return "persist" + (state == null ? "" : " term=" + state.term())
-                + (state == null || state.vote() == null ? "" : " vote=" + name(state.vote()))
-                + (snapshot == null ? "" : " snapshot=" + snapshot.index() + "@" + snapshot.term())
-                + field("truncate-from", persist.truncateFrom()) + field("entries", entries(persist.entries()));
+        if (snapshot != null) {
+            line.append(position("snapshot", snapshot.index(), snapshot.term()));
+        }
+        line.append(field("truncate-from", persist.truncateFrom()));
+        line.append(field("entries", entries(persist.entries())));
+        return line.toString();
     }
 
     private static String outcome(Outcome outcome) {
@@ -111,7 +126,7 @@ final class Notation {
         } else if (outcome instanceof Outcome.ReadIndex read) {
             return "read index=" + read.index();
         } else if (outcome instanceof Outcome.Reconfiguring change) {
-            return "reconfiguring " + change.index() + "@" + change.term() + (change.isJoint() ? " joint" : "");
+            return "reconfiguring " + change.index() + "@" + change.term() + flag("joint", change.isJoint());
         } else if (outcome instanceof Outcome.Transferring transfer) {
             return "transferring to=" + name(transfer.target());
         }
@@ -129,6 +144,14 @@ final class Notation {
     /** Formats a field that is omitted when it is zero or empty. */
     private static String field(String key, Object value) {
         return value.equals(0L) || value.equals("") ? "" : " " + key + "=" + value;
+    }
+
+    private static String position(String key, long index, long term) {
+        return " " + key + "=" + index + "@" + term;
+    }
+
+    private static String flag(String word, boolean isSet) {
+        return isSet ? " " + word : "";
     }
 
     private static String join(Stream<?> values) {

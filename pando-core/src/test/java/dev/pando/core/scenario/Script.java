@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a script, in which each line is a command, a comment or recorded output. */
+/**
+ * Runs a script that drives Raft cores step by step. Each line is a command, a comment, or the output that an earlier
+ * run recorded for the command above it. {@code scenarios/README.txt} describes the syntax.
+ */
 final class Script {
     private @Nullable ScriptedCluster cluster;
 
@@ -19,11 +22,13 @@ final class Script {
         List<String> result = new ArrayList<>();
         boolean hasFailed = false;
         for (String line : lines) {
-            if (isError(line) || (isOutput(line) && !hasFailed)) {
+            boolean isStaleOutput = isError(line) || (isOutput(line) && !hasFailed);
+            if (isStaleOutput) {
                 continue;
             }
             result.add(line);
-            if (!hasFailed && !line.isEmpty() && !line.startsWith("#")) {
+            boolean isBlankOrComment = line.isEmpty() || line.startsWith("#");
+            if (!hasFailed && !isBlankOrComment) {
                 try {
                     result.addAll(script.execute(new Command(line)));
                 } catch (RuntimeException e) {

@@ -20,9 +20,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Executes a script's commands on Raft cores and the messages between them. Each command returns its output lines. */
+/**
+ * Executes the commands of a {@link Script} on Raft cores and the messages between them. No message arrives and no time
+ * passes without a command. Each command returns its output lines. {@code scenarios/README.txt} describes the commands.
+ */
 final class ScriptedCluster {
+    private static final int TICK_MS = 1;
+    private static final int HEARTBEAT_TICKS = 1;
     private static final int ELECTION_TICKS = 3;
+    private static final int DEFAULT_WINDOW = 4;
+    private static final long REQUEST_ID = 0;
+    private static final long TIME_MS = 0;
+    private static final int NO_INDEX = -1;
     private static final int UNLIMITED = 1 << 30;
     private static final int MAX_SETTLE_STEPS = 1000;
 
@@ -37,9 +46,18 @@ final class ScriptedCluster {
     /** Creates the members from the arguments of a {@code cluster} command. */
     ScriptedCluster(Command command) {
         int requestBytes = command.number("request-bytes", UNLIMITED);
-        int window = command.number("window", 4);
+        int window = command.number("window", DEFAULT_WINDOW);
         boolean preVote = !command.flag("no-pre-vote");
-        options = new CoreOptions(1, ELECTION_TICKS, 1, requestBytes, window, UNLIMITED, UNLIMITED, UNLIMITED, preVote);
+        options = new CoreOptions(
+                TICK_MS,
+                ELECTION_TICKS,
+                HEARTBEAT_TICKS,
+                requestBytes,
+                window,
+                UNLIMITED,
+                UNLIMITED,
+                UNLIMITED,
+                preVote);
         restartsTimers = command.flag("restart-timers");
         List<Server> voters =
                 command.members("voters").stream().map(ScriptedCluster::server).toList();
@@ -48,7 +66,8 @@ final class ScriptedCluster {
                 .toList();
         Configuration initial =
                 new Configuration(voters, List.of(), List.of(), replicas).atLevel(command.number("level", 1));
-        firstEntry = LogEntry.encode(ScriptedMember.GROUP, 1, 1, 0, Proposal.configuration(initial.encode()));
+        firstEntry = LogEntry.encode(
+                ScriptedMember.GROUP, /* index= */ 1, /* term= */ 1, TIME_MS, Proposal.configuration(initial.encode()));
         initial.servers().forEach(server -> start(server.id(), new HardState(1, null), List.of(firstEntry)));
         command.members("blank").forEach(id -> start(id, HardState.INITIAL, List.of()));
     }
@@ -82,13 +101,14 @@ final class ScriptedCluster {
             case "fsync" -> member.fsync(command.number("writes", member.writes.size()));
             case "load" -> member.load();
             case "compact" -> member.compact();
-            case "fetch" -> member.fetch(diskWithSnapshot(command.number("index", -1)));
-            case "crash" -> member.crash(command.flag("keep-vote"), command.number("keep-entries", -1));
-            case "propose" -> core.step(new Event.Propose(0, Proposal.data(new byte[] {1})));
-            case "read" -> core.step(new Event.Read(0, command.flag("lease")));
-            case "transfer" -> core.step(new Event.Transfer(0, Notation.id(command.text("to"))));
-            case "reconfigure" -> core.step(new Event.Reconfigure(0, reconfiguration(command)));
-            case "bootstrap" -> core.step(new Event.Found(0, Configuration.of(server(core.self()))));
+            case "fetch" -> member.fetch(diskWithSnapshot(command.number("index", NO_INDEX)));
+            case "crash" ->
+                member.crash(command.flag("keep-vote"), command.number("keep-entries", ScriptedMember.LOG_UNCHANGED));
+            case "propose" -> core.step(new Event.Propose(REQUEST_ID, Proposal.data(new byte[] {1})));
+            case "read" -> core.step(new Event.Read(REQUEST_ID, command.flag("lease")));
+            case "transfer" -> core.step(new Event.Transfer(REQUEST_ID, Notation.id(command.text("to"))));
+            case "reconfigure" -> core.step(new Event.Reconfigure(REQUEST_ID, reconfiguration(command)));
+            case "bootstrap" -> core.step(new Event.Found(REQUEST_ID, Configuration.of(server(core.self()))));
             case "suspect" -> core.step(new Event.SuspectedDown(Notation.id(command.text("peer"))));
             case "unreachable" -> core.step(new Event.Unreachable(Notation.id(command.text("peer"))));
             default -> throw new IllegalArgumentException("Unknown command '" + verb + "'.");
@@ -111,7 +131,8 @@ final class ScriptedCluster {
     }
 
     private List<String> deliver(Command command) {
-        int delayTicks = command.flag("late") ? ELECTION_TICKS : 0;
+        boolean isLate = command.flag("late");
+        int delayTicks = isLate ? ELECTION_TICKS : 0;
         boolean isDuplicate = command.flag("duplicate");
         Message message = find(command.rest());
         if (!isDuplicate) {
@@ -147,14 +168,15 @@ final class ScriptedCluster {
         command.members("without").forEach(connected::remove);
         for (int i = 0; i < MAX_SETTLE_STEPS; i++) {
             Optional<ScriptedMember> busy = connected.values().stream()
-                    .filter(member -> !member.writes.isEmpty() || !member.loads.isEmpty())
+                    .filter(ScriptedMember::hasDiskOperation)
                     .findFirst();
             network.removeIf(message -> !connected.containsKey(message.from()) || !connected.containsKey(message.to()));
             if (busy.isPresent()) {
                 ScriptedMember member = busy.get();
-                step(member, member.writes.isEmpty() ? member::load : () -> member.fsync(1));
+                step(member, member::completeDiskOperation);
             } else if (!network.isEmpty()) {
-                receive(network.remove(0), 0);
+                Message oldest = network.remove(0);
+                receive(oldest, /* delayTicks= */ 0);
             } else {
                 return connected.values().stream()
                         .map(member -> Notation.state(member.core))
@@ -166,17 +188,23 @@ final class ScriptedCluster {
 
     private List<String> replaceDisk(MemberId id, Command command) {
         List<LogEntry> log = new ArrayList<>(List.of(firstEntry));
-        for (long term :
-                Command.items(command.text("log")).skip(1).map(Long::valueOf).toList()) {
-            log.add(LogEntry.encode(ScriptedMember.GROUP, log.size() + 1L, term, 0, Proposal.noop()));
+        // The first term in the list is that of firstEntry.
+        List<Long> laterTerms =
+                Command.items(command.text("log")).skip(1).map(Long::valueOf).toList();
+        for (long term : laterTerms) {
+            log.add(LogEntry.encode(ScriptedMember.GROUP, log.size() + 1L, term, TIME_MS, Proposal.noop()));
         }
         String vote = command.text("vote");
-        start(id, new HardState(command.number("term", 1), vote.isEmpty() ? null : Notation.id(vote)), log);
+        int currentTerm = command.number("term", 1);
+        MemberId votedFor = vote.isEmpty() ? null : Notation.id(vote);
+        start(id, new HardState(currentTerm, votedFor), log);
         return List.of();
     }
 
     private void start(MemberId id, HardState hardState, List<LogEntry> log) {
-        members.put(id, new ScriptedMember(options, id, new Persist(hardState, 0, log, log.isEmpty() ? 0 : 1)));
+        long commitIndex = log.isEmpty() ? 0 : firstEntry.index();
+        Persist stored = new Persist(hardState, /* truncateFrom= */ 0, log, commitIndex);
+        members.put(id, new ScriptedMember(options, id, stored));
     }
 
     private ScriptedMember member(String name) {

@@ -17,11 +17,15 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * One Raft core and its disk, whose operations complete only when the script says so. Each action must have the same
- * effect as in the testkit's {@code MemberStep}, so that counterexamples replay.
+ * One member of a {@link ScriptedCluster}: a Raft core and its disk, whose operations complete only when the script
+ * says so. {@code pando explore} prints its counterexamples as scripts. For those to replay, each action must have the
+ * same effect as in the testkit's {@code MemberStep}.
  */
 final class ScriptedMember {
     static final long GROUP = 7;
+
+    /** For {@link #crash}: no pending change of the log reaches the disk. */
+    static final int LOG_UNCHANGED = -1;
 
     /** A seed whose first randomized timeout is the longest, so an election timeout can pass without a campaign. */
     private static final long SEED = 1;
@@ -49,7 +53,10 @@ final class ScriptedMember {
         core = start(id);
         boolean isOnlyVoter =
                 configuration().voters().size() == 1 && configuration().isVoter(id);
-        for (int i = 0; i < options.electionTicks() && !isOnlyVoter; i++) {
+        if (isOnlyVoter) {
+            return; // it would elect itself
+        }
+        for (int i = 0; i < options.electionTicks(); i++) {
             tick(1);
             restartTimer();
         }
@@ -91,7 +98,7 @@ final class ScriptedMember {
             throw new IllegalArgumentException("The member has " + writes.size() + " pending writes.");
         }
         boolean hasLogChanged = false;
-        for (int i = 0; i < count || (!writes.isEmpty() && writes.element().persist() == null); i++) {
+        for (int i = 0; i < count || nextHasOnlyMessages(); i++) {
             Ready ready = writes.remove();
             Persist persist = ready.persist();
             if (persist != null) {
@@ -103,6 +110,24 @@ final class ScriptedMember {
         int lastIndex = hasLogChanged ? disk.entries.size() : 0;
         long lastTerm = hasLogChanged ? disk.entries.get(lastIndex - 1).term() : 0;
         core.step(new Event.Persisted(disk.hardState, lastIndex, lastTerm));
+    }
+
+    /** Returns whether the oldest waiting Ready has no write of its own, and waited only for earlier ones. */
+    private boolean nextHasOnlyMessages() {
+        return !writes.isEmpty() && writes.element().persist() == null;
+    }
+
+    boolean hasDiskOperation() {
+        return !writes.isEmpty() || !loads.isEmpty();
+    }
+
+    /** Completes the oldest write, or else the oldest read. */
+    void completeDiskOperation() {
+        if (writes.isEmpty()) {
+            load();
+        } else {
+            fsync(1);
+        }
     }
 
     /** Completes the oldest read of entries. */
@@ -129,15 +154,19 @@ final class ScriptedMember {
         core.step(new Event.Compacted(index));
     }
 
+    /** Completes the download of the snapshot on another member's disk, which covers the entries up to its base. */
     void fetch(FakeDisk source) {
-        fetched.addAll(source.entries.subList(Math.min(fetched.size(), source.base), source.base));
+        if (fetched.size() < source.base) {
+            fetched.addAll(source.entries.subList(fetched.size(), source.base));
+        }
         core.step(new Event.SnapshotFetched(FakeDisk.pointAt(source.entries, source.base)));
     }
 
     /**
      * Restarts from the disk. Pending writes are lost, except for the given part of the oldest.
      *
-     * @param keptEntries how many entries survive, with all that precedes them in the write; -1 to leave the log as is
+     * @param keptEntries how many entries survive, with the write's vote, snapshot and truncation; or
+     *     {@link #LOG_UNCHANGED}
      */
     void crash(boolean keepsVote, int keptEntries) {
         Persist torn = writes.isEmpty() ? null : writes.element().persist();
@@ -145,7 +174,7 @@ final class ScriptedMember {
             List<LogEntry> kept = torn.entries().subList(0, keptEntries);
             disk.write(new Persist(torn.hardState(), torn.restart(), torn.truncateFrom(), kept, torn.commitIndex()));
         } else if (torn != null && keepsVote) {
-            disk.write(new Persist(torn.hardState(), 0, List.of(), 0));
+            disk.write(new Persist(torn.hardState(), /* truncateFrom= */ 0, List.of(), /* commitIndex= */ 0));
         }
         writes.clear();
         loads.clear();
