@@ -25,7 +25,7 @@ final class CheckpointMutants {
             Mutant.of(
                     "checkpoint-held-files-are-fetched",
                     "A receiver fetches the files that it has.",
-                    STORAGE.edit("snapshot/TransferWithFiles", "!directory.files.holds(item)", "true")),
+                    STORAGE.edit("snapshot/TransferWithFiles", "directory.files.verifyStoredCopy(item)", "false")),
             Mutant.of(
                     "checkpoint-reader-loses-its-files",
                     "A new snapshot deletes files that are being read.",
@@ -37,7 +37,7 @@ final class CheckpointMutants {
             Mutant.of(
                     "checkpoint-undeclared-link-is-accepted",
                     "Later commands change a checkpoint through a hard link.",
-                    STORAGE.edit("snapshot/Checkpoint", "== null && isShared(path)", "== null && false")),
+                    STORAGE.edit("snapshot/Checkpoint", "if (hasOtherLinks(path)) {\nthrow", "if (false) {\nthrow")),
             Mutant.of(
                     "checkpoint-covers-a-corrupt-file",
                     "A member takes a snapshot of a state that was read from a corrupt file.",

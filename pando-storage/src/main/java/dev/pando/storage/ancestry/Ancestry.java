@@ -11,13 +11,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record that recoveries leave in a member's identity.
+ * The record that recoveries leave in a member's identity file. Immutable.
+ *
+ * <p>When a cluster has permanently lost its majority, an operator recovers one surviving member into a new cluster
+ * with a new id. The old cluster is a <i>predecessor</i> of the new one; see {@link Descent}. Its members may return,
+ * so the members keep this record to decide which of the two clusters continues.
  *
  * @param descent the part that all members of the cluster share
- * @param formerAddress the recovered member's address in the latest predecessor; empty on every other member
- * @param lostAddresses the addresses of the members that were declared lost; empty on every other member
- * @param unchecked the number of recoveries since the member last ran. Not maintained on hosts
- * @param displacedBy the cluster to which the member's own has given way; null unless the member has stopped for that
+ * @param formerAddress on the recovered member, its address in the latest predecessor; empty on every other member
+ * @param lostAddresses on the recovered member, the addresses that were declared lost; empty on every other member
+ * @param unchecked the number of recoveries since the member last ran, for which {@link #startedAt} has yet to check
+ *     whether they were made on a copy. Not maintained on hosts
+ * @param displacedBy the cluster that continues instead of the member's own; null unless the member has stopped for
+ *     that reason
  */
 public record Ancestry(
         Descent descent,
@@ -37,7 +43,12 @@ public record Ancestry(
 
     /** Creates a record with only what a fleet uses. */
     public Ancestry(List<ClusterId> predecessors, String formerAddress, List<String> lostAddresses) {
-        this(new Descent(predecessors, Map.of(), List.of()), formerAddress, lostAddresses, 0, null);
+        this(
+                new Descent(predecessors, Map.of(), List.of()),
+                formerAddress,
+                lostAddresses,
+                /* unchecked= */ 0,
+                /* displacedBy= */ null);
     }
 
     /** Returns the replaced clusters, oldest first. */
@@ -56,7 +67,13 @@ public record Ancestry(
         return predecessors().subList(size - unchecked, size);
     }
 
-    /** Returns the ancestry of a cluster that is recovered from a member of {@code cluster}, which has this one. */
+    /**
+     * Returns the ancestry that this member has after one more recovery.
+     *
+     * @param cluster the member's cluster until now, which becomes the latest predecessor
+     * @param recovered the member's id and address in that cluster
+     * @param lost the addresses of the members that were declared lost
+     */
     public Ancestry afterRecoveryOf(ClusterId cluster, Server recovered, List<String> lost) {
         List<ClusterId> predecessors = new ArrayList<>(predecessors());
         predecessors.add(cluster);
@@ -66,10 +83,17 @@ public record Ancestry(
         addresses.addAll(lost);
         addresses.addAll(descent.addresses());
         return new Ancestry(
-                new Descent(predecessors, originals, addresses), recovered.address(), lost, unchecked + 1, null);
+                new Descent(predecessors, originals, addresses),
+                recovered.address(),
+                lost,
+                unchecked + 1,
+                /* displacedBy= */ null);
     }
 
-    /** Returns the ancestry after the first start. A member that has its former address is no copy. */
+    /**
+     * Returns the ancestry after the first start that follows a recovery. If the member starts at its former address,
+     * no original can be running there, so the new predecessors lose their {@linkplain Descent#originals originals}.
+     */
     public Ancestry startedAt(String address) {
         Map<ClusterId, MemberId> originals = new LinkedHashMap<>(descent.originals());
         if (address.equalsIgnoreCase(formerAddress)) {
@@ -78,9 +102,9 @@ public record Ancestry(
         return withDescent(new Descent(predecessors(), originals, descent.addresses()));
     }
 
-    /** Returns a copy with the descent of a cluster that runs. */
+    /** Returns a copy with the descent of a running cluster, in which no recovery is unchecked. */
     public Ancestry withDescent(Descent other) {
-        return new Ancestry(other, formerAddress, lostAddresses, 0, displacedBy);
+        return new Ancestry(other, formerAddress, lostAddresses, /* unchecked= */ 0, displacedBy);
     }
 
     /** Returns a copy for a member whose cluster has given way to another one. */

@@ -11,12 +11,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Records divergences while the disk has no space for a new identity file. A marker's name holds the whole record, so
- * it needs no data block, and a crash cannot tear it. The caller must hold the directory's lock to change markers.
+ * Records divergences while the disk has no space for a new identity file.
+ *
+ * <p>A state machine has <i>diverged</i> if its results differ from those of the other members. The member must
+ * remember that across a restart, or it would serve the wrong state from its snapshot. It normally does so in
+ * {@link Identity#wrongSnapshots}. On a full disk, it creates a <i>marker</i> instead: a file whose name holds the
+ * whole record, so that it needs no data block and a crash cannot tear it.
+ *
+ * <p>The caller must hold the directory's lock to change markers.
  */
 final class DivergenceMarkers {
-    /** The member, the state machine and the index. */
+    /** Captures the member's id, the state machine's id, and the index up to which snapshots are wrong. */
     private static final Pattern NAME = Pattern.compile("diverged\\.([^.]+)\\.([0-9a-f]{8})\\.([0-9a-f]{16})");
+
+    private static final long NOT_DIVERGED = -1;
 
     private DivergenceMarkers() {}
 
@@ -31,7 +39,8 @@ final class DivergenceMarkers {
             Matcher marker = NAME.matcher(name);
             if (marker.matches() && marker.group(1).equals(identity.member().toString())) {
                 int machine = Integer.parseUnsignedInt(marker.group(2), 16);
-                wrong.merge(machine, Long.parseUnsignedLong(marker.group(3), 16), Math::max);
+                long index = Long.parseUnsignedLong(marker.group(3), 16);
+                wrong.merge(machine, index, Math::max);
             }
         }
         return identity.withWrongSnapshots(wrong);
@@ -41,11 +50,14 @@ final class DivergenceMarkers {
     static Identity write(Disk disk, Path directory, Identity saved, Identity next) throws IOException {
         Identity marked = saved;
         for (Map.Entry<Integer, Long> wrong : next.wrongSnapshots().entrySet()) {
-            if (wrong.getValue() > saved.wrongSnapshots().getOrDefault(wrong.getKey(), -1L)) {
-                String name = "diverged.%s.%08x.%016x".formatted(next.member(), wrong.getKey(), wrong.getValue());
+            int machine = wrong.getKey();
+            long index = wrong.getValue();
+            long savedIndex = saved.wrongSnapshots().getOrDefault(machine, NOT_DIVERGED);
+            if (index > savedIndex) {
+                String name = "diverged.%s.%08x.%016x".formatted(next.member(), machine, index);
                 create(disk, directory.resolve(name));
                 disk.syncDirectory(directory);
-                marked = marked.withWrongSnapshot(wrong.getKey(), wrong.getValue());
+                marked = marked.withWrongSnapshot(machine, index);
             }
         }
         return marked;
@@ -57,7 +69,7 @@ final class DivergenceMarkers {
         }
         try (Disk.File file = disk.create(marker)) {
             file.sync();
-        } catch (DiskFullException e) { // a hard link needs no inode either
+        } catch (DiskFullException e) { // the disk may be out of inodes, and a hard link needs none
             boolean isLinked = disk.link(marker.resolveSibling(DirectoryContents.IDENTITY), marker);
             if (!isLinked) {
                 throw e;

@@ -8,27 +8,37 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Saves the changes of an identity that cannot wait for disk space. The caller must hold the directory's lock. */
+/**
+ * Saves the changes of a member's {@link Identity} that cannot wait for disk space.
+ *
+ * <p>{@link DataDirectory} normally writes a new identity file and renames it. If the disk is full, it calls this
+ * class, because a restart must not forget two changes: that the member may never run again, and that a state machine
+ * has {@linkplain DivergenceMarkers diverged}. The caller must hold the directory's lock.
+ */
 final class FullDiskIdentity {
     private FullDiskIdentity() {}
 
-    /** Returns whether the whole change is durable. */
+    /**
+     * Saves the urgent part of the change from {@code saved} to {@code next}. Returns whether the whole change is
+     * durable.
+     */
     static boolean save(Disk disk, Path directory, Identity saved, Identity next, boolean hasCustomLog)
             throws IOException {
         Path path = directory.resolve(DirectoryContents.IDENTITY);
         if (next.isOver()) {
             // The member must never start again, which a half-written identity also ensures. The permission to rejoin
             // is left out, because the file cannot grow.
-            Identity shortest = next.mayRejoin() ? next.asRemoved(false) : next;
+            Identity shortest = next.mayRejoin() ? next.asRemoved(/* mayJoinAgain= */ false) : next;
             overwrite(disk, path, IdentityFile.encode(shortest, hasCustomLog));
             return true;
         }
         if (next.wrongSnapshots().equals(saved.wrongSnapshots())) {
-            return next.equals(saved);
+            return next.equals(saved); // any other change can wait
         }
         byte[] current = ChecksummedText.read(disk, path);
         if (Arrays.equals(current, IdentityFile.encodeAsDiverged(next, hasCustomLog))) {
-            return saveDivergenceInPlace(disk, path, next, hasCustomLog); // a marker would not restore the identity
+            // An earlier attempt left the file that prevents a start. A marker would not restore the identity.
+            return saveDivergenceInPlace(disk, path, next, hasCustomLog);
         }
         try {
             Identity marked = DivergenceMarkers.write(disk, directory, saved, next);
@@ -39,8 +49,9 @@ final class FullDiskIdentity {
     }
 
     /**
-     * The new line usually fits into the file's last block. Otherwise a shorter file keeps the member from starting, as
-     * does a file that a crash has torn.
+     * Overwrites the identity file, whose last block usually has space for the line about the divergence. Otherwise
+     * writes a shorter file that keeps the member from starting, and returns false. A file that a crash has torn also
+     * prevents a start, so the divergence is never forgotten.
      */
     private static boolean saveDivergenceInPlace(Disk disk, Path path, Identity next, boolean hasCustomLog)
             throws IOException {

@@ -20,10 +20,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable {@link Standing}s of a host's replicas, and the host's own {@link HostFence}. The files are in the
- * catalog's directory, where older versions ignore them. A file that cannot be read counts as a fence.
+ * Stores which of a host's replicas are <i>fenced</i>: kept stopped, because their data may be outdated or a copy. A
+ * {@link Standing} can fence one replica, and a {@link HostFence} fences the whole host.
  *
- * <p>A change takes effect in memory even if it cannot be saved. Thread-safe, with one writer for each file.
+ * <p>Each record has its own file in the {@link Catalog}'s directory, where older versions ignore it. A file that
+ * cannot be read counts as a fence. A change takes effect in memory even if it cannot be saved.
+ *
+ * <p>Thread-safe, with one writer for each file.
  */
 public final class Fences {
     private static final String TITLE = "pando-fence ";
@@ -46,8 +49,8 @@ public final class Fences {
         this.host = host;
         this.disk = disk;
         this.directory = directory;
-        Set<Long> numbers = new HashSet<>(host.unlisted());
-        replicas.forEach(replica -> numbers.add(replica.number()));
+        Set<Long> existingReplicas = new HashSet<>(host.unlisted()); // directories without a catalog record
+        replicas.forEach(replica -> existingReplicas.add(replica.number()));
         for (String name : disk.list(directory)) {
             Matcher standing = STANDING_NAME.matcher(name);
             Path path = directory.resolve(name);
@@ -55,7 +58,7 @@ public final class Fences {
                 hostFence = readHostFence(disk, path);
             } else if (standing.matches()) {
                 long number = Long.parseLong(standing.group(1));
-                if (numbers.contains(number)) {
+                if (existingReplicas.contains(number)) {
                     standings.put(number, readStanding(disk, path));
                 } else {
                     disk.delete(path);
@@ -100,23 +103,21 @@ public final class Fences {
         }
     }
 
-    /** On a full disk, leaves an empty file, which needs no space. */
+    /** Durably replaces a file. On a full disk, leaves an empty file, which needs no space and counts as a fence. */
     private void write(String name, String lines) throws StorageException {
-        host.change(() -> {
+        host.runChange(() -> {
             try {
                 DurableFiles.replace(disk, directory, name, ChecksummedText.encode(TITLE + FORMAT + "\n" + lines));
             } catch (DiskFullException e) {
                 DurableFiles.replace(disk, directory, name, new byte[0]);
             }
-            return name;
         });
     }
 
     private void delete(String name) throws StorageException {
-        host.change(() -> {
+        host.runChange(() -> {
             disk.delete(directory.resolve(name));
             disk.syncDirectory(directory);
-            return name;
         });
     }
 

@@ -4,12 +4,14 @@ import dev.pando.core.membership.ClusterId;
 import java.util.List;
 
 /**
- * The fleet that a host has entered.
+ * A host's stored record of the fleet that it has entered. A fleet is a set of hosts that share one replicated record
+ * of their groups.
  *
  * @param id {@link ClusterId#UNKNOWN} if the host is standalone
  * @param address the host's address when it was last in contact with the fleet
  * @param contacts the hosts through which to find the fleet
- * @param movedFrom the address that the host had before that, or empty. If the directory is a copy, its original is there
+ * @param movedFrom the address that the host had before {@code address}, or empty. If the data directory was copied
+ *     and not moved, the original host may still run there
  */
 public record FleetMembership(ClusterId id, String address, List<String> contacts, String movedFrom) {
     static final FleetMembership NONE = new FleetMembership(ClusterId.UNKNOWN, "", List.of(), "");

@@ -9,7 +9,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/** Holds the encoded state of a replica of the metadata group that the host has given up. Has one user at a time. */
+/**
+ * The file in which a host keeps the fleet's metadata while it replaces its replica of the metadata group.
+ *
+ * <p>The metadata group is the Raft group that records a fleet's hosts and groups. The old replica's state may be the
+ * last record of a group's name, so it must outlast that replica. The file holds the format, the CRC32C of the content,
+ * and the content. One thread at a time uses it.
+ */
 public final class FormerMetadataFile {
     private static final String NAME = "former.metadata";
     private static final int FORMAT = 1;
@@ -53,17 +59,15 @@ public final class FormerMetadataFile {
                 .putInt(FORMAT)
                 .putInt(checksum(ByteBuffer.wrap(content)))
                 .put(content);
-        host.change(() -> {
+        host.runChange(() -> {
             DurableFiles.replace(disk, directory, NAME, bytes.array());
-            return NAME;
         });
     }
 
     public void delete() throws StorageException {
-        host.change(() -> {
+        host.runChange(() -> {
             disk.delete(path());
             disk.syncDirectory(directory);
-            return NAME;
         });
     }
 

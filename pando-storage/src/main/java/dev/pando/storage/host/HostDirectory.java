@@ -300,6 +300,20 @@ public final class HostDirectory implements AutoCloseable {
         }
     }
 
+    /** A change of the directory's files that has no result. */
+    interface Change {
+        void run() throws IOException;
+    }
+
+    /** Like {@link #change}, without a result. */
+    void runChange(Change change) throws StorageException {
+        change(() -> {
+            change.run();
+            return true;
+        });
+    }
+
+    /** Changes the directory's files, and returns the change's result. Fails if the directory is closed. */
     <T> T change(DiskCall<T> change) throws StorageException {
         changes.readLock().lock();
         try {

@@ -4,7 +4,9 @@ import dev.pando.core.membership.MemberId;
 import java.util.List;
 
 /**
- * The reason why none of a host's replicas may run.
+ * The reason why a host is <i>fenced</i>: it keeps its replicas' files, but does not run them. If a data directory and
+ * its copy both ran, one member could vote twice, or one group could have two histories. {@link Fences} stores this
+ * record.
  *
  * @param otherHost the address of the host that gave the evidence
  * @param originals for {@link Kind#DISPUTED}, the ids of the hosts whose directories may have been copied
@@ -16,7 +18,7 @@ public record HostFence(Kind kind, String otherHost, List<MemberId> originals) {
         COPY,
         /** This host's fleet was rebuilt from a data directory at a new address, which may be a copy. */
         DISPUTED,
-        /** This host's fleet is such a rebuild, and the original was found running in the predecessor. */
+        /** This host's fleet was rebuilt from a copy, and the copied host was found running in the original fleet. */
         REBUILT_COPY,
         /** The record is corrupt, or was written on a full disk. */
         UNREADABLE

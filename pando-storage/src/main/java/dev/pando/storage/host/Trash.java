@@ -47,9 +47,10 @@ public final class Trash {
     private final Path directory;
     private final TrashNotes notes;
 
-    /** Changed only under this object's lock, as is the clock. */
+    /** Changed only under this object's lock, as is the clock. The key is the replica's number. */
     private final Map<Long, Item> items = new ConcurrentSkipListMap<>();
 
+    /** How long the host has run with replicas in its trash. A replica's age is this minus the clock in its note. */
     private volatile long clockMs;
 
     /** @param hasHistory whether the replica had been admitted to its group */
@@ -64,14 +65,25 @@ public final class Trash {
         this.directory = host.path().resolve(HostLayout.TRASH);
         this.notes = new TrashNotes(disk, directory);
         List<ReplicaName> trashed = catalog.trashed();
-        this.clockMs = trashed.stream()
-                .map(notes::read)
-                .mapToLong(note -> note == null ? 0 : note.clockMs())
-                .reduce(notes.readClockMs(), Math::max); // a note may be newer than the saved clock
+        this.clockMs = recoverClockMs(trashed);
         for (ReplicaName name : trashed) {
             Note note = notes.read(name);
-            items.put(name.number(), inspect(name, note != null ? note : new Note(UNKNOWN_REASON, 0, clockMs)));
+            if (note == null) {
+                note = new Note(UNKNOWN_REASON, Note.UNKNOWN_TIME, clockMs); // the retention starts again
+            }
+            items.put(name.number(), inspect(name, note));
         }
+    }
+
+    /** Returns the latest stored reading of the clock. A note may be newer than the clock's own file. */
+    private long recoverClockMs(List<ReplicaName> trashed) {
+        long latestMs = notes.readClockMs();
+        for (ReplicaName name : trashed) {
+            Note note = notes.read(name);
+            long notedMs = note == null ? 0 : note.clockMs();
+            latestMs = Math.max(latestMs, notedMs);
+        }
+        return latestMs;
     }
 
     public boolean isEmpty() {
@@ -114,7 +126,7 @@ public final class Trash {
             syncFolder();
             catalog.trash(record);
             items.put(record.number(), item);
-            complete(item);
+            finishMove(item);
             return describe(item, nowMs);
         });
     }
@@ -131,7 +143,8 @@ public final class Trash {
                 }
             }
             notes.delete(name);
-            items.remove(number); // first, so that no failure can leave the files of a record to expire
+            // First, so that the files of a restored replica cannot expire even if the next step fails halfway.
+            items.remove(number);
             return catalog.untrash(name, notices);
         });
     }
@@ -161,21 +174,20 @@ public final class Trash {
 
     /** Finishes interrupted moves and deletions, forgets the replicas that an operator has deleted, and saves the clock. */
     public synchronized void tidy() throws StorageException {
-        host.change(() -> {
+        host.runChange(() -> {
             for (Item item : items.values()) {
                 if (disk.exists(locate(item.name()))) {
-                    complete(item);
+                    finishMove(item);
                 } else {
                     delete(item.name().number());
                 }
             }
             notes.writeClock(clockMs);
-            return true;
         });
     }
 
     /** Moves a trashed replica's directory and writes its note, as far as that is missing and possible. */
-    private void complete(Item item) {
+    private void finishMove(Item item) {
         ReplicaName name = item.name();
         try {
             if (disk.exists(amongReplicas(name)) && !disk.exists(inTrash(name))) {
@@ -207,13 +219,15 @@ public final class Trash {
     private TrashEntry describe(Item item, long nowMs) {
         Note note = item.note();
         long ageMs = clockMs - note.clockMs();
+        long trashedAtMs = note.wallMs() == Note.UNKNOWN_TIME ? nowMs - ageMs : note.wallMs();
+        long expiresAtMs = nowMs + RETENTION.toMillis() - ageMs;
         return new TrashEntry(
                 item.name().number(),
                 item.name().group(),
                 item.cluster(),
                 note.reason(),
-                note.wallMs() != 0 ? note.wallMs() : nowMs - ageMs,
-                nowMs + RETENTION.toMillis() - ageMs,
+                trashedAtMs,
+                expiresAtMs,
                 item.bytes());
     }
 

@@ -20,11 +20,14 @@ record TrashNotes(Disk disk, Path directory) {
     /**
      * Why and when a replica was trashed.
      *
-     * @param wallMs the time since the epoch, only for display; 0 if unknown
+     * @param wallMs the time since the epoch, only for display; or {@link #UNKNOWN_TIME}
      * @param clockMs the reading of the trash's clock
      */
-    record Note(String reason, long wallMs, long clockMs) {}
+    record Note(String reason, long wallMs, long clockMs) {
+        static final long UNKNOWN_TIME = 0;
+    }
 
+    /** Returns a replica's note; null if it is missing or unreadable. */
     @Nullable Note read(ReplicaName name) {
         try {
             ChecksummedText text = readText(name + SUFFIX);

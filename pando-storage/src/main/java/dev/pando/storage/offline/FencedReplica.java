@@ -13,9 +13,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A replica that its running host has fenced. Nothing writes to its files, and they need no replay, because the host
- * writes to a file before it writes to the journal. The host's lock is not taken, so {@link #close} checks that the
- * fence still stands.
+ * Lets an offline tool, such as an export, read a fenced replica while its host is running.
+ *
+ * <p>Such a tool normally locks the host's directory, which a running host prevents. But a {@linkplain Standing fenced}
+ * replica does not run, so nothing writes to its files. They need no replay of the host's journal either, because the
+ * host writes to a file before it writes to the journal. This object replaces the lock: it excludes no writer, but
+ * {@link #close} checks that the replica is still fenced.
  *
  * @param host the host's directory, on an overlay that keeps all changes in memory
  */
@@ -38,6 +41,7 @@ record FencedReplica(Disk disk, HostDirectory host, ReplicaRecord record) implem
             return false;
         }
         boolean isMetadata = identity.cluster().equals(host.fleet().id());
+        // A fenced host may still run its replica of the fleet's metadata group.
         if (host.fences().ofHost().isPresent() && !isMetadata) {
             return true;
         }
@@ -45,9 +49,11 @@ record FencedReplica(Disk disk, HostDirectory host, ReplicaRecord record) implem
         if (stored.cluster().equals(identity.cluster())) {
             return stored.isFenced();
         }
+        // No standing is stored for this cluster. In a fleet, an undecided replica waits for the metadata group.
         boolean isUndecided =
                 stored.kind() == Standing.Kind.UNREADABLE || identity.ancestry().isRecovered();
-        return isUndecided && !host.fleet().id().equals(ClusterId.UNKNOWN);
+        boolean isInFleet = !host.fleet().id().equals(ClusterId.UNKNOWN);
+        return isUndecided && isInFleet;
     }
 
     /** @throws StorageException if the replica may have changed while it was read */

@@ -13,8 +13,17 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * The file that records how far each state machine has applied the log beyond the snapshot. Most writes are not fsynced,
- * because a host writes one file for each of its groups when it closes.
+ * The file that records how far each state machine of a member has applied the log beyond the snapshot.
+ *
+ * <p>If a command halts a state machine, an operator may ask to skip that entry. A skip must not undo an entry that a
+ * member has already applied, even before a restart. This file therefore keeps a lower bound of each state machine's
+ * last applied index and, if one is known, an upper bound, the <i>ceiling</i>.
+ *
+ * <p>Older releases apply entries without removing the ceilings. Ceilings therefore count only while an empty
+ * <i>marker</i> file exists, which those releases delete when they start.
+ *
+ * <p>Most writes are not fsynced, because a host writes one file for each of its groups when it closes. One thread at a
+ * time uses the file. {@code docs/reference/storage-format.md} describes its lines.
  */
 public final class AppliedFile {
     private static final String TITLE = "pando-applied ";
@@ -24,12 +33,14 @@ public final class AppliedFile {
     private static final String CEILING = "ceiling";
     private static final String RUN = "run";
     private static final String SEEN = "seen";
+    private static final Bounds NO_BOUNDS = new Bounds(Map.of(), Map.of(), Runs.NONE);
 
     /**
      * The bounds of the last applied entry, by state machine id.
      *
      * @param applied the lower bounds
      * @param ceilings the upper bounds. The member durably removes one before it applies a later entry
+     * @param runs the runs of this member that the bounds cover, and the runs of other members that it has seen
      */
     public record Bounds(Map<Integer, Long> applied, Map<Integer, Long> ceilings, Runs runs) {}
 
@@ -47,17 +58,21 @@ public final class AppliedFile {
 
     /** Returns no bounds if the file is missing or torn, and no lower bounds if it is from before a recovery. */
     public Bounds read() throws IOException {
-        ChecksummedText text =
-                disk.exists(path) ? ChecksummedText.decode(ChecksummedText.read(disk, path), TITLE) : null;
-        if (text == null || !text.format().equals(FORMAT)) {
-            return new Bounds(Map.of(), Map.of(), Runs.NONE);
+        if (!disk.exists(path)) {
+            return NO_BOUNDS;
         }
-        boolean isSameCluster = cluster.equals(text.optional(CLUSTER));
+        ChecksummedText text = ChecksummedText.decode(ChecksummedText.read(disk, path), TITLE);
+        if (text == null || !text.format().equals(FORMAT)) {
+            return NO_BOUNDS;
+        }
+        boolean isSameCluster = cluster.equals(text.optional(CLUSTER)); // a recovery changes the cluster id
         Map<Integer, Long> ceilings = indexes(text, CEILING);
-        return new Bounds(
-                isSameCluster ? indexes(text, MACHINE) : Map.of(),
-                ceilings.isEmpty() || disk.exists(marker()) ? ceilings : Map.of(),
-                isSameCluster ? runs(text) : Runs.NONE);
+        Map<Integer, Long> applied = isSameCluster ? indexes(text, MACHINE) : Map.of();
+        if (!ceilings.isEmpty() && !disk.exists(marker())) {
+            ceilings = Map.of(); // an older release may have applied entries beyond them
+        }
+        Runs runs = isSameCluster ? runs(text) : Runs.NONE;
+        return new Bounds(applied, ceilings, runs);
     }
 
     /** The marker is in a folder that every release cleans at its start. A custom log store has no log folder. */
@@ -69,27 +84,41 @@ public final class AppliedFile {
 
     private Runs runs(ChecksummedText text) throws IOException {
         try {
-            List<Runs.Accounted> accounted = text.values(RUN).stream()
-                    .map(value -> value.split(" ", 3))
-                    .map(words -> new Runs.Accounted(
-                            Long.parseLong(words[0]), Integer.parseInt(words[1]), Long.parseLong(words[2])))
-                    .toList();
-            List<Runs.Seen> seen = text.values(SEEN).stream()
-                    .map(value -> value.split(" ", 3))
-                    .map(words -> new Runs.Seen(words[0], Long.parseLong(words[1]), Long.parseLong(words[2])))
-                    .toList();
+            List<Runs.Accounted> accounted =
+                    text.values(RUN).stream().map(AppliedFile::parseAccounted).toList();
+            List<Runs.Seen> seen =
+                    text.values(SEEN).stream().map(AppliedFile::parseSeen).toList();
             return new Runs(accounted, seen);
         } catch (NumberFormatException | IndexOutOfBoundsException e) {
             throw new IOException(path + " has an invalid run.", e);
         }
     }
 
+    private static Runs.Accounted parseAccounted(String value) {
+        String[] words = value.split(" ", 3);
+        long run = Long.parseLong(words[0]);
+        int machine = Integer.parseInt(words[1]);
+        long index = Long.parseLong(words[2]);
+        return new Runs.Accounted(run, machine, index);
+    }
+
+    private static Runs.Seen parseSeen(String value) {
+        String[] words = value.split(" ", 3);
+        String member = words[0];
+        long run = Long.parseLong(words[1]);
+        long endIndex = Long.parseLong(words[2]);
+        return new Runs.Seen(member, run, endIndex);
+    }
+
+    /** Parses the lines of the form {@code NAME MACHINE INDEX}, and returns the indexes by state machine id. */
     private Map<Integer, Long> indexes(ChecksummedText text, String name) throws IOException {
         Map<Integer, Long> indexes = new TreeMap<>();
         for (String value : text.values(name)) {
-            int space = Math.max(0, value.indexOf(' '));
+            int space = Math.max(0, value.indexOf(' ')); // without a space, the id is empty and so invalid
             try {
-                indexes.put(Integer.valueOf(value.substring(0, space)), Long.valueOf(value.substring(space + 1)));
+                int machine = Integer.parseInt(value.substring(0, space));
+                long index = Long.parseLong(value.substring(space + 1));
+                indexes.put(machine, index);
             } catch (NumberFormatException e) {
                 throw new IOException(path + " has the invalid value '" + value + "'.", e);
             }
@@ -97,18 +126,23 @@ public final class AppliedFile {
         return indexes;
     }
 
-    public void write(Bounds bounds) throws IOException {
+    private byte[] encode(Bounds bounds) {
         StringBuilder text = new StringBuilder(TITLE + FORMAT + "\n" + CLUSTER + " " + cluster + "\n");
         bounds.applied().forEach((machine, index) -> text.append(MACHINE + " " + machine + " " + index + "\n"));
         bounds.ceilings().forEach((machine, index) -> text.append(CEILING + " " + machine + " " + index + "\n"));
-        for (Runs.Accounted each : bounds.runs().accounted()) {
-            text.append(RUN + " " + each.run() + " " + each.machine() + " " + each.index() + "\n");
+        for (Runs.Accounted accounted : bounds.runs().accounted()) {
+            text.append(RUN + " " + accounted.run() + " " + accounted.machine() + " " + accounted.index() + "\n");
         }
-        for (Runs.Seen each : bounds.runs().seen()) {
-            text.append(SEEN + " " + each.member() + " " + each.run() + " " + each.endIndex() + "\n");
+        for (Runs.Seen seen : bounds.runs().seen()) {
+            text.append(SEEN + " " + seen.member() + " " + seen.run() + " " + seen.endIndex() + "\n");
         }
-        byte[] bytes = ChecksummedText.encode(text.toString());
-        try (Disk.File file = disk.exists(path) ? disk.open(path) : disk.create(path)) {
+        return ChecksummedText.encode(text.toString());
+    }
+
+    /** Overwrites the file in place. Call {@link #sync} if the write must be durable. */
+    public void write(Bounds bounds) throws IOException {
+        byte[] bytes = encode(bounds);
+        try (Disk.File file = openOrCreate()) {
             file.write(ByteBuffer.wrap(bytes), 0);
             if (file.size() > bytes.length) {
                 file.truncate(bytes.length);
@@ -117,6 +151,13 @@ public final class AppliedFile {
         if (!bounds.ceilings().isEmpty() && !disk.exists(marker())) {
             createMarker();
         }
+    }
+
+    private Disk.File openOrCreate() throws IOException {
+        if (disk.exists(path)) {
+            return disk.open(path);
+        }
+        return disk.create(path);
     }
 
     private void createMarker() throws IOException {
@@ -141,10 +182,11 @@ public final class AppliedFile {
 
     /** Records that the state machines of a restored member have applied nothing of its log. */
     public void writeUnused(List<Integer> machines) throws IOException {
-        Map<Integer, Long> ceilings = new TreeMap<>();
-        machines.forEach(machine -> ceilings.put(machine, 0L));
-        if (!ceilings.isEmpty()) {
-            write(new Bounds(ceilings, ceilings, Runs.NONE));
+        if (machines.isEmpty()) {
+            return;
         }
+        Map<Integer, Long> zeroIndexes = new TreeMap<>();
+        machines.forEach(machine -> zeroIndexes.put(machine, 0L));
+        write(new Bounds(zeroIndexes, zeroIndexes, Runs.NONE));
     }
 }

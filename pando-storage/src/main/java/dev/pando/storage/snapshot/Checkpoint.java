@@ -17,21 +17,30 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory that a state machine fills for a snapshot, with the checks for its mistakes. They throw
- * {@link IllegalStateException}. One thread at a time uses it.
+ * The directory into which a state machine with its own files puts a copy of its state, for a snapshot.
+ *
+ * <p>The state machine works in two steps. It first fixes its state between two commands. A background task then
+ * completes the directory, and returns the files that are <i>immutable</i>. Only those may be hard links to live files.
+ * This class checks that the application has kept these rules, and throws {@link IllegalStateException} otherwise.
+ * {@link CheckpointImport} then stores the files.
+ *
+ * <p>One thread at a time uses an instance.
  */
 public final class Checkpoint {
 
+    /** The id of the state machine. */
     final int owner;
+
     private final String name;
     private final Path directory;
 
-    /** The shared files as they were when the state was fixed. */
-    private final Map<Path, Stamp> fixed = new HashMap<>();
+    /** The files with several hard links, as they were when the state was fixed. */
+    private final Map<Path, Stamp> initialStamps = new HashMap<>();
 
     /** Sorted, so that a directory precedes its content. */
     private final Map<Path, Kind> content = new TreeMap<>();
 
+    /** The attributes that reveal a change of a file. */
     record Stamp(long bytes, long modifiedNanos) {
         static Stamp of(Path file) throws IOException {
             return new Stamp(Files.size(file), LocalFiles.modifiedNanos(file));
@@ -45,8 +54,8 @@ public final class Checkpoint {
         this.directory = directory;
         try {
             for (Path path : walk()) {
-                if (isShared(path)) {
-                    fixed.put(path, Stamp.of(path));
+                if (hasOtherLinks(path)) {
+                    initialStamps.put(path, Stamp.of(path));
                 }
             }
         } catch (NoSuchFileException | UncheckedIOException e) {
@@ -63,29 +72,45 @@ public final class Checkpoint {
             throw mistake("has deleted or replaced its directory " + directory + ".");
         }
         for (Path declared : immutable) {
-            Path file = directory.resolve(declared).normalize();
-            if (!file.startsWith(directory) || !Files.isRegularFile(file)) {
-                throw mistake("declares " + declared + " immutable, which is "
-                        + (file.startsWith(directory) ? "not a file in" : "outside") + " its directory " + directory
-                        + ". Link or copy the file there, and return that path.");
-            }
-            content.put(file, Kind.IMMUTABLE);
+            addImmutable(declared);
         }
         for (Path path : walk()) {
-            if (!isRestorable(path)) {
-                throw mistake("contains '" + nameOf(path)
-                        + "', whose name is invalid in this JVM's file name encoding. Use ASCII names.");
-            } else if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-                content.put(path, Kind.DIRECTORY);
-            } else if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-                throw mistake(
-                        "contains '" + nameOf(path)
-                                + "', a symbolic link or special file, whose data is outside its directory. Use a hard link or a copy.");
-            } else if (content.putIfAbsent(path, Kind.MUTABLE) == null && isShared(path)) {
-                throw mistake(
-                        "contains the hard link '" + nameOf(path)
-                                + "', through which later commands could change it. Copy the file, or declare it immutable if it never changes.");
-            }
+            checkAndAdd(path);
+        }
+    }
+
+    private void addImmutable(Path declared) {
+        Path file = directory.resolve(declared).normalize();
+        boolean isInside = file.startsWith(directory);
+        if (!isInside || !Files.isRegularFile(file)) {
+            String where = isInside ? "not a file in" : "outside";
+            throw mistake("declares " + declared + " immutable, which is " + where + " its directory " + directory
+                    + ". Link or copy the file there, and return that path.");
+        }
+        content.put(file, Kind.IMMUTABLE);
+    }
+
+    /** Checks a path that was found in the directory. A file that was not declared immutable is added as mutable. */
+    private void checkAndAdd(Path path) throws IOException {
+        if (!isRestorable(path)) {
+            throw mistake("contains '" + nameOf(path)
+                    + "', whose name is invalid in this JVM's file name encoding. Use ASCII names.");
+        }
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            content.put(path, Kind.DIRECTORY);
+            return;
+        }
+        if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+            throw mistake("contains '" + nameOf(path) + "', a symbolic link or special file, whose data is outside its"
+                    + " directory. Use a hard link or a copy.");
+        }
+        if (content.containsKey(path)) {
+            return; // declared immutable
+        }
+        content.put(path, Kind.MUTABLE);
+        if (hasOtherLinks(path)) {
+            throw mistake("contains the hard link '" + nameOf(path) + "', through which later commands could change"
+                    + " it. Copy the file, or declare it immutable if it never changes.");
         }
     }
 
@@ -104,7 +129,7 @@ public final class Checkpoint {
         }
     }
 
-    private static boolean isShared(Path path) throws IOException {
+    private static boolean hasOtherLinks(Path path) throws IOException {
         return Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
                 && path.getFileSystem().supportedFileAttributeViews().contains("unix")
                 && (int) Files.getAttribute(path, "unix:nlink") > 1;
@@ -123,17 +148,19 @@ public final class Checkpoint {
 
     /** Checks that a file has had this stamp since the state was fixed. */
     void checkUnchanged(Path file, Stamp stamp) throws IOException {
-        if (!stamp.equals(fixed.getOrDefault(file, stamp)) || !stamp.equals(Stamp.of(file))) {
+        Stamp initial = initialStamps.getOrDefault(file, stamp);
+        if (!stamp.equals(initial) || !stamp.equals(Stamp.of(file))) {
             throw changed(file);
         }
     }
 
     IllegalStateException changed(Path file) {
-        return mistake(
-                content.get(file) == Kind.IMMUTABLE
-                        ? "declares '" + nameOf(file)
-                                + "' immutable, but the file has changed. Copy it instead of linking it."
-                        : "has changed '" + nameOf(file) + "' after its task returned. Close the file first.");
+        String fileName = nameOf(file);
+        if (content.get(file) == Kind.IMMUTABLE) {
+            return mistake(
+                    "declares '" + fileName + "' immutable, but the file has changed. Copy it instead of linking it.");
+        }
+        return mistake("has changed '" + fileName + "' after its task returned. Close the file first.");
     }
 
     private IllegalStateException mistake(String problem) {

@@ -18,8 +18,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checkpoint files of a group's snapshots. Consecutive snapshots share the immutable ones, so a file is deleted only
- * when it is neither in the current snapshot nor pinned by a reader, writer or transfer.
+ * Tracks which of a group's stored {@linkplain Checkpoint checkpoint} files are in use, and which are corrupt.
+ *
+ * <p>Consecutive snapshots share their immutable files, so a file cannot simply be deleted with its snapshot. A reader,
+ * writer or transfer <i>pins</i> the files that it needs, by their ids. {@link SnapshotDirectory} deletes a file only
+ * when {@link #isUsed} is false.
  *
  * <p>Thread-safe. Its monitor is never held during I/O. It is taken after that of {@link SnapshotDirectory}, and before
  * that of {@link CurrentSnapshot}.
@@ -33,6 +36,8 @@ final class CheckpointFiles {
     // All guarded by this.
     private Manifest manifest = Manifest.EMPTY;
     private Set<String> currentIds = Set.of();
+
+    /** The ids of the pinned files, by the object that has pinned them. */
     private final IdentityHashMap<Object, Set<String>> pins = new IdentityHashMap<>();
 
     /** The files of an interrupted transfer, which the next one may need. */
@@ -41,8 +46,16 @@ final class CheckpointFiles {
     /** The files that transfers have verified since the current snapshot, so that a retry does not read them again. */
     private final Set<String> verified = new HashSet<>();
 
+    /** The size of the current snapshot with its checkpoint files. */
     private volatile long totalBytes;
+
+    /** Like {@link #totalBytes}, without the immutable files that cost only a hard link. */
     private volatile long copiedBytes;
+
+    /**
+     * The latest corruption of a file that a running state machine may share through a hard link; null if there was
+     * none. It stays set after a repair.
+     */
     private volatile @Nullable CorruptLogException sharedCorruption;
 
     CheckpointFiles(Disk disk, Path folder, CurrentSnapshot current) {
@@ -58,8 +71,7 @@ final class CheckpointFiles {
         leftovers = Set.of();
         verified.clear();
         totalBytes = snapshot.fileBytes() + next.bytes(item -> true);
-        copiedBytes =
-                snapshot.fileBytes() + next.bytes(item -> item.kind() == Kind.MUTABLE || item.modifiedNanos() == 0);
+        copiedBytes = snapshot.fileBytes() + next.bytes(item -> item.kind() == Kind.MUTABLE || !item.isLinked());
     }
 
     long totalBytes() {
@@ -114,14 +126,15 @@ final class CheckpointFiles {
         return new CheckpointInput(disk, folder, item, bypassCache, corruption -> markCorrupt(item, corruption));
     }
 
+    /** Reads a whole file, and throws {@link CorruptLogException} if it is corrupt. */
     void verify(Item item, Runnable abortCheck) throws IOException {
-        try (CheckpointInput in = open(item, false)) {
+        try (CheckpointInput in = open(item, /* bypassCache= */ false)) {
             in.copyTo(OutputStream.nullOutputStream(), abortCheck);
         }
     }
 
-    /** Returns whether an intact copy of a pinned file is stored. */
-    boolean holds(Item item) throws IOException {
+    /** Returns whether an intact copy of a pinned file is stored. Reads the file unless it is already verified. */
+    boolean verifyStoredCopy(Item item) throws IOException {
         if (!disk.exists(pathOf(item.id()))) {
             return false;
         }
@@ -130,7 +143,7 @@ final class CheckpointFiles {
                 return true;
             }
         }
-        try (CheckpointInput in = open(item, true)) {
+        try (CheckpointInput in = open(item, /* bypassCache= */ true)) {
             in.copyTo(OutputStream.nullOutputStream(), () -> {});
         } catch (CorruptLogException e) {
             return false;
@@ -143,6 +156,7 @@ final class CheckpointFiles {
         verified.add(item.id());
     }
 
+    /** Marks a snapshot as corrupt although its checksums match, if it is still the current one. */
     synchronized void condemn(SnapshotStore.Snapshot snapshot, CorruptLogException corruption) {
         if (snapshot.equals(current.get())) {
             current.markCorrupt(snapshot);

@@ -15,17 +15,24 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Reads the checkpoint files of one snapshot, which stay until its reader is closed. Not thread-safe. */
+/**
+ * Reads the {@linkplain Checkpoint checkpoint} files of one snapshot, to restore a state machine or to send them
+ * elsewhere. The files stay {@linkplain CheckpointFiles pinned} until the snapshot's {@link FileSnapshotReader} is
+ * closed. Not thread-safe.
+ */
 public final class CheckpointReader {
 
-    /** How much of the linked files a restore verifies anyway. The scrubber reads the rest, so that a start is fast. */
+    /**
+     * How many bytes a restore verifies of the linked files that show no sign of a change. The background scrubber
+     * reads the rest, so that a start is fast.
+     */
     private static final long VERIFIED_BYTES = 64 << 20;
 
     final Manifest manifest;
     private final Disk disk;
     private final CheckpointFiles files;
 
-    /** The files that are not empty, by their offset in the concatenation of all. */
+    /** The files by their offset in the concatenation of all. An empty file is hidden by the next one. */
     private final TreeMap<Long, Item> byOffset = new TreeMap<>();
 
     private final long bytes;
@@ -53,7 +60,7 @@ public final class CheckpointReader {
 
     /** Links the immutable files of a state machine's checkpoint into an empty directory, and copies the others. */
     public void restore(int owner, Path directory, Runnable abortCheck) throws IOException {
-        long budget = VERIFIED_BYTES;
+        long bytesToVerify = VERIFIED_BYTES;
         for (Item item : manifest.items()) {
             if (item.owner() != owner) {
                 continue;
@@ -61,27 +68,43 @@ public final class CheckpointReader {
             Path target = item.in(directory);
             if (item.kind() == Kind.DIRECTORY) {
                 Files.createDirectories(target);
-            } else if (item.kind() == Kind.MUTABLE
-                    || !disk.link(files.pathOf(item.id()), target)
-                    || Files.size(target) != item.bytes()) {
-                Files.deleteIfExists(target);
-                try (CheckpointInput in = open(item);
-                        OutputStream out = Files.newOutputStream(target)) {
-                    in.copyTo(out, abortCheck);
-                }
-            } else if (LocalFiles.modifiedNanos(target) != item.modifiedNanos()) { // received, copied or changed
+                continue;
+            }
+            boolean isLinked = tryLink(item, target);
+            if (!isLinked) {
+                copy(item, target, abortCheck);
+            } else if (LocalFiles.modifiedNanos(target) != item.modifiedNanos()) {
+                // The file was received, copied or changed after its checksum was computed.
                 files.verify(item, abortCheck);
                 markVerified(target, item);
-            } else if (item.bytes() <= budget) {
-                budget -= item.bytes();
+            } else if (item.bytes() <= bytesToVerify) {
+                bytesToVerify -= item.bytes();
                 files.verify(item, abortCheck);
             }
         }
     }
 
+    /** Returns false if the file must be copied: it is mutable, cannot be linked, or has the wrong size. */
+    private boolean tryLink(Item item, Path target) throws IOException {
+        if (item.kind() == Kind.MUTABLE) {
+            return false;
+        }
+        boolean isLinked = disk.link(files.pathOf(item.id()), target);
+        return isLinked && Files.size(target) == item.bytes();
+    }
+
+    private void copy(Item item, Path target, Runnable abortCheck) throws IOException {
+        Files.deleteIfExists(target); // a link of the wrong size
+        try (CheckpointInput in = open(item);
+                OutputStream out = Files.newOutputStream(target)) {
+            in.copyTo(out, abortCheck);
+        }
+    }
+
+    /** Gives a file the modification time that the manifest lists, so that the next restore need not verify it. */
     private static void markVerified(Path file, Item item) {
         try {
-            if (item.modifiedNanos() != 0) {
+            if (item.isLinked()) {
                 Files.setLastModifiedTime(file, FileTime.from(item.modifiedNanos(), TimeUnit.NANOSECONDS));
             }
         } catch (IOException e) {
@@ -97,18 +120,20 @@ public final class CheckpointReader {
     }
 
     CheckpointInput open(Item item) throws IOException {
-        return files.open(item, false);
+        return files.open(item, /* bypassCache= */ false);
     }
 
     /** Reads from the concatenation of all files, without verification. */
     ByteBuffer piece(long offset, int maxBytes) throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(maxBytes, bytes - offset));
         while (chunk.position() < chunk.capacity()) {
-            Map.Entry<Long, Item> file = byOffset.floorEntry(offset + chunk.position());
-            chunk.limit((int)
-                    Math.min(chunk.capacity(), file.getKey() + file.getValue().bytes() - offset));
+            long position = offset + chunk.position();
+            Map.Entry<Long, Item> file = byOffset.floorEntry(position);
+            long fileStart = file.getKey();
+            long fileEnd = fileStart + file.getValue().bytes();
+            chunk.limit((int) Math.min(chunk.capacity(), fileEnd - offset));
             try (CheckpointInput in = open(file.getValue())) {
-                in.readAt(chunk, offset + chunk.position() - file.getKey());
+                in.readAt(chunk, position - fileStart);
             }
         }
         return chunk.flip();

@@ -16,13 +16,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/** Manages the directories of state machines, which are on the real file system whatever the member's disk. Stateless. */
+/**
+ * Manages the directories in which state machines keep their own files. Stateless.
+ *
+ * <p>Pando's other files go through a {@link Disk}, which may be simulated. A store such as RocksDB cannot use that
+ * interface, so these directories are always on the real file system.
+ */
 public final class LocalFiles {
 
-    /** The subdirectory of a data directory that holds them. Its content is rebuilt at each start. */
+    /** The subdirectory of a data directory for all state machines. Its content is rebuilt at each start. */
     public static final String FOLDER = "state-machines";
 
-    /** A smaller file could be restored and overwritten within one tick of the file system's clock. */
+    /**
+     * Files up to this size are compared by checksum. Their modification time could miss a change, because they can be
+     * restored and overwritten within one tick of the file system's clock.
+     */
     private static final int MAX_CHECKSUMMED_BYTES = 64 << 10;
 
     /** What changes with a file's content. The version is a small file's checksum, or else its modification time. */
@@ -32,7 +40,11 @@ public final class LocalFiles {
 
     /** Returns the path if its parent really exists, and otherwise a new temporary directory. */
     public static Path orTemporary(Path path) throws IOException {
-        return Files.isDirectory(Objects.requireNonNull(path.toAbsolutePath().getParent())) ? path : temporary();
+        Path parent = Objects.requireNonNull(path.toAbsolutePath().getParent());
+        if (Files.isDirectory(parent)) {
+            return path;
+        }
+        return temporary();
     }
 
     /** Returns whether a directory exists both on the real file system and on a member's disk. */

@@ -1,11 +1,19 @@
 package dev.pando.storage.snapshot;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a member knows about runs, which are identified by their incarnations. If one member has seen a run that another
- * cannot account for, that run has crashed, was of an older release, or was lost with a disk that went back in time.
+ * What a member knows about its own runs and those of other members. Immutable.
+ *
+ * <p>A <i>run</i> lasts from one start of a member until it stops, and is identified by the incarnation number of that
+ * start. An operator's skip of a log entry must not undo what any run has applied. A member's {@link AppliedFile}
+ * <i>accounts for</i> a run if it records how far that run got.
+ *
+ * <p>A run can leave no such record: it has crashed, was of an older release, or was lost when the disk was restored
+ * from an older copy. Members therefore also record the runs that they have <i>seen</i> of each other. A run that was
+ * seen, but is not accounted for, may have applied more than its member knows.
  *
  * @param accounted this member's runs whose applied entries its {@link AppliedFile} bounds, oldest first
  * @param seen other members' runs, oldest first
@@ -13,7 +21,7 @@ import java.util.stream.Stream;
 public record Runs(List<Accounted> accounted, List<Seen> seen) {
     public static final Runs NONE = new Runs(List.of(), List.of());
 
-    /** Stands for every state machine. */
+    /** In place of a state machine's id: the record covers every state machine. */
     public static final int ALL_MACHINES = 0;
 
     private static final long NOT_ENDED = Long.MAX_VALUE;
@@ -22,11 +30,17 @@ public record Runs(List<Accounted> accounted, List<Seen> seen) {
     /**
      * A run that has closed, or in which a state machine has halted.
      *
+     * @param machine the id of the state machine, or {@link #ALL_MACHINES}
      * @param index the last entry that this record covers. A halted run may have continued after a skip
      */
     public record Accounted(long run, int machine, long index) {}
 
-    /** A run of a member, with the end of the observer's log when it saw the next run. */
+    /**
+     * A run of another member.
+     *
+     * @param endIndex the last index of this member's log when it saw that member's next run; {@code NOT_ENDED} until
+     *     then
+     */
     public record Seen(String member, long run, long endIndex) {
         public Seen {
             member = member.intern(); // each of a host's groups keeps many runs of the same few members
@@ -43,14 +57,15 @@ public record Runs(List<Accounted> accounted, List<Seen> seen) {
         if (seen.contains(current)) {
             return this;
         }
-        List<Seen> ended = seen.stream()
-                .map(each -> each.member().equals(member) && each.endIndex() == NOT_ENDED
-                        ? new Seen(member, each.run(), lastIndex)
-                        : each)
-                .toList();
-        return new Runs(accounted, append(ended, current));
+        List<Seen> updated = new ArrayList<>(seen.size());
+        for (Seen earlier : seen) {
+            boolean endsNow = earlier.member().equals(member) && earlier.endIndex() == NOT_ENDED;
+            updated.add(endsNow ? new Seen(member, earlier.run(), lastIndex) : earlier);
+        }
+        return new Runs(accounted, append(updated, current));
     }
 
+    /** Returns a copy with one more element, without the oldest ones beyond {@link #MAX_RUNS}. */
     private static <T> List<T> append(List<T> list, T last) {
         return Stream.concat(list.stream(), Stream.of(last))
                 .skip(Math.max(0, list.size() + 1 - MAX_RUNS))

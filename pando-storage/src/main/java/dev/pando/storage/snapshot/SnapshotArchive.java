@@ -19,8 +19,12 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * A snapshot as one stream, for backups: a marker, the manifest, the checkpoint files, and then the content. Without
- * checkpoint files it is only the content, which never begins with the marker. Not thread-safe.
+ * Reads a snapshot in the form in which a backup holds it: as one stream. Not thread-safe.
+ *
+ * <p>A snapshot consists of the bytes that were written to it as a stream, its <i>content</i>, and of any
+ * {@linkplain Checkpoint checkpoint} files. The archive has a marker byte, the length of the {@link Manifest}, the
+ * manifest, the files, and then the content. Without checkpoint files it is only the content, which never begins with
+ * the marker.
  */
 public final class SnapshotArchive {
 
@@ -34,8 +38,9 @@ public final class SnapshotArchive {
         in = new PushbackInputStream(archive);
         int first = in.read();
         if (first == MARKER) {
-            manifest = Manifest.decode(
-                    in.readNBytes(Math.max(0, Math.min(new DataInputStream(in).readInt(), Manifest.MAX_BYTES))));
+            int statedLength = new DataInputStream(in).readInt();
+            int length = Math.max(0, Math.min(statedLength, Manifest.MAX_BYTES));
+            manifest = Manifest.decode(in.readNBytes(length));
         } else {
             manifest = Manifest.EMPTY;
             if (first >= 0) {
@@ -47,13 +52,14 @@ public final class SnapshotArchive {
     /** Returns what precedes the first file. */
     static byte[] prefix(Manifest manifest) throws IOException {
         byte[] list = manifest.encode();
-        return list.length == 0
-                ? list
-                : ByteBuffer.allocate(1 + Integer.BYTES + list.length)
-                        .put((byte) MARKER)
-                        .putInt(list.length)
-                        .put(list)
-                        .array();
+        if (list.length == 0) {
+            return list;
+        }
+        return ByteBuffer.allocate(1 + Integer.BYTES + list.length)
+                .put((byte) MARKER)
+                .putInt(list.length)
+                .put(list)
+                .array();
     }
 
     public boolean hasCheckpointOf(int owner) {
@@ -62,7 +68,8 @@ public final class SnapshotArchive {
 
     /** Makes the archive a store's current snapshot. */
     public void copyTo(FileSnapshotStore store, SnapshotPoint point) throws IOException {
-        try (FileSnapshotWriter writer = store.create(point, !manifest.items().isEmpty())) {
+        boolean hasFiles = !manifest.items().isEmpty();
+        try (FileSnapshotWriter writer = store.create(point, hasFiles)) {
             for (Item item : manifest.items()) {
                 writer.add(item, in);
             }
@@ -87,16 +94,21 @@ public final class SnapshotArchive {
             } else if (item.kind() == Kind.DIRECTORY) {
                 Files.createDirectories(item.in(directory));
             } else {
-                try (CheckedOutputStream out =
-                        new CheckedOutputStream(Files.newOutputStream(item.in(directory)), new CRC32C())) {
-                    for (long left = item.bytes(); left > 0; left -= BUFFER_BYTES) {
-                        out.write(in.readNBytes((int) Math.min(left, BUFFER_BYTES)));
-                    }
-                    check(item, (int) out.getChecksum().getValue());
-                }
+                extractFile(item, item.in(directory));
             }
         }
         return in;
+    }
+
+    private void extractFile(Item item, Path target) throws IOException {
+        CRC32C crc = new CRC32C();
+        try (CheckedOutputStream out = new CheckedOutputStream(Files.newOutputStream(target), crc)) {
+            for (long left = item.bytes(); left > 0; left -= BUFFER_BYTES) {
+                byte[] block = in.readNBytes((int) Math.min(left, BUFFER_BYTES));
+                out.write(block);
+            }
+            check(item, (int) crc.getValue());
+        }
     }
 
     static void check(Item item, int crc) throws StorageException {

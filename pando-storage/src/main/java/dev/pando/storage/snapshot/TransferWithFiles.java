@@ -24,8 +24,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives a snapshot file, and then those of its checkpoint files that this member lacks. Finished files outlast the
- * transfer, so that a newer snapshot from the same source needs only the difference. One thread at a time uses it.
+ * Receives a snapshot that may have {@linkplain Checkpoint checkpoint} files from another member.
+ *
+ * <p>The source offers one sequence of bytes: the snapshot file, called the <i>head</i>, and then each checkpoint file.
+ * The head ends with the {@link Manifest}, from which this class finds the files that this member lacks. The caller
+ * then alternates between {@link #nextRange}, which skips to the next adjacent missing files, and {@link #append}.
+ *
+ * <p>The file being received, the <i>part</i>, has a temporary name until it is verified and fsynced. Finished files
+ * outlast the transfer, so that a newer snapshot from the same source needs only the difference. One thread at a time
+ * uses an instance.
  */
 final class TransferWithFiles implements SnapshotStore.Transfer {
 
@@ -42,11 +49,13 @@ final class TransferWithFiles implements SnapshotStore.Transfer {
     /** Null until the snapshot file has arrived. */
     private @Nullable Manifest manifest;
 
+    /** The files still to receive, in the order of their offsets. */
     private final ArrayDeque<Missing> missing = new ArrayDeque<>();
 
     /** The first missing file, if it is open. */
     private Disk.@Nullable File part;
 
+    /** How many bytes of the part are written, and included in {@link #crc}. */
     private long partBytes;
 
     /** After a failure, nothing counts as received, so the chunks that are still queued are not written. */
@@ -54,7 +63,12 @@ final class TransferWithFiles implements SnapshotStore.Transfer {
 
     private final CRC32C crc = new CRC32C();
 
-    /** @param offset the file's offset in the transfer */
+    /**
+     * A checkpoint file that this member lacks.
+     *
+     * @param offset the file's offset in the transfer
+     * @param path the file's temporary path
+     */
     private record Missing(Item item, long offset, Path path) {}
 
     /**
@@ -95,10 +109,15 @@ final class TransferWithFiles implements SnapshotStore.Transfer {
             if (manifest == null && received() == snapshot.fileBytes()) {
                 findMissing();
             }
-            advance(true);
+            advance(/* mayResume= */ true);
         } catch (IOException e) {
-            throw failed(e);
+            throw cleanUpAfter(e);
         }
+        return endOfRange() - received();
+    }
+
+    /** Returns the offset at which the next run of adjacent missing files ends. */
+    private long endOfRange() {
         long end = received();
         for (Missing file : missing.stream().limit(MAX_RANGE_FILES).toList()) {
             if (file.offset() > end) {
@@ -106,16 +125,15 @@ final class TransferWithFiles implements SnapshotStore.Transfer {
             }
             end = file.offset() + file.item().bytes();
         }
-        return end - received();
+        return end;
     }
 
     private void findMissing() throws IOException {
         Manifest found;
         try (Disk.File file = directory.disk.open(headPath)) {
-            found = Manifest.read(
-                    file,
-                    headPath,
-                    SnapshotHeader.read(file, headPath, directory.group).header());
+            SnapshotHeader header =
+                    SnapshotHeader.read(file, headPath, directory.group).header();
+            found = Manifest.read(file, headPath, header);
         }
         if (!found.items().isEmpty()) {
             synchronized (directory) {
@@ -128,7 +146,8 @@ final class TransferWithFiles implements SnapshotStore.Transfer {
         missing.clear();
         long offset = snapshot.fileBytes();
         for (Item item : found.files()) {
-            if (!directory.files.holds(item)) {
+            boolean isStored = directory.files.verifyStoredCopy(item);
+            if (!isStored) {
                 missing.add(new Missing(item, offset, partPaths.apply(item.id())));
             }
             offset += item.bytes();
@@ -142,31 +161,46 @@ final class TransferWithFiles implements SnapshotStore.Transfer {
             head.append(chunk);
             return;
         }
-        int syncBytes = directory.syncBytes();
         try {
-            advance(false);
+            advance(/* mayResume= */ false);
             while (chunk.hasRemaining()) {
-                Disk.File file = Objects.requireNonNull(part);
-                long wanted = Math.min(missing.element().item().bytes() - partBytes, syncBytes - partBytes % syncBytes);
-                int count = (int) Math.min(chunk.remaining(), wanted);
-                file.write(chunk.slice(chunk.position(), count), partBytes);
-                crc.update(chunk.slice(chunk.position(), count));
-                chunk.position(chunk.position() + count);
-                partBytes += count;
-                if (partBytes % syncBytes == 0) {
-                    file.sync();
-                }
-                advance(false);
+                writeToPart(chunk);
+                advance(/* mayResume= */ false);
             }
         } catch (IOException e) {
-            throw failed(e);
+            throw cleanUpAfter(e);
         }
     }
 
-    /** Stores the files that are complete, and opens the next one. Only a new range may skip a part of it. */
+    /** Consumes a chunk up to the end of the part, or up to the part's next fsync. */
+    private void writeToPart(ByteBuffer chunk) throws IOException {
+        Disk.File file = Objects.requireNonNull(part);
+        int syncBytes = directory.syncBytes();
+        long bytesUntilEnd = missing.element().item().bytes() - partBytes;
+        long bytesUntilSync = syncBytes - partBytes % syncBytes;
+        int count = (int) Math.min(chunk.remaining(), Math.min(bytesUntilEnd, bytesUntilSync));
+        file.write(chunk.slice(chunk.position(), count), partBytes);
+        crc.update(chunk.slice(chunk.position(), count));
+        chunk.position(chunk.position() + count);
+        partBytes += count;
+        if (partBytes % syncBytes == 0) {
+            file.sync();
+        }
+    }
+
+    /**
+     * Stores the files that are complete, and opens the next one.
+     *
+     * @param mayResume whether to keep what an interrupted transfer has left of the next file. False within a range,
+     *     because the source then sends the file from its start
+     */
     private void advance(boolean mayResume) throws IOException {
-        for (Missing next = missing.peek(); next != null; next = missing.peek()) {
-            Disk.File file = part != null ? part : open(next, mayResume);
+        while (!missing.isEmpty()) {
+            Missing next = missing.element();
+            Disk.File file = part;
+            if (file == null) {
+                file = openPart(next, mayResume);
+            }
             if (partBytes < next.item().bytes()) {
                 return;
             }
@@ -181,25 +215,47 @@ final class TransferWithFiles implements SnapshotStore.Transfer {
         }
     }
 
-    private Disk.File open(Missing next, boolean mayResume) throws IOException {
+    private Disk.File openPart(Missing next, boolean mayResume) throws IOException {
         directory.checkOpen();
-        Disk.File file = directory.disk.exists(next.path())
-                ? directory.disk.open(next.path())
-                : directory.disk.create(next.path());
-        part = file;
-        // A byte after a multiple of syncBytes proves that the data before that multiple was fsynced.
-        long size = mayResume ? Math.min(file.size(), next.item().bytes()) : 0;
-        long durable = Math.max(0, size - 1) / directory.syncBytes() * directory.syncBytes();
-        file.truncate(durable);
-        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(durable, CheckpointInput.BUFFER_BYTES));
-        while (partBytes < durable && file.read(buffer.clear(), partBytes) > 0) {
-            partBytes += buffer.position();
-            crc.update(buffer.flip());
+        Disk.File file;
+        if (directory.disk.exists(next.path())) {
+            file = directory.disk.open(next.path());
+        } else {
+            file = directory.disk.create(next.path());
         }
+        part = file;
+        long keptBytes = mayResume ? durableBytes(file, next.item()) : 0;
+        file.truncate(keptBytes);
+        checksumKeptBytes(file, keptBytes);
         return file;
     }
 
-    private IOException failed(IOException cause) throws IOException {
+    /** A part is fsynced at each multiple of {@code syncBytes}, so any later byte proves that this fsync completed. */
+    private long durableBytes(Disk.File file, Item item) throws IOException {
+        long size = Math.min(file.size(), item.bytes());
+        long lastOffset = Math.max(0, size - 1);
+        return lastOffset - lastOffset % directory.syncBytes();
+    }
+
+    /** Reads the start of a resumed part, to bring {@link #crc} and {@link #partBytes} up to date. */
+    private void checksumKeptBytes(Disk.File file, long keptBytes) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(keptBytes, CheckpointInput.BUFFER_BYTES));
+        while (partBytes < keptBytes) {
+            buffer.clear();
+            int count = file.read(buffer, partBytes);
+            if (count <= 0) {
+                return;
+            }
+            partBytes += buffer.position();
+            crc.update(buffer.flip());
+        }
+    }
+
+    /**
+     * Deletes the part, and returns the exception to throw. After a full disk, the transfer can continue later. Any
+     * other failure also discards the head.
+     */
+    private IOException cleanUpAfter(IOException cause) throws IOException {
         closePart();
         if (!missing.isEmpty()) {
             directory.deleteUnfinished(missing.element().path());
@@ -215,7 +271,8 @@ final class TransferWithFiles implements SnapshotStore.Transfer {
 
     @Override
     public SnapshotPoint complete() throws IOException {
-        if (nextRange() > 0 || isDiscarded) {
+        long missingBytes = nextRange();
+        if (missingBytes > 0 || isDiscarded) {
             throw new StorageException("The snapshot is incomplete or was discarded.");
         }
         if (manifest != null && !manifest.items().isEmpty()) {
@@ -239,6 +296,7 @@ final class TransferWithFiles implements SnapshotStore.Transfer {
         directory.files.unpin(this);
         try (head) {
             closePart();
+            // No later transfer can resume a part that is named as an unfinished file. Any other part is kept.
             if (!missing.isEmpty()
                     && SnapshotNames.isUnfinished(missing.element().path().toString())) {
                 directory.deleteUnfinished(missing.element().path());

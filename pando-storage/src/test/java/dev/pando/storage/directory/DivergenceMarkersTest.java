@@ -16,19 +16,28 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * A member must record that a state machine has diverged even if its disk is full. Each test takes away one more way to
+ * do so: a new marker file, a marker that is a hard link, and a longer identity file.
+ */
 final class DivergenceMarkersTest {
+    /** A state machine's id may be negative, which a marker's name must preserve. */
+    private static final int MACHINE = -7;
+
+    private static final long DIVERGED_INDEX = 100;
+
     private final Disk disk = new FileDisk();
 
     @Test
     void markerIsALinkIfNoFileCanBeCreated(@TempDir Path directory) throws IOException {
         Identity saved = identityOf(new MemberId(1, 2));
-        Identity diverged = saved.withWrongSnapshot(-7, 100);
-        Identity successor = identityOf(new MemberId(3, 4));
+        Identity diverged = saved.withWrongSnapshot(MACHINE, DIVERGED_INDEX);
+        Identity otherMember = identityOf(new MemberId(3, 4));
         Files.write(directory.resolve("identity"), IdentityFile.encode(saved));
 
         DivergenceMarkers.write(withoutInodes(), directory, saved, diverged);
         assertThat(DataDirectory.identityIn(disk, directory)).contains(diverged);
-        assertThat(DivergenceMarkers.addTo(successor, disk.list(directory))).isEqualTo(successor);
+        assertThat(DivergenceMarkers.addTo(otherMember, disk.list(directory))).isEqualTo(otherMember);
 
         DivergenceMarkers.clear(disk, directory);
         assertThat(DataDirectory.identityIn(disk, directory)).contains(saved);
@@ -37,10 +46,11 @@ final class DivergenceMarkersTest {
     @Test
     void identityIsOverwrittenIfNoMarkerCanBeCreated(@TempDir Path directory) throws IOException {
         Identity saved = identityOf(new MemberId(1, 2));
-        Identity diverged = saved.withWrongSnapshot(-7, 100);
+        Identity diverged = saved.withWrongSnapshot(MACHINE, DIVERGED_INDEX);
         Files.write(directory.resolve("identity"), IdentityFile.encode(saved));
 
-        boolean isSaved = FullDiskIdentity.save(withoutNames(Disk.BLOCK_BYTES), directory, saved, diverged, false);
+        boolean isSaved = FullDiskIdentity.save(
+                withoutNames(Disk.BLOCK_BYTES), directory, saved, diverged, /* hasCustomLog= */ false);
 
         assertThat(isSaved).isTrue();
         assertThat(DataDirectory.identityIn(disk, directory)).contains(diverged);
@@ -49,19 +59,19 @@ final class DivergenceMarkersTest {
     @Test
     void identityThatCannotGrowPreventsAStartUntilARetrySucceeds(@TempDir Path directory) throws IOException {
         Identity saved = identityOf(new MemberId(1, 2));
-        Identity diverged = saved.withWrongSnapshot(-7, 100);
+        Identity diverged = saved.withWrongSnapshot(MACHINE, DIVERGED_INDEX);
         Path file = Files.write(directory.resolve("identity"), IdentityFile.encode(saved));
         Disk full = withoutNames(Files.size(file));
 
-        boolean isSaved = FullDiskIdentity.save(full, directory, saved, diverged, false);
+        boolean isSaved = FullDiskIdentity.save(full, directory, saved, diverged, /* hasCustomLog= */ false);
         assertThat(isSaved).isFalse();
         assertThatThrownBy(() -> DataDirectory.identityIn(disk, directory)).hasMessageContaining("has diverged");
 
-        FullDiskIdentity.save(withoutInodes(), directory, saved, diverged, false);
+        FullDiskIdentity.save(withoutInodes(), directory, saved, diverged, /* hasCustomLog= */ false);
         assertThat(DataDirectory.identityIn(disk, directory)).contains(diverged);
     }
 
-    /** Returns a disk that can create neither files nor links. */
+    /** Returns a disk that can create neither files nor links, and whose files cannot grow beyond a size. */
     private Disk withoutNames(long maxFileBytes) {
         return (Disk) Proxy.newProxyInstance(
                 Disk.class.getClassLoader(),
@@ -91,6 +101,7 @@ final class DivergenceMarkersTest {
         return new Identity(member, ClusterId.UNKNOWN, Identity.State.ESTABLISHED, "host:1", admission);
     }
 
+    /** Returns a disk that can create links, but no files. */
     private Disk withoutInodes() {
         return (Disk) Proxy.newProxyInstance(
                 Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {

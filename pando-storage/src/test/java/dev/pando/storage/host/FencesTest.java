@@ -7,12 +7,16 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** Checks that the records which keep a replica or a host stopped survive crashes and full disks. */
 final class FencesTest {
-    private static final Standing ORPHAN =
-            new Standing(Standing.Kind.ORPHAN, new ClusterId(1, 1), new ClusterId(2, 2), new ClusterId(3, 3), 40);
+    private static final long CRASH_SEED = 1;
+    private static final ClusterId CLUSTER = new ClusterId(1, 1);
+    private static final ClusterId RIVAL = new ClusterId(2, 2);
+    private static final ClusterId FLEET = new ClusterId(3, 3);
+    private static final long ORPHANED_INDEX = 40;
+    private static final Standing ORPHAN = new Standing(Standing.Kind.ORPHAN, CLUSTER, RIVAL, FLEET, ORPHANED_INDEX);
     private static final HostFence DISPUTE = new HostFence(HostFence.Kind.DISPUTED, "a:1", List.of(new MemberId(4, 4)));
 
     private final MemoryDisk disk = new MemoryDisk();
@@ -27,7 +31,7 @@ final class FencesTest {
         ReplicaRecord replica = before.create("g");
         before.fences().save(replica, ORPHAN);
         before.fences().fenceHost(DISPUTE);
-        disk.crash(1);
+        disk.crash(CRASH_SEED);
 
         try (HostDirectory after = open()) {
             assertThat(after.fences().standingOf(replica)).contains(ORPHAN);
@@ -42,7 +46,7 @@ final class FencesTest {
         disk.setCapacity(disk.used());
         before.fences().save(replica, ORPHAN);
         before.fences().fenceHost(DISPUTE);
-        disk.crash(1);
+        disk.crash(CRASH_SEED);
 
         try (HostDirectory after = open()) {
             assertThat(after.fences().standingOf(replica).map(Standing::kind)).contains(Standing.Kind.UNREADABLE);
@@ -66,9 +70,12 @@ final class FencesTest {
 
     @Test
     void adoptedReplicaYieldsOnlyToLaterMetadata() {
-        assertThat(Stream.of(39, 41).map(index -> new Standing(
-                                Standing.Kind.OWNER, ORPHAN.cluster(), ClusterId.UNKNOWN, ORPHAN.fleet(), index)
-                        .yieldsTo(ORPHAN)))
-                .containsExactly(true, false);
+        assertThat(adoptedAt(ORPHANED_INDEX - 1).yieldsTo(ORPHAN)).isTrue();
+        assertThat(adoptedAt(ORPHANED_INDEX + 1).yieldsTo(ORPHAN)).isFalse();
+    }
+
+    /** Returns the standing of a replica whose cluster received the name at this index of the fleet's metadata. */
+    private static Standing adoptedAt(long index) {
+        return new Standing(Standing.Kind.OWNER, CLUSTER, ClusterId.UNKNOWN, FLEET, index);
     }
 }

@@ -28,13 +28,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Cuts the power at each disk operation of creating a replica, from its catalog record to its first checkpoint. */
+/**
+ * Cuts the power at each disk operation of creating a replica, from its catalog record to the first checkpoint of the
+ * host's journal. After each restart, the creation continues, and every step that was acknowledged must still be
+ * stored.
+ *
+ * <p>A simulated disk that has <i>died</i> fails all operations. A <i>kill</i> ends only the process, so unsynced data
+ * stays visible. A power cut may also lose that data.
+ */
 @Tag("slow")
 class ReplicaCreationCrashTest {
     private static final int SEEDS = 3;
+    private static final int JOURNAL_FILE_BYTES = 64 << 10;
+
+    /** After a kill, the disk dies again within this many operations. */
+    private static final int SECOND_RUN_OPERATIONS = 100;
+
     private static final Ready.Persist VOTE = term(1, new MemberId(1, 1));
 
-    /** The last entry does not fit into the first segment. */
+    /** Each is given by its index, term and size. The last entry does not fit into the first segment. */
     private static final List<LogEntry> ENTRIES = List.of(entry(1, 1, 200), entry(2, 1, 10), entry(3, 1, 9_000));
 
     @ParameterizedTest
@@ -53,7 +65,7 @@ class ReplicaCreationCrashTest {
     private static void failAtEachOperation(Platform platform, boolean isKilledFirst) throws IOException {
         for (int seed = 0; seed < SEEDS; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            boolean hasDied = true;
+            boolean hasDied = true; // false once the creation ends before the chosen operation
             for (int operation = 1; hasDied; operation++) {
                 MemoryDisk disk = new MemoryDisk(random.split(), platform);
                 Creation creation = new Creation("seed " + seed + ", operation " + operation);
@@ -63,7 +75,7 @@ class ReplicaCreationCrashTest {
                 hasDied = disk.isDead();
                 if (isKilledFirst) {
                     disk.kill();
-                    disk.dieAtOperation(random.nextInt(1, 100));
+                    disk.dieAtOperation(random.nextInt(1, SECOND_RUN_OPERATIONS));
                     untilDead(disk, () -> creation.proceed(start(disk, random)));
                 }
                 cutPower(disk, random);
@@ -75,7 +87,7 @@ class ReplicaCreationCrashTest {
     }
 
     private static TestHost start(MemoryDisk disk, SplittableRandom random) throws IOException {
-        return new TestHost(disk, HOST, 64 << 10, random.split());
+        return new TestHost(disk, HOST, JOURNAL_FILE_BYTES, random.split());
     }
 
     private static void cutPower(MemoryDisk disk, SplittableRandom random) {
@@ -133,7 +145,10 @@ class ReplicaCreationCrashTest {
             assertThat(store.readOnce(index, Long.MAX_VALUE, 1 << 20)).as(where).startsWith(entry);
         }
 
-        /** A result that a restart finds counts as acknowledged, because the replica then acts on it. */
+        /**
+         * Runs a step unless its result is stored, and fails if an acknowledged result is missing. A result that a
+         * restart finds counts as acknowledged too, because the replica then acts on it.
+         */
         private void step(String name, boolean isStored, DeferredSync.Write action) throws IOException {
             if (!isStored) {
                 assertThat(acknowledged).as("%s: the %s is lost", where, name).doesNotContain(name);

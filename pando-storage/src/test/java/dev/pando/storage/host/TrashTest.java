@@ -22,8 +22,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/** Moves the only replica of a host, that of group "a", to the {@link Trash} and back, with crashes and full disks. */
 class TrashTest {
+    // The replica that Replicas.add creates first.
     private static final ClusterId CLUSTER = new ClusterId(2, 3);
+    private static final long NUMBER = 1;
+    private static final long LAST_INDEX = 3;
+
+    private static final long TRASHED_AT_MS = 5;
+    private static final int CRASH_SEEDS = 8;
+    private static final int CRASHES_PER_OPERATION = 3;
     private static final long WEEK_MS = Trash.RETENTION.toMillis();
     private static final Path TRASHED = HOST.resolve("trash/1-a");
 
@@ -44,39 +52,44 @@ class TrashTest {
     void aTrashedReplicaOpensWhileItsHostRunsAndCanBeRestored(@TempDir Path path) throws IOException {
         try (HostDirectory host = Replicas.openHost(new FileDisk(), path)) {
             ReplicaRecord record = Replicas.add(host, "a");
-            host.trash().add(record, "Deleted.", 5);
+            host.trash().add(record, "Deleted.", TRASHED_AT_MS);
 
             assertThat(host.records()).isEmpty();
             assertThat(path.resolve("replicas")).isEmptyDirectory();
-            assertThat(lastIndex(new FileDisk(), path.resolve("trash/1-a"))).isEqualTo(3);
+            assertThat(lastIndex(new FileDisk(), path.resolve("trash/1-a"))).isEqualTo(LAST_INDEX);
             assertThat(host.trash().find("a", new ClusterId(9, 9))).isEmpty();
-            assertThat(host.trash().find("a", CLUSTER)).contains(1L);
+            assertThat(host.trash().find("a", CLUSTER)).contains(NUMBER);
 
-            assertThat(host.trash().restore(1)).isEqualTo(record);
-            assertThat(host.trash().delete(1)).isFalse();
-            assertThat(lastIndex(host.replicaDisk(), host.pathOf(record))).isEqualTo(3);
+            assertThat(host.trash().restore(NUMBER)).isEqualTo(record);
+            assertThat(host.trash().delete(NUMBER)).isFalse();
+            assertThat(lastIndex(host.replicaDisk(), host.pathOf(record))).isEqualTo(LAST_INDEX);
         }
     }
 
     @Test
     void onlyRunningTimeAgesAReplica() throws IOException {
         HostDirectory host = restart();
-        long bytes = host.trash().add(Replicas.add(host, "a"), "Deleted.", 5).bytes();
-        host.trash().age(1_000);
+        long bytes = host.trash()
+                .add(Replicas.add(host, "a"), "Deleted.", TRASHED_AT_MS)
+                .bytes();
+        long runningMs = 1_000;
+        host.trash().age(runningMs);
         host.trash().tidy();
 
         assertThat(bytes).isPositive();
-        assertThat(restart().trash().entries(50 * WEEK_MS))
-                .containsExactly(new TrashEntry(1, "a", CLUSTER, "Deleted.", 5, 51 * WEEK_MS - 1_000, bytes));
+        long afterOutageMs = 50 * WEEK_MS;
+        long expiresAtMs = afterOutageMs + WEEK_MS - runningMs;
+        assertThat(restart().trash().entries(afterOutageMs))
+                .containsExactly(new TrashEntry(NUMBER, "a", CLUSTER, "Deleted.", TRASHED_AT_MS, expiresAtMs, bytes));
     }
 
     @Test
     void aCorruptNoteRestartsTheRetention() throws IOException {
         HostDirectory host = restart();
-        host.trash().add(Replicas.add(host, "a"), "Deleted.", 5);
+        host.trash().add(Replicas.add(host, "a"), "Deleted.", TRASHED_AT_MS);
         host.trash().age(WEEK_MS - 1);
         host.trash().tidy();
-        disk.flip(HOST.resolve("trash/1-a.note"), 20, 1);
+        disk.flip(HOST.resolve("trash/1-a.note"), /* offset= */ 20, /* mask= */ 1);
 
         assertThat(restart().trash().entries(0).get(0).expiresAtMs()).isEqualTo(WEEK_MS);
     }
@@ -87,19 +100,19 @@ class TrashTest {
         ReplicaRecord record = Replicas.add(host, "a");
         disk.setCapacity(disk.used());
 
-        host.trash().add(record, "Deleted.", 5);
+        host.trash().add(record, "Deleted.", TRASHED_AT_MS);
         host = restart();
         assertThat(host.unlisted()).isEmpty();
-        assertThat(host.trash().restore(1)).isEqualTo(record);
-        host.trash().add(record, "Deleted.", 5);
-        assertThat(host.trash().delete(1)).isTrue();
+        assertThat(host.trash().restore(NUMBER)).isEqualTo(record);
+        host.trash().add(record, "Deleted.", TRASHED_AT_MS);
+        assertThat(host.trash().delete(NUMBER)).isTrue();
         assertThat(disk.usableBytes(HOST)).isPositive();
     }
 
     @Test
     void aDirectoryThatAnOperatorDeletedIsForgotten() throws IOException {
         HostDirectory host = restart();
-        host.trash().add(Replicas.add(host, "a"), "Deleted.", 5);
+        host.trash().add(Replicas.add(host, "a"), "Deleted.", TRASHED_AT_MS);
         DurableFiles.delete(disk, TRASHED);
         host.trash().tidy();
 
@@ -114,14 +127,14 @@ class TrashTest {
             MemoryDisk dying = new MemoryDisk(new SplittableRandom(run), platform);
             HostDirectory host = Replicas.openHost(dying, HOST);
             ReplicaRecord record = Replicas.add(host, "a");
-            dying.dieAtOperation(1 + run / 3);
-            boolean isDeleting = false;
+            dying.dieAtOperation(1 + run / CRASHES_PER_OPERATION);
+            boolean isDeleting = false; // once the deletion has begun, the replica may be gone
             try {
-                host.trash().add(record, "Deleted.", 5);
-                host.trash().restore(1);
-                host.trash().add(record, "Deleted again.", 6);
+                host.trash().add(record, "Deleted.", TRASHED_AT_MS);
+                host.trash().restore(NUMBER);
+                host.trash().add(record, "Deleted again.", TRASHED_AT_MS + 1);
                 isDeleting = !dying.isDead();
-                isDone = host.trash().delete(1);
+                isDone = host.trash().delete(NUMBER);
             } catch (IOException e) {
                 assertThat(dying.isDead()).as("%s", e).isTrue();
             }
@@ -132,50 +145,52 @@ class TrashTest {
             assertThat(host.unlisted()).isEmpty();
             if (host.trash().find("a", CLUSTER).isPresent()) {
                 assertThat(host.records()).isEmpty();
-                assertThat(lastIndex(dying, TRASHED)).isEqualTo(3);
+                assertThat(lastIndex(dying, TRASHED)).isEqualTo(LAST_INDEX);
             } else if (!isDeleting) {
                 assertThat(host.records()).containsExactly(record);
-                assertThat(lastIndex(host.replicaDisk(), host.pathOf(record))).isEqualTo(3);
+                assertThat(lastIndex(host.replicaDisk(), host.pathOf(record))).isEqualTo(LAST_INDEX);
             }
-            assertThat(host.create("a").number()).isEqualTo(2);
+            assertThat(host.create("a").number()).isEqualTo(NUMBER + 1); // a number is never reused
         }
     }
 
     @Test
     void theJournalKeepsTheWritesOfATrashedReplicaThatWasNotFlushed() throws IOException {
-        for (int seed = 0; seed < 8; seed++) {
+        for (int seed = 0; seed < CRASH_SEEDS; seed++) {
             MemoryDisk crashing = new MemoryDisk();
             TestHost host = new TestHost(crashing);
             TestHost.Log log = host.log("a");
             log.write(LogStoreContract.term(1, null));
-            log.write(LogStoreContract.append(LogStoreContract.entries(1, 3, 1, 900)));
-            host.directory.trash().add(log.record, "Deleted.", 5);
+            log.write(
+                    LogStoreContract.append(LogStoreContract.entries(1, LAST_INDEX, /* term= */ 1, /* bytes= */ 900)));
+            host.directory.trash().add(log.record, "Deleted.", TRASHED_AT_MS);
             crashing.crash(seed);
 
             host = new TestHost(crashing);
-            host.directory.trash().restore(1);
-            assertThat(host.log("a").store.lastIndex()).isEqualTo(3);
+            host.directory.trash().restore(NUMBER);
+            assertThat(host.log("a").store.lastIndex()).isEqualTo(LAST_INDEX);
         }
     }
 
     @Test
     void aFlushedReplicaIsCompleteWithoutTheJournal() throws IOException {
-        for (int seed = 0; seed < 8; seed++) {
+        for (int seed = 0; seed < CRASH_SEEDS; seed++) {
             MemoryDisk crashing = new MemoryDisk();
             TestHost host = new TestHost(crashing);
             TestHost.Log log = host.log("a");
             log.write(LogStoreContract.term(1, null));
-            log.write(LogStoreContract.append(LogStoreContract.entries(1, 3, 1, 900)));
+            log.write(
+                    LogStoreContract.append(LogStoreContract.entries(1, LAST_INDEX, /* term= */ 1, /* bytes= */ 900)));
             log.close();
             host.journal.flush(log.record);
-            host.directory.trash().add(log.record, "Deleted.", 5);
+            host.directory.trash().add(log.record, "Deleted.", TRASHED_AT_MS);
             crashing.crash(seed);
 
             new TestHost(crashing).close();
             assertThat(crashing.list(TestHost.JOURNAL)).doesNotContain("1.records");
             try (LogStore store =
                     SegmentedLog.open(crashing, TRASHED, LogStoreContract.GROUP, Replicas.options(), true)) {
-                assertThat(store.lastIndex()).isEqualTo(3);
+                assertThat(store.lastIndex()).isEqualTo(LAST_INDEX);
             }
         }
     }

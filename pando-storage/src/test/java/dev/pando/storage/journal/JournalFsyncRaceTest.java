@@ -17,8 +17,14 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 
 /**
- * Writes that overlap an fsync, which therefore does not cover them. The other thread's step runs inside the disk call,
- * so each interleaving is exact. Each repetition ends with a different power cut.
+ * Checks that a write survives a power cut although it overlapped an fsync, which therefore did not cover it.
+ *
+ * <p>A host's replicas write to their own files and to one shared journal. A <i>commit</i> fsyncs the journal, and
+ * acknowledges the writes. A <i>checkpoint</i> fsyncs the replicas' files and then the <i>mark</i>, which records how
+ * much of the journal needs no replay.
+ *
+ * <p>The other thread's step runs inside the disk call, so each interleaving is exact. Each repetition ends with a
+ * different power cut.
  */
 final class JournalFsyncRaceTest {
     private static final int POWER_CUTS = 8;
@@ -60,8 +66,9 @@ final class JournalFsyncRaceTest {
     @RepeatedTest(POWER_CUTS)
     void writeThatACheckpointsFsyncOvertakesSurvives(RepetitionInfo cut) throws IOException {
         replica.write("old");
-        host.timers.remove().run();
-        beforeNextWrite.put(replica.path, host.checkpoints.remove()::run); // the first step syncs the file
+        host.timers.remove().run(); // starts a checkpoint
+        Runnable fsyncOfTheFile = host.checkpoints.remove(); // the checkpoint's first step
+        beforeNextWrite.put(replica.path, fsyncOfTheFile::run);
         replica.write("new");
         host.checkpoint();
 
@@ -117,6 +124,7 @@ final class JournalFsyncRaceTest {
         final Path path;
         final Disk.File file;
 
+        /** The text of the last acknowledged write; null before the first. */
         @Nullable String acknowledged;
 
         Replica(String group) throws IOException {
@@ -132,6 +140,7 @@ final class JournalFsyncRaceTest {
             file = disk.open(path);
         }
 
+        /** Overwrites the file. The write is acknowledged only after a commit. */
         void begin(String text) throws IOException {
             disk.defer(
                     () -> {
@@ -151,6 +160,7 @@ final class JournalFsyncRaceTest {
         }
     }
 
+    /** Runs the step that a test has registered for a file, once, inside that file's next write or fsync. */
     private final class InterleavingDisk extends ForwardingDisk {
         InterleavingDisk() {
             super(memory);

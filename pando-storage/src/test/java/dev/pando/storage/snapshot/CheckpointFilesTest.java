@@ -28,12 +28,22 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stores and transfers checkpoint files on a disk that fails. */
+/**
+ * Stores and transfers the files of {@link Checkpoint}s on a disk that fails. A file's content is its name, repeated
+ * {@code FILE_BYTES} times, so files of the same name are equal in all snapshots.
+ */
 final class CheckpointFilesTest {
 
     private static final Path GROUP = Path.of("/group");
     private static final int FILE_BYTES = 20_000;
     private static final int SYNC_BYTES = 8 << 10;
+    private static final int CHUNK_BYTES = 7_000;
+    private static final int MACHINE = 1;
+    private static final long MAX_RANGE_FILES = 64;
+    private static final long NO_LIMIT = Long.MAX_VALUE;
+
+    /** One whole file, and enough of the second for one fsync but not for two. */
+    private static final int WITHIN_SECOND_FILE = 35_000;
 
     @TempDir
     Path scratch;
@@ -54,13 +64,14 @@ final class CheckpointFilesTest {
         return name.equals("empty") ? "" : name.repeat(FILE_BYTES);
     }
 
-    private FileSnapshotStore take(FileSnapshotStore store, long index, String... names) throws IOException {
+    /** Takes a snapshot at a log index, with immutable files of these names. Returns the store. */
+    private FileSnapshotStore takeSnapshot(FileSnapshotStore store, long index, String... names) throws IOException {
         Path directory = LocalFiles.makeEmpty(scratch.resolve("checkpoint"));
         Set<Path> immutable = new HashSet<>();
         for (String name : names) {
             immutable.add(Files.writeString(directory.resolve(name), contentOf(name)));
         }
-        Checkpoint checkpoint = new Checkpoint(1, "test", directory);
+        Checkpoint checkpoint = new Checkpoint(MACHINE, "test", directory);
         checkpoint.complete(immutable);
         try (FileSnapshotWriter writer =
                 store.create(new SnapshotPoint(index, 1, 0, StoredLog.ConfigurationAt.NONE, List.of()), true)) {
@@ -74,7 +85,7 @@ final class CheckpointFilesTest {
     private List<String> restore(FileSnapshotStore store) throws IOException {
         Path directory = LocalFiles.makeEmpty(scratch.resolve("live"));
         try (FileSnapshotReader reader = store.open()) {
-            reader.checkpoints().restore(1, directory, () -> {});
+            reader.checkpoints().restore(MACHINE, directory, () -> {});
         }
         List<String> names = new FileDisk().list(directory);
         for (String name : names) {
@@ -92,7 +103,7 @@ final class CheckpointFilesTest {
                 transfer.append(reader.piece(transfer.received(), Integer.MAX_VALUE));
             }
             for (long left = transfer.nextRange(); left > 0; left = transfer.nextRange()) {
-                int bytes = (int) Math.min(left, 7_000);
+                int bytes = (int) Math.min(left, CHUNK_BYTES);
                 transfer.append(reader.piece(transfer.received(), bytes));
                 sent += bytes;
                 if (sent >= limit) {
@@ -104,6 +115,11 @@ final class CheckpointFilesTest {
         return sent;
     }
 
+    private static void corruptStoredFile(MemoryDisk disk, int position) throws IOException {
+        disk.flip(stored(disk).get(position), /* offset= */ 5, /* mask= */ 1);
+    }
+
+    /** Returns the checkpoint files on a disk. */
     private static List<Path> stored(MemoryDisk disk) {
         return disk.files().keySet().stream()
                 .filter(path -> path.toString().contains(".file"))
@@ -113,14 +129,14 @@ final class CheckpointFilesTest {
     @Test
     void receiverFetchesOnlyTheFilesThatItLacksOrHasCorrupt() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        FileSnapshotStore source = take(open(new MemoryDisk()), 1, "b", "d", "g");
+        FileSnapshotStore source = takeSnapshot(open(new MemoryDisk()), 1, "b", "d", "g");
         FileSnapshotStore target = open(disk);
-        assertThat(transfer(source, target, Long.MAX_VALUE)).isEqualTo(3 * FILE_BYTES);
-        disk.flip(stored(disk).get(1), 5, 1);
+        assertThat(transfer(source, target, NO_LIMIT)).isEqualTo(3 * FILE_BYTES);
+        corruptStoredFile(disk, 1); // "d", so the next transfer needs "a", "d" and "f"
 
-        take(source, 2, "a", "b", "d", "empty", "f");
+        takeSnapshot(source, 2, "a", "b", "d", "empty", "f");
 
-        assertThat(transfer(source, target, Long.MAX_VALUE)).isEqualTo(3 * FILE_BYTES);
+        assertThat(transfer(source, target, NO_LIMIT)).isEqualTo(3 * FILE_BYTES);
         assertThat(restore(target)).containsExactly("a", "b", "d", "empty", "f");
         assertThat(stored(disk)).hasSize(5);
     }
@@ -129,34 +145,34 @@ final class CheckpointFilesTest {
     @ValueSource(booleans = {false, true})
     void transferResumesWithinAFileAfterARestart(boolean hasNewerSnapshot) throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        FileSnapshotStore source = take(open(new MemoryDisk()), 1, "a", "b");
-        transfer(source, open(disk), 35_000);
+        FileSnapshotStore source = takeSnapshot(open(new MemoryDisk()), 1, "a", "b");
+        transfer(source, open(disk), WITHIN_SECOND_FILE);
         disk.kill();
         if (hasNewerSnapshot) {
-            take(source, 2, "a", "b");
+            takeSnapshot(source, 2, "a", "b");
         }
 
         FileSnapshotStore target = open(disk);
 
-        assertThat(transfer(source, target, Long.MAX_VALUE)).isEqualTo(FILE_BYTES - SYNC_BYTES);
+        assertThat(transfer(source, target, NO_LIMIT)).isEqualTo(FILE_BYTES - SYNC_BYTES);
         assertThat(restore(target)).containsExactly("a", "b");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void powerFailureAtAnyStepLeavesOneWholeSnapshot(boolean isReceived) throws IOException {
-        FileSnapshotStore source = take(open(new MemoryDisk()), 2, "b", "c");
+        FileSnapshotStore source = takeSnapshot(open(new MemoryDisk()), 2, "b", "c");
         for (int seed = 0; seed < 3; seed++) {
             boolean hasDied = true;
             for (int step = 1; hasDied; step++) {
                 MemoryDisk disk = new MemoryDisk();
-                FileSnapshotStore store = take(open(disk), 1, "a", "b");
+                FileSnapshotStore store = takeSnapshot(open(disk), 1, "a", "b");
                 disk.dieAtOperation(step);
                 try {
                     if (isReceived) {
-                        transfer(source, store, Long.MAX_VALUE);
+                        transfer(source, store, NO_LIMIT);
                     } else {
-                        take(store, 2, "b", "c");
+                        takeSnapshot(store, 2, "b", "c");
                     }
                 } catch (IOException e) {
                     assertThat(disk.isDead()).isTrue();
@@ -167,7 +183,7 @@ final class CheckpointFilesTest {
                 store = open(disk);
                 if (hasDied && store.point().index() == 1) {
                     assertThat(restore(store)).containsExactly("a", "b");
-                    transfer(source, store, Long.MAX_VALUE);
+                    transfer(source, store, NO_LIMIT);
                 }
                 assertThat(restore(store)).containsExactly("b", "c");
                 assertThat(stored(disk)).hasSize(2);
@@ -177,41 +193,43 @@ final class CheckpointFilesTest {
 
     @Test
     void rangeIsLimitedToFilesThatCanBeFsyncedBeforeTheSourceTimesOut() throws IOException {
+        // More files than fit into a range. All names have two digits, so all files have the same size.
         String[] names = IntStream.range(10, 80).mapToObj(Integer::toString).toArray(String[]::new);
-        FileSnapshotStore source = take(open(new MemoryDisk()), 1, names);
+        FileSnapshotStore source = takeSnapshot(open(new MemoryDisk()), 1, names);
         FileSnapshotStore target = open(new MemoryDisk());
         try (FileSnapshotReader reader = source.open();
                 SnapshotStore.Transfer transfer = target.receive(reader.snapshot())) {
             transfer.append(reader.piece(0, Integer.MAX_VALUE));
 
-            assertThat(transfer.nextRange()).isEqualTo(64L * contentOf("10").length());
+            assertThat(transfer.nextRange())
+                    .isEqualTo(MAX_RANGE_FILES * contentOf("10").length());
         }
-        transfer(source, target, Long.MAX_VALUE);
+        transfer(source, target, NO_LIMIT);
         assertThat(restore(target)).containsExactly(names);
     }
 
     @Test
     void transferContinuesAfterAFullDisk() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        FileSnapshotStore source = take(open(new MemoryDisk()), 1, "a", "b");
+        FileSnapshotStore source = takeSnapshot(open(new MemoryDisk()), 1, "a", "b");
         FileSnapshotStore target = open(disk);
-        disk.setCapacity(35_000);
-        assertThatThrownBy(() -> transfer(source, target, Long.MAX_VALUE)).isInstanceOf(StorageFullException.class);
+        disk.setCapacity(WITHIN_SECOND_FILE);
+        assertThatThrownBy(() -> transfer(source, target, NO_LIMIT)).isInstanceOf(StorageFullException.class);
 
         disk.recover();
 
-        assertThat(transfer(source, target, Long.MAX_VALUE)).isEqualTo(FILE_BYTES);
+        assertThat(transfer(source, target, NO_LIMIT)).isEqualTo(FILE_BYTES);
         assertThat(restore(target)).containsExactly("a", "b");
     }
 
     @Test
     void corruptFileOfTheSourceIsNotInstalled() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        FileSnapshotStore source = take(open(disk), 1, "a");
+        FileSnapshotStore source = takeSnapshot(open(disk), 1, "a");
         FileSnapshotStore target = open(new MemoryDisk());
-        disk.flip(stored(disk).get(0), 5, 1);
+        corruptStoredFile(disk, 0);
 
-        assertThatThrownBy(() -> transfer(source, target, Long.MAX_VALUE))
+        assertThatThrownBy(() -> transfer(source, target, NO_LIMIT))
                 .isInstanceOf(CorruptLogException.class)
                 .hasMessageContaining("'a' has a wrong checksum");
         assertThat(target.current()).isNull();
@@ -220,9 +238,9 @@ final class CheckpointFilesTest {
     @Test
     void readerKeepsTheFilesOfAnObsoleteSnapshotUntilItCloses() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        FileSnapshotStore store = take(open(disk), 1, "a");
+        FileSnapshotStore store = takeSnapshot(open(disk), 1, "a");
         try (FileSnapshotReader reader = store.open()) {
-            take(store, 2, "b");
+            takeSnapshot(store, 2, "b");
             reader.checkpoints().verify(() -> {});
         }
 
@@ -232,10 +250,10 @@ final class CheckpointFilesTest {
     @Test
     void scrubReachesAnOldFileAlthoughSnapshotsKeepChanging() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        FileSnapshotStore store = take(open(disk), 1, "a");
+        FileSnapshotStore store = takeSnapshot(open(disk), 1, "a");
         try (Scrub scrub = SnapshotScrub.open(store)) {
-            take(store, 2, "a");
-            disk.flip(stored(disk).get(0), 5, 1);
+            takeSnapshot(store, 2, "a");
+            corruptStoredFile(disk, 0);
 
             assertThatThrownBy(scrub::next).isSameAs(store.sharedCorruption());
             assertThat(store.isDamaged()).isTrue();
@@ -245,10 +263,10 @@ final class CheckpointFilesTest {
     @Test
     void archiveCannotNameAFileOutsideItsDirectory() throws IOException {
         Manifest manifest =
-                new Manifest(List.of(new Manifest.Item(1, "../outside", Manifest.Kind.MUTABLE, "1", 0, 0, 0)));
+                new Manifest(List.of(new Manifest.Item(MACHINE, "../outside", Manifest.Kind.MUTABLE, "1", 0, 0, 0)));
         SnapshotArchive archive = new SnapshotArchive(new ByteArrayInputStream(SnapshotArchive.prefix(manifest)));
 
-        assertThatThrownBy(() -> archive.extract(Map.of(1, scratch.resolve("live"))))
+        assertThatThrownBy(() -> archive.extract(Map.of(MACHINE, scratch.resolve("live"))))
                 .hasMessageContaining("outside its checkpoint");
     }
 }

@@ -14,8 +14,11 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * Reads a stored checkpoint file, and verifies it before it returns the last bytes. Data beyond the listed size is
- * ignored, so the snapshot survives a state machine that wrongly appends to a linked file. Not thread-safe.
+ * Reads one of the files that a snapshot's {@link Manifest} lists, and verifies its checksum before it returns the last
+ * bytes. It reports any corruption to {@code onCorrupt}, and then throws it. Not thread-safe.
+ *
+ * <p>The file may be a hard link that a running state machine shares. Data beyond the listed size is ignored, so the
+ * snapshot survives a state machine that wrongly appends to the file.
  */
 public final class CheckpointInput extends InputStream {
 
@@ -37,7 +40,7 @@ public final class CheckpointInput extends InputStream {
         try {
             this.file = bypassCache ? disk.openToCheck(path) : disk.open(path);
         } catch (NoSuchFileException e) {
-            throw corrupt("is missing");
+            throw reportCorrupt("is missing");
         }
     }
 
@@ -46,10 +49,10 @@ public final class CheckpointInput extends InputStream {
         try {
             file.read(target, offset);
         } catch (IOException e) {
-            throw corrupt("cannot be read: " + e);
+            throw reportCorrupt("cannot be read: " + e);
         }
         if (target.hasRemaining()) {
-            throw corrupt("is truncated");
+            throw reportCorrupt("is truncated");
         }
     }
 
@@ -63,10 +66,10 @@ public final class CheckpointInput extends InputStream {
         crc.update(target, offset, count);
         position += count;
         if (position == item.bytes() && (int) crc.getValue() != item.crc()) {
-            throw corrupt("has a wrong checksum"
-                    + (item.kind() == Kind.IMMUTABLE
-                            ? ": the disk has failed, or the state machine has changed a file that it declared immutable"
-                            : ""));
+            String causes = item.kind() == Kind.IMMUTABLE
+                    ? ": the disk has failed, or the state machine has changed a file that it declared immutable"
+                    : "";
+            throw reportCorrupt("has a wrong checksum" + causes);
         }
         return count;
     }
@@ -74,7 +77,8 @@ public final class CheckpointInput extends InputStream {
     @Override
     public int read() throws IOException {
         byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        int count = read(one, 0, 1);
+        return count < 0 ? -1 : Byte.toUnsignedInt(one[0]);
     }
 
     /** @param abortCheck runs for every block, and ends the copy by throwing */
@@ -86,7 +90,7 @@ public final class CheckpointInput extends InputStream {
         }
     }
 
-    private CorruptLogException corrupt(String problem) {
+    private CorruptLogException reportCorrupt(String problem) {
         CorruptLogException corruption =
                 new CorruptLogException(path, 0, 0, "the checkpoint file '" + item.path() + "' " + problem + ".");
         onCorrupt.accept(corruption);

@@ -19,7 +19,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Lists the checkpoint files that belong to a snapshot. It follows the end marker of a file in format 2. Immutable.
+ * Lists the checkpoint files that belong to a snapshot. Immutable.
+ *
+ * <p>A state machine with its own files contributes a directory, its <i>checkpoint</i>, to a snapshot. Those files are
+ * stored beside the snapshot file, which only lists them. The list follows the end marker of a snapshot file in format
+ * 2.
  *
  * <p>A file has a random id and a CRC32C instead of a content hash. Hashing would compete with the store for the CPU,
  * and find no more duplicates, because members' files differ.
@@ -32,9 +36,12 @@ public record Manifest(List<Item> items) {
     /** The manifest's length and checksum, with which the file ends. */
     private static final int FOOTER_BYTES = 8;
 
+    /** The positions of the constants are stored. */
     public enum Kind {
         DIRECTORY,
+        /** A file that the state machine may change, so a restore must copy it. */
         MUTABLE,
+        /** A file that never changes, so snapshots and the state machine can share it through hard links. */
         IMMUTABLE
     }
 
@@ -44,9 +51,21 @@ public record Manifest(List<Item> items) {
      * @param owner the id of the state machine
      * @param path relative to the checkpoint, with slashes; empty for the checkpoint's own directory
      * @param id names the stored file. It is unique to the content, and the same on every member that has a copy
-     * @param modifiedNanos the modification time at which a linked file had this checksum; otherwise 0
+     * @param modifiedNanos the modification time at which a linked file had this checksum, or {@link #NOT_LINKED}
      */
     public record Item(int owner, String path, Kind kind, String id, long bytes, int crc, long modifiedNanos) {
+
+        /** The {@code modifiedNanos} of an item that was not stored as a hard link. */
+        public static final long NOT_LINKED = 0;
+
+        public static Item directory(int owner, String path) {
+            return new Item(owner, path, Kind.DIRECTORY, /* id= */ "", /* bytes= */ 0, /* crc= */ 0, NOT_LINKED);
+        }
+
+        /** Returns whether the member that took the snapshot stored the file as a hard link. */
+        public boolean isLinked() {
+            return modifiedNanos != NOT_LINKED;
+        }
 
         public Item modifiedAt(long nanos) {
             return new Item(owner, path, kind, id, bytes, crc, nanos);
@@ -112,18 +131,7 @@ public record Manifest(List<Item> items) {
         List<Item> items = new ArrayList<>();
         try {
             while (in.available() > 0) {
-                Item item = new Item(
-                        in.readInt(),
-                        in.readUTF(),
-                        Kind.values()[in.readUnsignedByte()],
-                        in.readUTF(),
-                        in.readLong(),
-                        in.readInt(),
-                        in.readLong());
-                if (item.bytes() < 0 || !item.id().chars().allMatch(HexFormat::isHexDigit)) {
-                    throw new IOException("invalid size or id");
-                }
-                items.add(item);
+                items.add(readItem(in));
             }
         } catch (IOException | IndexOutOfBoundsException e) {
             throw new StorageException("Item " + items.size() + " of the snapshot's list of files is invalid: " + e, e);
@@ -131,6 +139,21 @@ public record Manifest(List<Item> items) {
         return new Manifest(items);
     }
 
+    private static Item readItem(DataInputStream in) throws IOException {
+        int owner = in.readInt();
+        String path = in.readUTF();
+        Kind kind = Kind.values()[in.readUnsignedByte()];
+        String id = in.readUTF();
+        long bytes = in.readLong();
+        int crc = in.readInt();
+        long modifiedNanos = in.readLong();
+        if (bytes < 0 || !id.chars().allMatch(HexFormat::isHexDigit)) {
+            throw new IOException("invalid size or id");
+        }
+        return new Item(owner, path, kind, id, bytes, crc, modifiedNanos);
+    }
+
+    /** Returns the bytes with which the snapshot file ends: the manifest and its footer. */
     ByteBuffer asTrailer(long snapshotId) throws IOException {
         byte[] bytes = encode();
         return ByteBuffer.allocate(bytes.length + FOOTER_BYTES)
