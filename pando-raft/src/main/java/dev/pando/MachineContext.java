@@ -23,8 +23,9 @@ public interface MachineContext {
     Optional<String> group();
 
     /**
-     * Has the same effect as throwing the exception. A store calls this method from any thread when it finds
-     * corruption in the background, or if the application might catch the exception. The call returns at once.
+     * Reports corrupt files, with the same effect as if the state machine had thrown the exception. A store calls this
+     * method from any thread when it finds corruption in the background, or if the application might catch the
+     * exception. The call returns at once.
      *
      * @since 0.4
      */

@@ -4,11 +4,19 @@ import dev.pando.internal.argument.ForwardingCodec;
 import java.nio.ByteBuffer;
 import java.util.function.BiFunction;
 
-/** Implements {@link Codec#withRequiredRole}. */
+/**
+ * A codec that lets the application choose the role that a request needs. Implements {@link Codec#withRequiredRole}.
+ *
+ * @param roleOf receives the decoded request and the role that the wrapped codec requires, and returns the role to use
+ */
 record RoleCodec<T>(Codec<T> codec, BiFunction<? super T, AccessRole, AccessRole> roleOf)
         implements ForwardingCodec<T> {
+    /** Returns whether a codec is of this type, possibly inside {@link VersionedCodec}s. */
     static boolean isUsedBy(Codec<?> codec) {
-        return codec instanceof VersionedCodec<?> versioned ? isUsedBy(versioned.codec()) : codec instanceof RoleCodec;
+        if (codec instanceof VersionedCodec<?> versioned) {
+            return isUsedBy(versioned.codec());
+        }
+        return codec instanceof RoleCodec;
     }
 
     @Override

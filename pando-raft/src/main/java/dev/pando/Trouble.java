@@ -9,6 +9,9 @@ import java.util.Optional;
  * Something that is wrong with a fleet, a host or a group, and what an operator can do about it. Returned by
  * {@link GroupListing#troubles}.
  *
+ * <p>A {@link Fleet} records its hosts and groups in a Raft group of its own, the <i>metadata group</i>. Each group's
+ * name belongs to one <i>cluster</i>. A recovery or a restore creates a new cluster, so several may claim one name.
+ *
  * @param group the group's name; empty if the trouble concerns a host or the fleet
  * @param cluster empty unless the trouble concerns one known cluster
  * @param host the host's address; empty unless the trouble concerns one host

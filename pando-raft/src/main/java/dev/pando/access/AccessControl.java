@@ -18,12 +18,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes and audits the access decisions of one member or host. Its Raft port, its replicas and its HTTP server share
  * one instance, so that no listener can miss a withdrawal. Thread-safe; only {@link #refresh} reads the disk.
+ *
+ * <p>The decisions come from an {@link AccessFile} or from the application's {@link Authorizer}. With neither,
+ * everything is allowed. A credential is <i>withdrawn</i> if a {@code deny} line of the file names it.
  */
 public final class AccessControl {
     /** How often the owner calls {@link #refresh}. A changed file applies within two intervals. */
     public static final long REFRESH_INTERVAL_MS = 1_000;
 
     private static final int MAX_DENY_WARNINGS = 10;
+    private static final int MAX_PRINTED_LENGTH = 256;
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
 
     private final @Nullable AccessFile file;
@@ -121,12 +125,12 @@ public final class AccessControl {
                 yield null;
             }
             case NOT_ENFORCED -> {
-                audit.denied(caller, action, needed, false);
-                auditAllowed(caller, action, needed); // the request runs, even if the line above is omitted
+                audit.denied(caller, action, needed, /* isEnforced= */ false);
+                auditAllowed(caller, action, needed); // the log may omit the denial, but not a request that runs
                 yield null;
             }
             case NOT_GRANTED -> {
-                audit.denied(caller, action, needed, true);
+                audit.denied(caller, action, needed, /* isEnforced= */ true);
                 yield "Access denied: " + printable(caller.principal().name()) + " " + describeLack(needed)
                         + ". An administrator can grant it in the access policy.";
             }
@@ -134,7 +138,10 @@ public final class AccessControl {
         };
     }
 
-    /** A client looks up a group before it sends its request, so the host cannot know which role would suffice. */
+    /**
+     * Describes the missing permission. A client looks up a group before it sends its request. If that lookup is
+     * denied, the host cannot know which role the request would need, so the text lists the roles.
+     */
     private static String describeLack(Permission needed) {
         String group = needed.group();
         if (GroupNames.isValid(group) && needed.equals(Permission.onAnyMachine(AccessRole.MONITOR, group))) {
@@ -155,7 +162,8 @@ public final class AccessControl {
     public void auditAllowed(Caller caller, String action, Permission needed) {
         Policy policy = policy();
         boolean auditsWrites = policy != null && policy.auditsWrites();
-        if (needed.role().includes(auditsWrites ? AccessRole.WRITE : AccessRole.ADMIN)) {
+        AccessRole lowestAudited = auditsWrites ? AccessRole.WRITE : AccessRole.ADMIN;
+        if (needed.role().includes(lowestAudited)) {
             audit.allowed(caller, action, needed);
         }
     }
@@ -163,7 +171,9 @@ public final class AccessControl {
     private enum Decision {
         GRANTED,
         NOT_GRANTED,
+        /** No grant covers the request, but the file has {@code mode audit}: the request is logged and proceeds. */
         NOT_ENFORCED,
+        /** The credential is on the deny list. */
         WITHDRAWN
     }
 
@@ -172,18 +182,23 @@ public final class AccessControl {
             return Decision.WITHDRAWN;
         }
         Authorizer deciding = policy != null ? policy : authorizer;
-        if (deciding == null || principal.isMember() || isGranted(deciding, principal, needed)) {
+        if (deciding == null || principal.isMember()) {
             return Decision.GRANTED;
         }
-        return policy == null || policy.isEnforced() ? Decision.NOT_GRANTED : Decision.NOT_ENFORCED;
+        boolean isGranted = askAuthorizer(deciding, principal, needed);
+        if (isGranted) {
+            return Decision.GRANTED;
+        }
+        boolean isEnforced = policy == null || policy.isEnforced();
+        return isEnforced ? Decision.NOT_GRANTED : Decision.NOT_ENFORCED;
     }
 
-    private boolean isGranted(Authorizer deciding, Principal principal, Permission needed) {
+    private boolean askAuthorizer(Authorizer deciding, Principal principal, Permission needed) {
         try {
             return deciding.allows(principal, needed.role(), needed.group(), needed.machine());
         } catch (Throwable e) { // application code may also throw checked exceptions and errors
             long count = authorizerFailures.incrementAndGet();
-            if (Long.bitCount(count) == 1) { // callers can repeat the failure, so the interval doubles
+            if (Long.bitCount(count) == 1) { // callers can repeat the failure, so log only at powers of two
                 LOG.error(
                         "The authorizer failed, so the request is denied. Failures so far: {}.",
                         count,
@@ -193,8 +208,10 @@ public final class AccessControl {
         }
     }
 
+    /** Shortens a name that a caller has chosen, and replaces its control characters and line breaks. */
     private static String printable(String name) {
-        return name.substring(0, Math.min(name.length(), 256)).replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
+        String shortened = name.substring(0, Math.min(name.length(), MAX_PRINTED_LENGTH));
+        return shortened.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
     }
 
     /** Registers a holder. An idle replica must not be registered, because a recheck would wake it. */

@@ -7,7 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** An access file, and the last usable policy that it held. One thread at a time reloads it; any thread may read. */
+/**
+ * The file that holds a server's access {@link Policy}. An operator may edit it while the server runs, so
+ * {@link AccessControl} reloads it periodically. If the new content is unusable, the last usable policy stays in use.
+ *
+ * <p>One thread at a time reloads the file. Any thread may read the policy.
+ */
 public final class AccessFile {
     private final String name;
     private final Source source;
@@ -40,7 +45,7 @@ public final class AccessFile {
     public static AccessFile open(Path path) throws PolicyException {
         return new AccessFile(path.toString(), () -> {
             try (InputStream in = Files.newInputStream(path)) {
-                return in.readNBytes(PolicyParser.MAX_BYTES + 1);
+                return in.readNBytes(PolicyParser.MAX_BYTES + 1); // one more, so that the parser sees an excess
             }
         });
     }

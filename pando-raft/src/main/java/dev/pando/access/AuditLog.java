@@ -7,7 +7,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes one JSON line for each admin request, denial and policy change of a server. Thread-safe. */
+/**
+ * Writes one JSON line for each admin request, denial and policy change of a server. Thread-safe.
+ *
+ * <p>A caller can provoke any number of denials, so a {@link DenialBudget} limits their lines. The denials beyond it
+ * are <i>omitted</i>: they are only counted, and a summary line reports the count.
+ */
 public final class AuditLog {
     public static final String LOGGER = "dev.pando.audit";
 
@@ -43,14 +48,19 @@ public final class AuditLog {
     }
 
     void allowed(Caller caller, String action, Permission needed) {
-        write(request(caller, action, needed), "allowed");
+        write(requestLine(caller, action, needed), "allowed");
     }
 
+    /**
+     * Records that a caller lacks a permission.
+     *
+     * @param isEnforced false in {@code mode audit}, in which the request proceeds anyway
+     */
     public void denied(Caller caller, String action, Permission needed, boolean isEnforced) {
-        String request = needed.role() + " " + AuditLine.escape(needed.resource()) + " " + AuditLine.escape(action);
-        boolean isRecorded = countDenial(caller, request);
+        String requestKey = needed.role() + " " + AuditLine.escape(needed.resource()) + " " + AuditLine.escape(action);
+        boolean isRecorded = countDenial(caller, requestKey);
         if (isRecorded) {
-            write(request(caller, action, needed), isEnforced ? "denied" : "would-deny");
+            write(requestLine(caller, action, needed), isEnforced ? "denied" : "would-deny");
         }
     }
 
@@ -58,7 +68,7 @@ public final class AuditLog {
     public void rejected(Caller caller, String action, String reason) {
         boolean isRecorded = countDenial(caller, AuditLine.escape(reason));
         if (isRecorded) {
-            write(request(caller, action).with("reason", reason), "denied");
+            write(requestLine(caller, action).with("reason", reason), "denied");
         }
     }
 
@@ -96,9 +106,10 @@ public final class AuditLog {
         return denialCount.get();
     }
 
-    private synchronized boolean countDenial(Caller caller, String request) {
+    /** Counts a denial, and returns whether it gets a line. Denials with the same key count as one repeated request. */
+    private synchronized boolean countDenial(Caller caller, String requestKey) {
         denialCount.incrementAndGet();
-        boolean isRecorded = budget.spend(caller.principal().name(), request, clock.millis());
+        boolean isRecorded = budget.spend(caller.principal().name(), requestKey, clock.millis());
         if (!isRecorded) {
             omittedCount++;
             summarize();
@@ -106,13 +117,13 @@ public final class AuditLog {
         return isRecorded;
     }
 
-    private AuditLine request(Caller caller, String action, Permission needed) {
-        return request(caller, action)
+    private AuditLine requestLine(Caller caller, String action, Permission needed) {
+        return requestLine(caller, action)
                 .with("resource", needed.resource())
                 .with("role", needed.role().toString());
     }
 
-    private AuditLine request(Caller caller, String action) {
+    private AuditLine requestLine(Caller caller, String action) {
         return line().with("principal", caller.principal().name())
                 .with("serial", caller.principal().serial())
                 .with("address", caller.address())

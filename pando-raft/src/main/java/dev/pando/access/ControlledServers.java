@@ -7,8 +7,11 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The members and hosts of this process that have a policy. An application's wrapper hides {@link AccessControlled}, but
- * passes on the future of {@code closed()}, which therefore identifies the wrapped server. Thread-safe.
+ * A registry of the members and hosts of this process that have an access policy. Thread-safe.
+ *
+ * <p>An HTTP server must enforce the policy of the member or host that it serves, and normally finds it through
+ * {@link AccessControlled}. But the application may pass its own wrapper, such as a proxy, which lacks that interface.
+ * A wrapper usually returns the wrapped server's future from {@code closed()}, so that future is the registry's key.
  */
 public final class ControlledServers {
     private static final Map<CompletableFuture<Void>, WeakReference<AccessControlled>> SERVERS = new WeakHashMap<>();
@@ -31,12 +34,13 @@ public final class ControlledServers {
         if (server instanceof AccessControlled controlled) {
             return controlled;
         }
-        WeakReference<AccessControlled> known = SERVERS.get(closed);
-        AccessControlled wrapped = known == null ? null : known.get();
+        WeakReference<AccessControlled> registered = SERVERS.get(closed);
+        AccessControlled wrapped = registered == null ? null : registered.get();
         if (wrapped != null) {
             return wrapped;
         }
-        if (!SERVERS.keySet().stream().allMatch(CompletableFuture::isDone)) {
+        boolean isAnyPolicyInUse = SERVERS.keySet().stream().anyMatch(serverClosed -> !serverClosed.isDone());
+        if (isAnyPolicyInUse) {
             throw new StartException("This process has an access policy, and Pando cannot tell whether it applies to "
                     + server.getClass().getName() + ". Pass the member or host itself instead of a wrapper.");
         }

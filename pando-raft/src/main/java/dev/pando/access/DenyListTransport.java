@@ -13,8 +13,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the deny list to all connections of a member or host, whichever side opened them. It wraps the network
- * transport itself, so it covers discovery, repair and the links between hosts alike. Thread-safe.
+ * Closes the connections of peers whose certificates are on the <i>deny list</i>, the {@code deny} lines of the access
+ * file. A connection is checked when it opens, whichever side opened it, and again whenever the policy changes.
+ *
+ * <p>This class wraps the network transport of a member or host, so it covers discovery, repair and the links between
+ * hosts alike. Thread-safe.
  */
 public final class DenyListTransport implements Transport {
     private final Transport transport;
@@ -99,7 +102,11 @@ public final class DenyListTransport implements Transport {
         /** Checks again: the policy may have changed, and a custom transport may not call {@link #checkPeer}. */
         @Override
         public ConnectionHandler accepted(Connection connection, Hello hello) {
-            Gate gate = new Gate(isDenied(connection) ? null : acceptor.accepted(connection, hello));
+            ConnectionHandler handler = null;
+            if (!isDenied(connection)) {
+                handler = acceptor.accepted(connection, hello);
+            }
+            Gate gate = new Gate(handler);
             gate.register(connection, "connect");
             return gate;
         }
@@ -110,6 +117,7 @@ public final class DenyListTransport implements Transport {
         /** Null if the peer was denied before the connection was accepted. */
         private final @Nullable ConnectionHandler handler;
 
+        /** Whether this gate has closed the connection because the peer is denied. */
         private volatile boolean isShut;
 
         /** Whether the connection opened with a peer that was not denied. */
@@ -120,11 +128,13 @@ public final class DenyListTransport implements Transport {
         }
 
         void register(Connection connection, String action) {
-            open.put(this, connection); // first: either this thread sees a new policy, or its loader sees this gate
+            // Register before the check. If the policy changes meanwhile, this check or recheck() sees the change.
+            open.put(this, connection);
             closeIfDenied(connection, action);
             wasAdmitted = !isShut;
         }
 
+        /** Closes the connection of a denied peer. The action is what the audit log shows as denied. */
         void closeIfDenied(Connection connection, String action) {
             if (!isShut && (handler == null || isDenied(connection))) {
                 isShut = true;
@@ -167,7 +177,10 @@ public final class DenyListTransport implements Transport {
             return handler == null || handler.hasCapacity(resume);
         }
 
-        /** Never passes on a denied peer's own rejection, because a code such as {@code COPY} would stop this member. */
+        /**
+         * Replaces the reason if the peer is denied. Such a peer is not trusted, and its own rejection could have a
+         * code, such as {@code COPY}, that would stop this member.
+         */
         @Override
         public void closed(Connection connection, CloseReason reason) {
             open.remove(this);

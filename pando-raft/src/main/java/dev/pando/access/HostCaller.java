@@ -10,11 +10,19 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** The sender of a request to a host as a whole, and the decisions about that sender. Thread-safe. */
+/**
+ * The sender of a request to a host as a whole, such as a request to list or delete groups. The code that serves the
+ * request uses this object to check the sender's rights with the host's {@link AccessControl}. Thread-safe.
+ *
+ * <p>The methods that return a boolean only decide. The {@code require} methods also write the audit log, and throw
+ * {@link AccessDeniedException}. If the access file has {@code mode audit}, a request without a grant is logged but
+ * proceeds.
+ */
 public final class HostCaller {
     /** The host itself, or another host. Hosts send periodic requests, which are not audited. */
-    public static final HostCaller HOST =
-            new HostCaller(AccessControl.off(AuditLog.discarding()), new Caller(new Principal("host", "", true), ""));
+    public static final HostCaller HOST = new HostCaller(
+            AccessControl.off(AuditLog.discarding()),
+            new Caller(new Principal("host", /* serial= */ "", /* isMember= */ true), ""));
 
     public static final Permission FLEET_MONITOR = Permission.onAnyMachine(AccessRole.MONITOR, Authorizer.ALL);
     public static final Permission FLEET_ADMIN = Permission.onEverything(AccessRole.ADMIN);
@@ -47,12 +55,15 @@ public final class HostCaller {
         return may(Permission.onWholeGroup(AccessRole.ADMIN, group));
     }
 
-    /** Decides without an audit line. */
+    /** Returns whether a request would proceed. */
     public boolean may(Permission needed) {
         return control.allows(caller.principal(), needed);
     }
 
-    /** Like {@link #may}, but also false for what only {@code mode audit} allows. */
+    /**
+     * Returns whether a request would proceed even if the policy were enforced. Differs from {@link #may} only in
+     * {@code mode audit}.
+     */
     public boolean isGranted(Permission needed) {
         Policy policy = control.policy();
         Principal principal = caller.principal();
@@ -89,12 +100,13 @@ public final class HostCaller {
             if (isGranted(needed)) {
                 granted.add(needed.group());
             } else {
-                require(action, needed);
+                require(action, needed); // throws, except in mode audit
             }
         }
         auditAllowed(action, granted);
     }
 
+    /** Audits a request on many groups with few lines, each of which lists several groups. */
     private void auditAllowed(String action, List<String> groups) {
         Iterator<String> remaining = groups.iterator();
         while (remaining.hasNext()) {
@@ -106,7 +118,10 @@ public final class HostCaller {
         }
     }
 
-    /** Requires a member's credential, which no role replaces. No client needs it, so the mode does not matter. */
+    /**
+     * Requires a member's credential, which no role replaces. Only hosts send such requests, so the check applies even
+     * in {@code mode audit}.
+     */
     public void requireMember(String action) {
         if (control.isEnabled() && !caller.principal().isMember()) {
             control.audit().rejected(caller, action, "The request needs a member certificate.");

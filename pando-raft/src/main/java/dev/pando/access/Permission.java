@@ -5,8 +5,11 @@ import dev.pando.Authorizer;
 import dev.pando.internal.argument.GroupNames;
 
 /**
- * What a request needs. Create it with a factory method if a name comes from the request, so that a caller cannot pass
- * {@link Authorizer#ANY} as a name.
+ * The role that a request needs, and the group and state machine on which it needs that role. Each of the two is a
+ * name, {@link Authorizer#ALL} or {@link Authorizer#ANY}.
+ *
+ * <p>Use a factory method if a name comes from the request. Otherwise a caller could send the empty name, which is
+ * {@link Authorizer#ANY}, and pass with a grant on something else.
  */
 public record Permission(AccessRole role, String group, String machine) {
     /** The group name of a cluster that does not run on hosts. */

@@ -16,7 +16,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The content of an access file. Immutable apart from a cache, and thread-safe. */
+/**
+ * The content of an access file: the roles that it grants, the tokens that it accepts, and the credentials that it
+ * denies. {@link PolicyParser} creates it, and {@link AccessControl} decides by it. Immutable apart from a cache, and
+ * thread-safe.
+ */
 public final class Policy implements Authorizer {
     static final String SERIAL_PREFIX = "serial:";
 
@@ -33,9 +37,9 @@ public final class Policy implements Authorizer {
     private final String hash;
 
     /** Makes the cost of a request independent of the number of grants that its caller has. */
-    private final Map<Question, Boolean> decisions = new ConcurrentHashMap<>();
+    private final Map<CacheKey, Boolean> decisions = new ConcurrentHashMap<>();
 
-    private record Question(String principal, Permission needed) {}
+    private record CacheKey(String principal, Permission needed) {}
 
     /** @param denied principals' names, and serial numbers after {@link #SERIAL_PREFIX} */
     Policy(
@@ -81,12 +85,12 @@ public final class Policy implements Authorizer {
         }
     }
 
-    /** Returns whether a grant covers the request. The deny list, the member mark and the mode are not considered. */
+    /** Returns whether a grant covers the request. Ignores the deny list, the mode, and the rights of members. */
     @Override
     public boolean allows(Principal principal, AccessRole role, String group, String machine) {
         Permission needed = new Permission(role, group, machine);
-        Question question = new Question(principal.name(), needed);
-        Boolean cached = decisions.get(question);
+        CacheKey key = new CacheKey(principal.name(), needed);
+        Boolean cached = decisions.get(key);
         if (cached != null) {
             return cached;
         }
@@ -95,7 +99,7 @@ public final class Policy implements Authorizer {
             decisions.clear();
         }
         if (machine.length() <= MAX_CACHED_NAME_LENGTH) {
-            decisions.put(question, isGranted);
+            decisions.put(key, isGranted);
         }
         return isGranted;
     }

@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses an access file. A message names the line but does not quote it, because a token pasted by mistake would then
- * reach logs and the status.
+ * Parses an access file, whose syntax {@code docs/reference/access.md} describes. An error message names the line but
+ * does not quote it, because a token pasted by mistake would then reach logs and the status.
  */
 public final class PolicyParser {
     public static final int MAX_BYTES = 4 << 20;
@@ -30,14 +30,22 @@ public final class PolicyParser {
     private static final String SPIFFE_PREFIX = "spiffe://";
     private static final Pattern TOKEN_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
     private static final Pattern DIGEST = Pattern.compile("sha256:([0-9a-f]{64})");
+
+    /**
+     * Accepts a serial number as tools print it: {@code serial:1a2b}, {@code serial=1a2b} or {@code serial:0x1a:2b}.
+     */
     private static final Pattern SERIAL = Pattern.compile("serial[:=](?:serial=)?(?:0x)?(-?[0-9a-f][0-9a-f:]{0,127})");
+
     private static final Pattern GROUP_PATTERN = Pattern.compile("[A-Za-z0-9*][A-Za-z0-9._*-]*");
     private static final Set<String> EMPTY_TOKEN_DIGESTS = Set.of(Policy.sha256(""), Policy.sha256("\n"));
 
     private final List<Grant> grants = new ArrayList<>();
     private final Map<String, String> tokenNamesByDigest = new HashMap<>();
     private final Set<String> denied = new HashSet<>();
+
+    /** Null until a {@code mode} line is found. */
     private @Nullable String mode;
+
     private boolean auditsWrites;
     private boolean hasStatement;
 
@@ -164,6 +172,7 @@ public final class PolicyParser {
         }
         boolean isCertificate = lowerCase.startsWith(CERT_PREFIX);
         String name = isCertificate ? word.substring(CERT_PREFIX.length()) : word;
+        // A wildcard certificate has a common name such as *.example.org, which is matched literally.
         boolean isWildcardHost = name.startsWith("*.") && name.lastIndexOf('*') == 0;
         require(isWildcardHost || !name.contains("*"), "A principal cannot be a pattern. Write one line for each.");
         if (name.startsWith(SPIFFE_PREFIX)) {

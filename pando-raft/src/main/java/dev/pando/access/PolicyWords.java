@@ -6,7 +6,10 @@ import java.util.regex.Pattern;
 
 /** Splits a line of an access file into words. Stateless. */
 final class PolicyWords {
-    /** What {@code echo >>} leaves if the file ended in a comment without a line break. */
+    /**
+     * Finds a {@code deny} statement that is joined to a comment, as in {@code # old keysdeny cert:ann}. That happens
+     * if {@code echo >>} appends to a file without a final line break, and the statement would silently have no effect.
+     */
     private static final Pattern APPENDED_DENY =
             Pattern.compile("[\\p{L}\\p{N}.)]deny\\s+\"?(cert:|token:|spiffe:|serial[:=])");
 
@@ -80,7 +83,10 @@ final class PolicyWords {
         return text.toString();
     }
 
-    /** A {@code deny} line with such a character would look right, and match no caller. */
+    /**
+     * Rejects an invisible or undecodable character, with which a {@code deny} line would look right but match no
+     * caller.
+     */
     private static void checkVisible(char c) {
         if (c == '\ufffd') {
             throw new IllegalArgumentException("The line is not valid UTF-8. Save the file as UTF-8.");

@@ -24,7 +24,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The files of one database import: a working directory beside the backup, and the backup itself. Not thread-safe. */
+/**
+ * Handles the files of one database import, which turns an application's existing databases into a Pando backup. The
+ * import works on copies, in a temporary directory beside the backup, so the originals do not change. Closing deletes
+ * that directory. Not thread-safe.
+ */
 public final class ImportFiles implements AutoCloseable {
     private final Path backup;
     private final Path work;
@@ -98,45 +102,51 @@ public final class ImportFiles implements AutoCloseable {
     }
 
     private static Map<Path, Stamp> stamps(Path directory) throws IOException {
-        Map<Path, Stamp> stamps = new TreeMap<>();
-        Path lostAndFound = directory.resolve("lost+found"); // at the top of a volume, and readable only by root
-        Files.walkFileTree(
-                directory, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult preVisitDirectory(Path subdirectory, BasicFileAttributes attributes) {
-                        return subdirectory.equals(lostAndFound)
-                                ? FileVisitResult.SKIP_SUBTREE
-                                : FileVisitResult.CONTINUE;
-                    }
+        StampCollector collector = new StampCollector(directory);
+        Files.walkFileTree(directory, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, collector);
+        return collector.stamps;
+    }
 
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                        if (attributes.isSymbolicLink()) {
-                            throw new IOException(
-                                    file + " is a link to " + Files.readSymbolicLink(file)
-                                            + ", which cannot be read. Restore that file, or delete the link if it holds no data.");
-                        }
-                        if (attributes.isRegularFile()) {
-                            stamps.put(
-                                    directory.relativize(file),
-                                    new Stamp(attributes.size(), attributes.lastModifiedTime()));
-                        }
-                        return FileVisitResult.CONTINUE;
-                    }
+    /** Collects the stamps of a tree's files, by relative path. */
+    private static final class StampCollector extends SimpleFileVisitor<Path> {
+        private final Map<Path, Stamp> stamps = new TreeMap<>();
+        private final Path directory;
 
-                    @Override
-                    public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
-                        if (failure instanceof FileSystemLoopException) {
-                            throw new IOException(
-                                    file + " is a link to a directory that contains it. Delete the link.", failure);
-                        }
-                        if (!file.equals(lostAndFound)) {
-                            throw failure;
-                        }
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
-        return stamps;
+        /** Skipped, because it exists at the top of a volume and only root can read it. */
+        private final Path lostAndFound;
+
+        StampCollector(Path directory) {
+            this.directory = directory;
+            this.lostAndFound = directory.resolve("lost+found");
+        }
+
+        @Override
+        public FileVisitResult preVisitDirectory(Path subdirectory, BasicFileAttributes attributes) {
+            return subdirectory.equals(lostAndFound) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+            if (attributes.isSymbolicLink()) { // the walk follows links, so it reports only broken ones
+                throw new IOException(file + " is a link to " + Files.readSymbolicLink(file)
+                        + ", which cannot be read. Restore that file, or delete the link if it holds no data.");
+            }
+            if (attributes.isRegularFile()) {
+                stamps.put(directory.relativize(file), new Stamp(attributes.size(), attributes.lastModifiedTime()));
+            }
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+            if (failure instanceof FileSystemLoopException) {
+                throw new IOException(file + " is a link to a directory that contains it. Delete the link.", failure);
+            }
+            if (!file.equals(lostAndFound)) {
+                throw failure;
+            }
+            return FileVisitResult.CONTINUE;
+        }
     }
 
     /** Writes a backup of a snapshot. The file appears only once it is complete. Returns its size. */

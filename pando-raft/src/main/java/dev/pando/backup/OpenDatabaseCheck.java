@@ -2,6 +2,7 @@ package dev.pando.backup;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -11,7 +12,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Rejects a database that is still open, because an import would miss its later writes. Called by any thread. */
+/**
+ * Rejects a database that is still open, because an import would miss its later writes. Called by any thread.
+ *
+ * <p>Two signs show that a database is open: this process has one of its files locked or open for writing, which Linux
+ * reports in {@code /proc}, or any process holds an exclusive lock on one of them.
+ */
 final class OpenDatabaseCheck {
     /** The bits of a descriptor's flags that allow writes: {@code O_WRONLY} and {@code O_RDWR}. */
     private static final int WRITE_MODES = 3;
@@ -57,6 +63,7 @@ final class OpenDatabaseCheck {
             }
             Path info = Path.of("/proc/self/fdinfo").resolve(descriptor.getFileName());
             boolean isHeld = Files.readAllLines(info).stream().anyMatch(OpenDatabaseCheck::showsLockOrWriteMode);
+            // Another thread may have closed the descriptor meanwhile, and opened another file with its number.
             boolean isReused = !Files.readSymbolicLink(descriptor).equals(file);
             return isHeld && !isReused ? file : null;
         } catch (IOException e) {
@@ -86,7 +93,8 @@ final class OpenDatabaseCheck {
     /** A shared lock needs no write access to the original. Closing the channel releases it. */
     private static boolean tryShare(FileChannel channel) {
         try {
-            return channel.tryLock(0, Long.MAX_VALUE, true) != null;
+            FileLock lock = channel.tryLock(0, Long.MAX_VALUE, /* shared= */ true);
+            return lock != null;
         } catch (IOException e) {
             return true; // the file system has no locks
         }

@@ -3,7 +3,11 @@ package dev.pando.internal;
 import dev.pando.InvalidDataException;
 import dev.pando.NotDoneException;
 
-/** A cause that tells apart failures of one public exception class. It is never sent to another process. */
+/**
+ * Tells apart failures that share one public exception class. Pando attaches an instance as the exception's cause, so
+ * that its own code can check the {@link Kind} instead of the message. It has no stack trace, and is never sent to
+ * another process.
+ */
 public final class FailureCause extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -13,19 +17,24 @@ public final class FailureCause extends Exception {
         DISPLACED,
         /** The data directory is an earlier copy, a second copy, or that of another cluster. */
         UNUSABLE_DATA,
+        /** The given addresses lead to more than one cluster. */
         SEVERAL_CLUSTERS,
         /** A client and its servers do not accept each other's certificates. */
         CERTIFICATE_REJECTED,
+        /** The member has lost its term, its vote and the end of its log, so it cannot be repaired. */
         VOTE_AND_LOG_END_LOST,
+        /** A client's session ended after an attempt that got no response, and that may have been committed. */
         UNANSWERED_ATTEMPT,
+        /** A new member was not admitted to the cluster in time. */
         JOIN_TIMEOUT,
+        /** A starting member could not repair its corrupt data from its peers in time. */
         REPAIR_TIMEOUT
     }
 
     private final Kind kind;
 
     public FailureCause(Kind kind, String message) {
-        super(message, null, false, false);
+        super(message, /* cause= */ null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
         this.kind = kind;
     }
 

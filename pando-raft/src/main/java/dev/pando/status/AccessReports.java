@@ -12,11 +12,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries access policies in a status packet. Each is an event of a kind that earlier versions ignore, so the packet is
- * valid at every protocol level. Stateless.
+ * Carries the {@link AccessStatus} of a member and of its peers in a status packet. Stateless.
+ *
+ * <p>The packet has no field for them, but has a list of events, in which earlier versions ignore unknown kinds. Each
+ * status therefore travels as an event of the kind {@code ACCESS}. The event's number is the count of denials, and its
+ * detail is {@code MODE HASH PROBLEM}. It is about a peer, or about no member if it describes the sender.
  */
 public final class AccessReports {
     private static final String KIND = "ACCESS";
+
+    /** How many events still fit into the packet after the real ones and the sender's own report. */
     private static final int MAX_PEERS = Packet.Vitals.MAX_EVENTS - Status.MAX_EVENTS - 1;
 
     private AccessReports() {}
@@ -61,14 +66,14 @@ public final class AccessReports {
 
     private static Packet.MemberEvent encode(@Nullable MemberId peer, AccessStatus access) {
         String detail = String.join(" ", access.mode().name(), access.hash(), access.problem());
-        return new Packet.MemberEvent(access.denials(), 0, KIND, 0, peer, detail);
+        return new Packet.MemberEvent(access.denials(), /* atMs= */ 0, KIND, /* term= */ 0, peer, detail);
     }
 
     /** A mode from a later version counts as {@code CUSTOM}: the server decides in a way that this one cannot describe. */
     private static AccessStatus decode(Packet.MemberEvent event) {
         String[] fields = event.detail().split(" ", 3);
         AccessStatus.Mode mode = Stream.of(AccessStatus.Mode.values())
-                .filter(each -> each.name().equals(fields[0]))
+                .filter(candidate -> candidate.name().equals(fields[0]))
                 .findAny()
                 .orElse(AccessStatus.Mode.CUSTOM);
         String hash = fields.length > 1 ? fields[1] : "";

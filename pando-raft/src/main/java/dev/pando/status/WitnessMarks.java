@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Marks the witnesses in a status packet. The marks travel among the metrics, where older clients ignore them: bit
- * {@code i} of the metric {@code witnesses.N} marks the member at position {@code 64 * N + i}.
+ * Marks the witnesses, the voters that run no state machines, in a status packet. The packet's member list has no field
+ * for that. The marks therefore travel among the metrics, where older clients ignore them: bit {@code i} of the metric
+ * {@code witnesses.N} marks the member at position {@code 64 * N + i} of the list.
  */
 public final class WitnessMarks {
 

@@ -7,7 +7,13 @@ import dev.pando.StateMachine;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The factory of a {@link dev.pando.RegisteredMachine} that needs a directory. */
+/**
+ * The factory of a state machine that was registered with {@link RaftOptions#machineInDirectory}.
+ *
+ * <p>A {@link RegisteredMachine} holds its factory as a {@link Supplier}, but this kind of factory needs a
+ * {@link MachineContext}. This record is a supplier only to fit there. A member recognizes the type and calls
+ * {@link #function}, while {@link #get} always fails.
+ */
 public record DirectoryFactory<C, R>(Function<MachineContext, ? extends StateMachine<C, R>> function)
         implements Supplier<StateMachine<C, R>> {
 

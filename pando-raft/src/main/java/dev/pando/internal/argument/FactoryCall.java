@@ -10,7 +10,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Function;
 
-/** The context of one call of a factory. It closes what the factory has opened if the call fails. Thread-safe. */
+/**
+ * The context for one call of a state machine's factory. If the factory opens a store and then throws, no state machine
+ * exists that could close the store. This class then closes what was passed to {@link #closeIfFactoryFails}, in reverse
+ * order. All other methods forward to the member's context. Thread-safe.
+ */
 final class FactoryCall implements MachineContext {
     private final MachineContext context;
     private final Deque<AutoCloseable> opened = new ConcurrentLinkedDeque<>();
@@ -33,9 +37,9 @@ final class FactoryCall implements MachineContext {
     private static void close(AutoCloseable resource, Throwable failure) {
         try {
             resource.close();
-        } catch (Exception | Error another) {
-            if (!another.equals(failure)) {
-                failure.addSuppressed(another);
+        } catch (Exception | Error closeFailure) {
+            if (!closeFailure.equals(failure)) {
+                failure.addSuppressed(closeFailure);
             }
         }
     }

@@ -6,11 +6,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's request to postpone a deadline that has halted a state machine. It is one of the {@link OperatorEntries}.
+ * An operator's request to postpone a deadline. It is the payload of one of the {@link OperatorEntries}.
+ *
+ * <p>A state machine can ask to be called at a deadline. If that call throws, the state machine halts. This request
+ * lets it continue with its commands, and makes the deadline due again later.
  *
  * @param index the entry at which the deadline failed, and from which the request applies
  * @param machine the state machine's id
- * @param deadlineMs the deadline that failed. The request applies while the next deadline is no later
+ * @param deadlineMs the deadline that failed. The request applies while the state machine's next deadline is no later
+ *     than this one
  * @param delayMs the replicated time from the request's entry until the deadline is due again
  */
 public record Postponement(long index, int machine, long deadlineMs, long delayMs) {
@@ -28,11 +32,18 @@ public record Postponement(long index, int machine, long deadlineMs, long delayM
 
     /** Returns null if the payload is that of another operator entry. */
     public static @Nullable Postponement decode(ByteBuffer payload) {
-        if (payload.remaining() != BYTES || payload.getLong(payload.position()) == 0) {
+        if (payload.remaining() != BYTES) {
             return null;
         }
         ByteBuffer in = payload.duplicate();
-        return new Postponement(in.getLong(), in.getInt(), in.getLong(), in.getLong());
+        long index = in.getLong();
+        if (index == 0) {
+            return null; // a rejection entry that happens to have the same length
+        }
+        int machine = in.getInt();
+        long deadlineMs = in.getLong();
+        long delayMs = in.getLong();
+        return new Postponement(index, machine, deadlineMs, delayMs);
     }
 
     public byte[] encode() {

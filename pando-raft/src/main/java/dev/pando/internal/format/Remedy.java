@@ -2,12 +2,24 @@ package dev.pando.internal.format;
 
 import java.util.stream.Stream;
 
-/** What ends a halt. A status states it as text, and its packet as a code. */
+/**
+ * What lets a state machine continue after it has <i>halted</i>, that is, stopped applying entries on one member. A
+ * member's status shows the remedy as text, and the status packet carries its code.
+ */
 public enum Remedy {
+    /** A command has failed. An operator can skip its entry. */
     SKIP(0, "skip"),
+
+    /** A deadline has failed. An operator can request a {@link Postponement}. */
     POSTPONE_DEADLINE(1, "postpone-deadline"),
+
+    /** No admin operation helps. An operator must fix the cause and restart the member. */
     RESTART(2, "restart"),
+
+    /** The state has diverged or is corrupt. The member rebuilds it from a snapshot. */
     AWAIT_SNAPSHOT(3, "await-snapshot"),
+
+    /** The member's snapshot includes a skipped command. An operator skips only if all members halt there. */
     AWAIT_SNAPSHOT_OR_SKIP(4, "await-snapshot-or-skip");
 
     private final int code;
@@ -26,14 +38,17 @@ public enum Remedy {
         return text;
     }
 
-    /** An unknown code offers no operation. */
+    /** Returns {@link #RESTART} for an unknown code, because that remedy suggests no admin operation. */
     public static Remedy ofCode(long code) {
-        return Stream.of(values()).filter(each -> each.code == code).findAny().orElse(RESTART);
+        return Stream.of(values())
+                .filter(remedy -> remedy.code == code)
+                .findAny()
+                .orElse(RESTART);
     }
 
     public static Remedy ofText(String text) {
         return Stream.of(values())
-                .filter(each -> each.text.equals(text))
+                .filter(remedy -> remedy.text.equals(text))
                 .findAny()
                 .orElse(RESTART);
     }

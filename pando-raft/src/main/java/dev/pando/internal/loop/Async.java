@@ -6,27 +6,35 @@ import dev.pando.internal.Failures;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Combines futures on an event loop. Each method is called on the loop, and its future completes there. */
+/**
+ * Helpers for asynchronous procedures whose state belongs to one event loop: timeouts, retries and sequences of
+ * futures. Unless stated otherwise, each method is called on the loop. The futures that it receives must complete there
+ * too; {@link #onLoop} converts any other future.
+ */
 public record Async(EventLoop loop) {
+    private static final long FIRST_BACK_OFF_MS = 10;
+    private static final long MAX_BACK_OFF_MS = 320;
 
-    /** Returns a future with the outcome of one that any thread may complete. Any thread may call this method. */
+    /** Returns a future that completes on the loop, with the source's outcome. Any thread may call this method. */
     public <T extends @Nullable Object> CompletableFuture<T> onLoop(CompletableFuture<T> source) {
         CompletableFuture<T> result = new CompletableFuture<>();
         source.whenComplete((value, failure) -> loop.execute(() -> forward(() -> source, result)));
         return result;
     }
 
-    /** Like {@link #onLoop}, but cancels the source after a timeout. */
+    /** Like {@link #onLoop}, but after a timeout cancels the source and fails with the supplied exception. */
     public <T extends @Nullable Object> CompletableFuture<T> within(
             long timeoutNanos, CompletableFuture<T> source, Supplier<RuntimeException> onTimeout) {
         CompletableFuture<T> result = onLoop(source);
         EventLoop.Timer timer = loop.schedule(timeoutNanos, () -> {
-            if (source.cancel(false)) {
+            boolean isCancelled = source.cancel(/* mayInterruptIfRunning= */ false);
+            if (isCancelled) {
                 result.completeExceptionally(onTimeout.get());
             }
         });
@@ -34,17 +42,18 @@ public record Async(EventLoop loop) {
         return result;
     }
 
+    /** Returns a future that completes after a delay. Its value is always true. */
     public CompletableFuture<Boolean> after(long delayNanos) {
         CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
         loop.schedule(delayNanos, () -> elapsed.complete(true));
         return elapsed;
     }
 
-    /** Repeats an attempt, with a back-off of 10 to 320 ms, for as long as its failure is accepted. */
+    /** Repeats an attempt, with a back-off of 10 to 320 ms, for as long as it fails and {@code mayRetry} agrees. */
     public <T> CompletableFuture<T> retry(
             Supplier<CompletableFuture<T>> attempt, Predicate<RuntimeException> mayRetry) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        retry(attempt, mayRetry, 10, result);
+        retry(attempt, mayRetry, FIRST_BACK_OFF_MS, result);
         return result;
     }
 
@@ -56,8 +65,9 @@ public record Async(EventLoop loop) {
         CompletableFuture<T> tried = start(attempt);
         tried.whenComplete((value, failure) -> {
             if (failure != null && !result.isDone() && mayRetry.test(Failures.unchecked(failure))) {
-                loop.schedule(
-                        backOffMs * 1_000_000, () -> retry(attempt, mayRetry, Math.min(2 * backOffMs, 320), result));
+                long backOffNanos = TimeUnit.MILLISECONDS.toNanos(backOffMs);
+                long nextBackOffMs = Math.min(2 * backOffMs, MAX_BACK_OFF_MS);
+                loop.schedule(backOffNanos, () -> retry(attempt, mayRetry, nextBackOffMs, result));
             } else {
                 forward(() -> tried, result);
             }
@@ -80,7 +90,7 @@ public record Async(EventLoop loop) {
         }
     }
 
-    /** Like {@link #forward}, into a new future. */
+    /** Starts an action. If the action throws, the returned future fails instead. */
     public static <T extends @Nullable Object> CompletableFuture<T> start(
             Supplier<? extends CompletableFuture<? extends T>> action) {
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -101,7 +111,7 @@ public record Async(EventLoop loop) {
                 .thenApply(done -> started.stream().map(CompletableFuture::join).toList());
     }
 
-    /** Runs an action for one item after another, until one fails. */
+    /** Runs an action for one item after another, until one fails. The future then fails too; otherwise it is true. */
     public static <I> CompletableFuture<Boolean> inOrder(
             Collection<I> items, Function<I, CompletableFuture<?>> action) {
         CompletableFuture<Boolean> last = completedFuture(true);
