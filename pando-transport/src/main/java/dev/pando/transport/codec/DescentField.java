@@ -9,9 +9,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The optional last field of a hello and a welcome. Only the members of a recovered cluster send it. */
+/**
+ * Encodes and decodes a {@link Descent}, the optional last field of the two handshake messages, hello and welcome. Only
+ * the members of a recovered cluster send it.
+ */
 final class DescentField {
-    /** The two counts. */
+    /** The counts of the predecessors and of the addresses. */
     private static final int MIN_BYTES = 2 * Short.BYTES;
 
     private DescentField() {}

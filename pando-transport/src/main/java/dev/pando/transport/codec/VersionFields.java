@@ -8,8 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes the versions that follow a list of state machines at the end of a frame. They need protocol level
- * 4, and are left out if they are all 0.
+ * Encodes and decodes the versions of the state machines that a frame lists.
+ *
+ * <p>Versions need protocol level 4, and the layout of the list is older. They therefore follow the list, in the same
+ * order, at the end of the frame. They are left out if they are all 0, so that the frame stays as older releases know
+ * it. The read methods take the decoded list, and return it with the versions.
  */
 final class VersionFields {
     private static final int MEMBER_ID_BYTES = 2 * Long.BYTES;
@@ -30,7 +33,8 @@ final class VersionFields {
         }
         List<MachineRef> versioned = new ArrayList<>();
         for (MachineRef machine : machines) {
-            versioned.add(new MachineRef(machine.name(), machine.kind(), in.u31()));
+            int version = in.u31();
+            versioned.add(new MachineRef(machine.name(), machine.kind(), version));
         }
         return requireChanged(versioned, machines);
     }
@@ -61,8 +65,9 @@ final class VersionFields {
         }
         List<MachineStatus> versioned = new ArrayList<>();
         for (MachineStatus status : statuses) {
+            int version = in.u31();
             MachineRef machine =
-                    new MachineRef(status.machine().name(), status.machine().kind(), in.u31());
+                    new MachineRef(status.machine().name(), status.machine().kind(), version);
             int active = in.u31();
             List<MemberId> awaited = in.list(MEMBER_ID_BYTES, StatusFrames.MAX_MEMBERS, Input::member);
             versioned.add(new MachineStatus(
@@ -71,6 +76,7 @@ final class VersionFields {
         return requireChanged(versioned, statuses);
     }
 
+    /** Rejects versions that the writer should have left out, so that each packet has only one encoding. */
     private static <T> List<T> requireChanged(List<T> versioned, List<T> plain) throws WireFormatException {
         if (versioned.equals(plain)) {
             throw new WireFormatException("The versions of the state machines are all 0, so they must be left out.");

@@ -7,7 +7,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * The end of the period for which a TLS handshake has authenticated its peer.
+ * The time at which a peer's certificate chain expires. TLS checks certificates only during the handshake, but a
+ * connection can outlast them, so the transport closes it after this time.
  *
  * @param subject the subject of the certificate that expires first
  * @param epochMs when that certificate expires
@@ -23,16 +24,17 @@ public record ChainExpiry(String subject, long epochMs) {
      * without them, as happens with an outdated cross-signed certificate.
      */
     static ChainExpiry of(Certificate[] chain, Instant verified) {
-        X509Certificate first = (X509Certificate) chain[0];
-        for (Certificate each : chain) {
-            X509Certificate certificate = (X509Certificate) each;
+        X509Certificate earliest = (X509Certificate) chain[0];
+        for (Certificate element : chain) {
+            X509Certificate certificate = (X509Certificate) element;
             Instant end = endOf(certificate);
-            if (!end.isBefore(verified) && end.isBefore(endOf(first))) {
-                first = certificate;
+            boolean wasValid = !end.isBefore(verified);
+            if (wasValid && end.isBefore(endOf(earliest))) {
+                earliest = certificate;
             }
         }
         return new ChainExpiry(
-                first.getSubjectX500Principal().toString(), endOf(first).toEpochMilli());
+                earliest.getSubjectX500Principal().toString(), endOf(earliest).toEpochMilli());
     }
 
     private static Instant endOf(X509Certificate certificate) {
@@ -43,7 +45,7 @@ public record ChainExpiry(String subject, long epochMs) {
         return System.currentTimeMillis() > epochMs;
     }
 
-    /** Returns a clause for messages, to follow a possessive. */
+    /** Returns a clause for messages, to follow words such as "the peer's". */
     public String describe() {
         return "certificate for '" + subject + "' expired on " + Instant.ofEpochMilli(epochMs);
     }

@@ -9,7 +9,13 @@ import java.util.List;
 import java.util.Map;
 import javax.security.auth.x500.X500Principal;
 
-/** Reads a subject's common name from its DER encoding, in which no other attribute's text can pass for that name. */
+/**
+ * Reads the common name (CN) of a certificate's subject, by which access control identifies a caller.
+ *
+ * <p>In the subject's text form, another attribute could contain {@code CN=admin}. This class therefore reads the DER
+ * encoding, in which each value is a tag, a length and the content. A subject is a sequence of relative names, each of
+ * those is a set of attributes, and an attribute is a type followed by its value.
+ */
 final class CommonNames {
     /** The object identifier 2.5.4.3. */
     private static final byte[] COMMON_NAME = {0x55, 0x04, 0x03};
@@ -20,6 +26,9 @@ final class CommonNames {
             0x14, StandardCharsets.ISO_8859_1, // TeletexString
             0x16, StandardCharsets.US_ASCII, // IA5String
             0x1e, StandardCharsets.UTF_16BE); // BMPString
+
+    /** A length byte with this bit gives the number of bytes that follow it and hold the real length. */
+    private static final int LONG_FORM = 0x80;
 
     private record Value(int tag, ByteBuffer content) {}
 
@@ -49,8 +58,8 @@ final class CommonNames {
     private static Value read(ByteBuffer in) {
         int tag = Byte.toUnsignedInt(in.get());
         int length = Byte.toUnsignedInt(in.get());
-        if (length >= 0x80) {
-            int lengthBytes = length - 0x80;
+        if (length >= LONG_FORM) {
+            int lengthBytes = length - LONG_FORM;
             length = 0;
             for (int i = 0; i < lengthBytes; i++) {
                 length = (length << 8) | Byte.toUnsignedInt(in.get());

@@ -15,26 +15,44 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The peer timeout at both ends of a loopback connection. */
+/**
+ * Checks the timeout for an unresponsive peer at both ends of a loopback connection. By default, it is twice the
+ * election timeout that the server announces, but at least 10 seconds. A value that the application sets is used as it
+ * is.
+ */
 @Tag("real-clock")
 final class PeerTimeoutTest {
     @ParameterizedTest
-    @CsvSource({"0, , 10", "1000, , 10", "30000, , 60", "30000, 10, 10"})
+    @CsvSource({
+        // election timeout (ms), peer timeout if set (s), expected peer timeout (s)
+        "0, , 10",
+        "1000, , 10",
+        "30000, , 60",
+        "30000, 10, 10"
+    })
     void onlyTheDefaultFollowsTheElectionTimeout(int electionTimeoutMs, Integer setSeconds, int expectedSeconds)
             throws Exception {
         TcpOptions.Builder options = TcpOptions.builder();
         if (setSeconds != null) {
             options.peerTimeout(Duration.ofSeconds(setSeconds));
         }
-        RecordingAcceptor acceptor = new RecordingAcceptor(
-                new Verdict.Welcome(Hello.LEVEL, new ClusterId(7, 8), new MemberId(1, 2), 1, 3, 0, electionTimeoutMs));
+        RecordingAcceptor acceptor = new RecordingAcceptor(new Verdict.Welcome(
+                Hello.LEVEL,
+                new ClusterId(7, 8),
+                new MemberId(1, 2),
+                /* maxEntryBytes= */ 1,
+                /* incarnation= */ 3,
+                /* priority= */ 0,
+                electionTimeoutMs));
         RecordingHandler handler = new RecordingHandler();
         try (TcpTransport transport = new TcpTransport(options.build())) {
             int port = transport.listen("127.0.0.1:0", acceptor).port();
             Connection outgoing = transport.connect("127.0.0.1:" + port, Hello.client(ClusterId.UNKNOWN), handler);
             Await.next(handler, RecordingHandler.Event.Opened.class);
 
-            assertThat(List.of(outgoing, Await.next(acceptor.accepted()).connection()))
+            Connection incoming = Await.next(acceptor.accepted()).connection();
+
+            assertThat(List.of(outgoing, incoming))
                     .extracting(connection -> ((TcpConnection) connection).peerTimeout())
                     .containsOnly(Duration.ofSeconds(expectedSeconds));
         }

@@ -77,6 +77,12 @@ final class TlsPrincipalTest {
         return Await.next(acceptor.accepted()).connection().principal().orElseThrow();
     }
 
+    /** A test certificate is valid for one day before and after its midlife. */
+    private static Instant midlifeToExpireIn(Duration remaining) {
+        return Instant.now().minus(Duration.ofDays(1)).plus(remaining);
+    }
+
+    /** Waits until the connection closes. */
     private static CloseReason closeReason(RecordingHandler handler) throws InterruptedException {
         return ((Event.Closed) Await.next(handler.events())).reason();
     }
@@ -108,7 +114,15 @@ final class TlsPrincipalTest {
     /** In Consul, any certificate of the authority could use the Raft protocol. */
     @Test
     void consulCve202137219ClientCertificateCannotConnectAsAMember() throws Exception {
-        Hello ofMember = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, new MemberId(7, 7), null, 1024, 1000, 1);
+        Hello ofMember = new Hello(
+                /* minLevel= */ 1,
+                Hello.LEVEL,
+                ClusterId.UNKNOWN,
+                new MemberId(7, 7),
+                /* expected= */ null,
+                /* maxEntryBytes= */ 1024,
+                /* electionTimeoutMs= */ 1000,
+                /* incarnation= */ 1);
 
         RecordingHandler handler = dial(transport(CA.clientNamed("CN=a")), transport(CA.memberNamed("CN=a")), ofMember);
 
@@ -123,10 +137,11 @@ final class TlsPrincipalTest {
         transports.add(self);
         int port = self.listen("127.0.0.1:0", new RecordingAcceptor(LoopbackServer.WELCOME))
                 .port();
-        Instant midlife = Instant.now().minus(Duration.ofDays(1)).plusSeconds(7);
+        Instant midlife = midlifeToExpireIn(Duration.ofSeconds(7));
         TestAuthority.Issued brief = CA.issue(TestAuthority.keys("EC", 256), midlife);
         SSLContext resuming = context(brief);
         assertThat(handshake(resuming, port)).isInstanceOf(Verdict.Welcome.class);
+        // Wait for the expiry, at which the server closes another connection with the same certificate.
         dial(transport(brief), self, CLIENT);
 
         assertThat(closeReason(Await.next(acceptor.accepted()).handler()).detail())
@@ -142,7 +157,8 @@ final class TlsPrincipalTest {
             socket.getOutputStream().write(Handshake.encode(CLIENT));
             DataInputStream in = new DataInputStream(socket.getInputStream());
             in.skipNBytes(Handshake.magic().length);
-            return Handshake.decodeVerdict(CLIENT, in.readNBytes(in.readInt()));
+            int length = in.readInt();
+            return Handshake.decodeVerdict(CLIENT, in.readNBytes(length));
         }
     }
 
@@ -167,10 +183,11 @@ final class TlsPrincipalTest {
     @Test
     void expiryOfALeafOrItsIssuerClosesConnectionsInBothDirections() throws Exception {
         Transport self = transport(CA.member());
-        Instant midlife = Instant.now().minus(Duration.ofDays(1)).plusSeconds(8);
+        Instant midlife = midlifeToExpireIn(Duration.ofSeconds(8));
         List<Transport> peers = List.of(
                 transport(CA.issue(TestAuthority.keys("EC", 256), midlife, "IP:127.0.0.1", "URI:pando:member")),
                 transport(CA.memberOfIntermediate(midlife)));
+        // Connect to each peer in both directions, while its certificates are still valid.
         List<RecordingHandler> ownEnds = new ArrayList<>();
         for (Transport peer : peers) {
             dial(peer, self, CLIENT);

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Loads credentials in a JVM that has only the module {@code java.base}. */
+/**
+ * Loads TLS credentials in a child JVM that has only the module {@code java.base}. Before Java 22, that JVM lacks
+ * elliptic curves, and each error must name the module to add.
+ */
 @Tag("slow")
 @Tag("real-clock")
 @EnabledForJreRange(max = JRE.JAVA_21)
@@ -64,16 +67,17 @@ final class RuntimeAlgorithmsTest {
         }
     }
 
+    /** The child JVM's program. It prints one line for each of four kinds of credentials. */
     static final class Loader {
         private Loader() {}
 
         public static void main(String[] files) throws Exception {
             Path trusted = Path.of(files[0]);
-            for (TlsOptions options : List.of(
-                    TlsOptions.of(Path.of(files[1]), Path.of(files[2]), trusted),
-                    TlsOptions.of(Path.of(files[3]), Path.of(files[4]), trusted),
-                    TlsOptions.of(KeyStoreFile.of(Path.of(files[5]), PASSWORD.toCharArray()), trusted),
-                    TlsOptions.of(SSLContext.getDefault()))) {
+            TlsOptions ecFiles = TlsOptions.of(Path.of(files[1]), Path.of(files[2]), trusted);
+            TlsOptions rsaFiles = TlsOptions.of(Path.of(files[3]), Path.of(files[4]), trusted);
+            TlsOptions keyStore = TlsOptions.of(KeyStoreFile.of(Path.of(files[5]), PASSWORD.toCharArray()), trusted);
+            TlsOptions sslContext = TlsOptions.of(SSLContext.getDefault());
+            for (TlsOptions options : List.of(ecFiles, rsaFiles, keyStore, sslContext)) {
                 try {
                     System.out.println(new CredentialFiles(options, "localhost").current());
                 } catch (UnusableFileException | IllegalStateException e) {
