@@ -8,14 +8,18 @@ import java.util.Set;
 import org.rocksdb.RocksDBException;
 
 /**
- * Verifies the new files of each checkpoint, because Pando's checksums would otherwise certify whatever they hold.
- * Files that an earlier checkpoint shares are covered by Pando's checksums. One checkpoint task at a time uses it.
+ * Pando <i>adopts</i> a checkpoint by making its files a Raft snapshot, and computes its own checksums of them then. If
+ * a file were already corrupt, those checksums would match the corrupt bytes, and other members would accept it. This
+ * class therefore first verifies each new file with RocksDB's checksums.
+ *
+ * <p>A file that an earlier snapshot has adopted is skipped, because Pando's checksums cover it. One checkpoint task at
+ * a time uses this class.
  */
 final class CheckpointVerifier {
     /** A file in each checkpoint whose files were verified. Checkpoints of Pando 0.3 and imported databases lack it. */
     static final String MARKER = "PANDO-VERIFIED";
 
-    /** The links of a file in the live directory, the last snapshot and the new checkpoint. */
+    /** An adopted file has hard links in the live directory, in the last snapshot and in the new checkpoint. */
     private static final int LINKS_IF_ADOPTED = 3;
 
     private final Path directory;
@@ -46,7 +50,10 @@ final class CheckpointVerifier {
         verified = names;
     }
 
-    /** A copy, or a file whose snapshot failed after its verification, is new to Pando and must be verified again. */
+    /**
+     * Returns whether an earlier snapshot shares a file. A known name does not prove that: the file may be a new copy,
+     * or the earlier snapshot may have failed after its verification.
+     */
     private boolean isAdopted(Path file, String name) throws IOException {
         if (!verified.contains(name)) {
             return false;

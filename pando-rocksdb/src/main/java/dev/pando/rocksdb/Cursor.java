@@ -11,8 +11,14 @@ import org.rocksdb.Slice;
 import org.rocksdb.Status;
 
 /**
- * A position in a range of one version. Closing it frees its native iterator, and the next step opens another at the
- * same position. Guarded by the monitor of its {@link Scope}.
+ * Iterates over a range of keys in one {@link Version} of the database.
+ *
+ * <p>RocksDB's iterator steps over each tombstone, which is slow after many deletions. A cursor therefore limits how
+ * many entries one step may skip. If a step reaches that limit, the cursor searches again: it seeks past the empty
+ * ranges that {@link Gaps} knows, and records the new ones that it finds.
+ *
+ * <p>Closing a cursor only frees its native iterator. The next step opens another at the same position. Guarded by the
+ * monitor of its {@link Scope}.
  */
 final class Cursor implements AutoCloseable {
     private static final long NO_LIMIT = 0;
@@ -25,10 +31,14 @@ final class Cursor implements AutoCloseable {
     private final boolean isAscending;
     private final Resources resources = new Resources();
 
+    /** The part of the range that the cursor has not passed yet. */
     private KeyRange remaining;
+
     private @Nullable RocksIterator iterator;
 
-    /** A step that skips more entries is repeated to record a gap. The limit grows, so a long scan repeats few steps. */
+    /**
+     * The most entries that a step may skip. It doubles whenever it is reached, so that a long scan repeats few steps.
+     */
     private long skipLimit = 64;
 
     Cursor(RocksDB db, ColumnFamilyHandle family, Gaps gaps, Version version, KeyRange range, boolean isAscending) {
@@ -47,7 +57,8 @@ final class Cursor implements AutoCloseable {
             entry = step();
         } catch (RocksDBException e) {
             close();
-            if (!Failures.hasCode(e, Status.Code.Incomplete)) {
+            boolean reachedSkipLimit = Failures.hasCode(e, Status.Code.Incomplete);
+            if (!reachedSkipLimit) {
                 throw e;
             }
             skipLimit = Math.min(2 * skipLimit, MAX_SKIP_LIMIT);
@@ -66,7 +77,10 @@ final class Cursor implements AutoCloseable {
         RocksIterator open = iterator;
         if (open == null) {
             skipGaps();
-            return remaining.isEmpty() ? null : seek(remaining, skipLimit);
+            if (remaining.isEmpty()) {
+                return null;
+            }
+            return seek(remaining, skipLimit);
         }
         if (isAscending) {
             open.next();
@@ -88,7 +102,7 @@ final class Cursor implements AutoCloseable {
                 close();
             }
             if (entry != null) {
-                KeyRange passed = unknown.after(entry.getKey(), !isAscending);
+                KeyRange passed = unknown.before(entry.getKey(), isAscending);
                 gaps.onEmpty(passed, version.number());
                 return entry;
             }
@@ -103,6 +117,7 @@ final class Cursor implements AutoCloseable {
         remaining = gaps.skip(remaining, isAscending, version.number());
     }
 
+    /** Opens an iterator and returns its first entry, or null if the range has none. */
     private Map.@Nullable Entry<byte[], byte[]> seek(KeyRange range, long limit) throws RocksDBException {
         ReadOptions options = resources
                 .add(new ReadOptions())
@@ -129,7 +144,7 @@ final class Cursor implements AutoCloseable {
         if (iterator.isValid()) {
             return Map.entry(iterator.key(), iterator.value());
         }
-        iterator.status();
+        iterator.status(); // throws if the iterator stopped for another reason than the end of the range
         return null;
     }
 

@@ -30,7 +30,14 @@ import org.rocksdb.Slice;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
-/** An open RocksDB, whose column families are identified by number. Only an open {@link Scope} may read or write it. */
+/**
+ * The open RocksDB of one {@link RocksStateMachine}. This class checks and opens the directory, owns the native
+ * objects, and performs reads, writes and checkpoints. An {@code int family} is a column family's number in {@link
+ * Families}.
+ *
+ * <p>Only an open {@link Scope} may read or write, which keeps {@link #close} from freeing objects that are in use.
+ * Queries read concurrently, but only one {@link Transaction} at a time writes.
+ */
 final class Database {
     /** A range with fewer keys is deleted key by key, because each range tombstone in a memtable slows all reads. */
     private static final int MIN_RANGE_TOMBSTONE_KEYS = 256;
@@ -47,11 +54,14 @@ final class Database {
     private final Failures failures;
     private final CheckpointVerifier verifier;
     private final RocksDB db;
+
+    /** The ranges that are known to be empty, by family number. */
     private final List<Gaps> gaps;
+
     private final Writer writer;
     private final Flusher flusher;
 
-    /** The number of writes so far. Only transactions use it. */
+    /** The number of write batches since the database was opened. Only transactions use it. */
     private long versionNumber;
 
     Database(MachineContext context, List<String> otherFamilies, BiConsumer<String, Options> tuning) {
@@ -67,12 +77,13 @@ final class Database {
             ExistingFiles.checkBeforeOpen(directory, files);
             verifier = new CheckpointVerifier(directory, files);
             Options main = tune("default", tuning);
-            long memtableBytes = main.writeBufferSize();
+            long memtableBytes = main.writeBufferSize(); // read before describeFamilies() overrides it
             List<ColumnFamilyDescriptor> descriptors = describeFamilies(declared, main, tuning);
             List<ColumnFamilyHandle> handles = new ArrayList<>();
             db = open(main, descriptors, handles);
             families = new Families(db, declared, descriptors, handles);
-            if (!files.contains(CheckpointVerifier.MARKER)) {
+            boolean mayBeImported = !files.contains(CheckpointVerifier.MARKER);
+            if (mayBeImported) {
                 ExistingFiles.checkNoMergeOperands(db, families);
             }
             gaps = Stream.generate(Gaps::new).limit(handles.size()).toList();
@@ -96,6 +107,11 @@ final class Database {
         return options;
     }
 
+    /**
+     * Describes the declared families, and then any others in the files, because RocksDB must open them all.
+     *
+     * @param main the options of the default family, which also configure the database
+     */
     private List<ColumnFamilyDescriptor> describeFamilies(
             List<String> declared, Options main, BiConsumer<String, Options> tuning) throws RocksDBException {
         List<byte[]> names = new ArrayList<>();
@@ -108,19 +124,23 @@ final class Database {
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         for (byte[] name : names) {
             Options options = main;
-            if (!descriptors.isEmpty()) {
+            boolean isDefaultFamily = descriptors.isEmpty();
+            if (!isDefaultFamily) {
                 options = tune(new String(name, UTF_8), tuning);
             }
             DefaultOptions.enforce(options);
-            descriptors.add(new ColumnFamilyDescriptor(name, resources.add(new ColumnFamilyOptions(options))));
+            ColumnFamilyOptions familyOptions = resources.add(new ColumnFamilyOptions(options));
+            descriptors.add(new ColumnFamilyDescriptor(name, familyOptions));
         }
         return descriptors;
     }
 
+    /** Opens RocksDB, which adds a handle for each descriptor to {@code handles}. */
     private RocksDB open(Options main, List<ColumnFamilyDescriptor> descriptors, List<ColumnFamilyHandle> handles)
             throws RocksDBException {
         List<AbstractEventListener> listeners = new ArrayList<>(main.listeners());
-        listeners.add(resources.add(failures.newListener()));
+        AbstractEventListener corruptionListener = resources.add(failures.newListener());
+        listeners.add(corruptionListener);
         DBOptions options = resources.add(new DBOptions(main)).setListeners(listeners);
         try {
             return resources.add(RocksDB.open(options, directory.toString(), descriptors, handles));
@@ -152,6 +172,7 @@ final class Database {
         return flusher.flushes();
     }
 
+    /** Keeps the current state readable until {@link #unpin}. */
     Version pin() {
         return new Version(db.getSnapshot(), versionNumber);
     }
@@ -160,7 +181,7 @@ final class Database {
         db.releaseSnapshot(version.snapshot());
     }
 
-    /** Moves writes to the memtables. */
+    /** Writes a set to RocksDB as one batch, and clears the set. */
     void drain(WriteSet writes) throws RocksDBException {
         if (writes.isEmpty()) {
             return;
@@ -184,7 +205,7 @@ final class Database {
     }
 
     void deleteRange(int family, KeyRange range) throws RocksDBException {
-        List<byte[]> keys = firstKeys(family, range, true, MIN_RANGE_TOMBSTONE_KEYS);
+        List<byte[]> keys = firstKeys(family, range, /* isAscending= */ true, MIN_RANGE_TOMBSTONE_KEYS);
         if (keys.size() < MIN_RANGE_TOMBSTONE_KEYS) {
             WriteSet deletions = new WriteSet();
             keys.forEach(key -> deletions.put(new WriteSet.Key(family, key), WriteSet.DELETED));
@@ -193,7 +214,11 @@ final class Database {
         }
         // RocksDB needs an upper bound. Tight bounds also keep tombstones from overlapping, which costs memory.
         byte[] from = keys.get(0);
-        byte[] to = KeyRange.successor(firstKeys(family, range, false, 1).get(0));
+        byte[] lastKey = firstKeys(family, range, /* isAscending= */ false, 1).get(0);
+        writeRangeTombstone(family, from, KeyRange.successor(lastKey));
+    }
+
+    private void writeRangeTombstone(int family, byte[] from, byte[] to) throws RocksDBException {
         KeyRange gap = betweenNeighbours(family, from, to);
         versionNumber++;
         try (WriteBatch batch = new WriteBatch()) {
@@ -203,20 +228,22 @@ final class Database {
         gaps.get(family).onDeleted(gap, versionNumber);
         try (Slice start = new Slice(from);
                 Slice limit = new Slice(to)) {
-            flusher.onRangeDeleted(
-                    db.getApproximateMemTableStats(families.handle(family), new Range(start, limit)).count);
+            long coveredEntries =
+                    db.getApproximateMemTableStats(families.handle(family), new Range(start, limit)).count;
+            flusher.onRangeDeleted(coveredEntries);
         }
     }
 
-    /** Widens a range as far as it gains no key. */
+    /** Widens a range up to the nearest existing key on each side, without including those keys. */
     private KeyRange betweenNeighbours(int family, byte[] from, byte[] to) throws RocksDBException {
-        List<byte[]> below = firstKeys(family, KeyRange.copyOf(null, from), false, 1);
-        List<byte[]> above = firstKeys(family, KeyRange.copyOf(to, null), true, 1);
-        return KeyRange.copyOf(
-                below.isEmpty() ? null : KeyRange.successor(below.get(0)), above.isEmpty() ? null : above.get(0));
+        List<byte[]> below = firstKeys(family, KeyRange.copyOf(null, from), /* isAscending= */ false, 1);
+        List<byte[]> above = firstKeys(family, KeyRange.copyOf(to, null), /* isAscending= */ true, 1);
+        byte[] widenedFrom = below.isEmpty() ? null : KeyRange.successor(below.get(0));
+        byte[] widenedTo = above.isEmpty() ? null : above.get(0);
+        return KeyRange.copyOf(widenedFrom, widenedTo);
     }
 
-    /** Frees the files of a family at once. The keys stay the same, so members need not agree on this step. */
+    /** Drops a family that has no keys, to free its files. That changes no key, so members need not agree on it. */
     void dropIfEmpty(int family) throws RocksDBException {
         if (isEmpty(family)) {
             flusher.drop(family);
@@ -233,7 +260,7 @@ final class Database {
     }
 
     private boolean isEmpty(int family) throws RocksDBException {
-        return firstKeys(family, KeyRange.ALL, true, 1).isEmpty();
+        return firstKeys(family, KeyRange.ALL, /* isAscending= */ true, 1).isEmpty();
     }
 
     private List<byte[]> firstKeys(int family, KeyRange range, boolean isAscending, int limit) throws RocksDBException {
@@ -253,22 +280,26 @@ final class Database {
         }
     }
 
+    /** Begins a checkpoint of the current state. The returned task completes it, and returns its immutable files. */
     Callable<Set<Path>> checkpoint(Path target) throws RocksDBException {
         Callable<Set<Path>> linking = flusher.checkpoint(directory, target);
-        return () -> {
-            try {
-                Set<Path> immutable = linking.call();
-                verifier.verify(target);
-                return immutable;
-            } catch (IOException | RocksDBException e) {
-                if (Failures.isCorruption(e)) {
-                    throw failures.of(e);
-                }
-                throw new IOException("The checkpoint of RocksDB in " + directory + " failed: " + e, e);
-            }
-        };
+        return () -> linkAndVerify(linking, target);
     }
 
+    private Set<Path> linkAndVerify(Callable<Set<Path>> linking, Path target) throws Exception {
+        try {
+            Set<Path> immutable = linking.call();
+            verifier.verify(target);
+            return immutable;
+        } catch (IOException | RocksDBException e) {
+            if (Failures.isCorruption(e)) {
+                throw failures.of(e);
+            }
+            throw new IOException("The checkpoint of RocksDB in " + directory + " failed: " + e, e);
+        }
+    }
+
+    /** Returns the exception to throw for an error. If the error means corruption, also reports that to Pando. */
     UncheckedIOException failure(Exception cause) {
         return failures.of(LiveFiles.explain(db, directory, cause));
     }

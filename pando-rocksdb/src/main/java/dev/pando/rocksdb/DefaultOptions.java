@@ -13,7 +13,10 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.WALRecoveryMode;
 
-/** RocksDB's options before and after the application's tuning. */
+/**
+ * The RocksDB options that Pando sets. {@link Database} starts with {@link #create}, lets the application tune the
+ * result, and then calls {@link #enforce} for the settings that the application must not change.
+ */
 final class DefaultOptions {
     static {
         RocksDB.loadLibrary();
@@ -22,7 +25,8 @@ final class DefaultOptions {
     /** Holds the data, index and filter blocks of all databases in the process. */
     private static final Cache CACHE = new LRUCache(Long.getLong("pando.rocksdb.cacheBytes", 128L << 20));
 
-    private static final BloomFilter FILTER = new BloomFilter(10);
+    private static final int FILTER_BITS_PER_KEY = 10;
+    private static final BloomFilter FILTER = new BloomFilter(FILTER_BITS_PER_KEY);
 
     private DefaultOptions() {}
 
@@ -50,7 +54,7 @@ final class DefaultOptions {
     static Options create() {
         return new BytewiseOptions()
                 .setAvoidFlushDuringShutdown(true)
-                // More than the log between two checkpoints by default, so that their flushes are the only ones.
+                // By default, a checkpoint is due before this much is written, so usually only checkpoints flush.
                 .setWriteBufferSize(128 << 20)
                 .setMaxWriteBufferNumber(3)
                 .setArenaBlockSize(64 << 10)
@@ -79,7 +83,9 @@ final class DefaultOptions {
 
     /** Leaves all flushes to {@link Flusher}, and overrides how the database is opened and written. */
     static void enforce(Options options) {
+        // RocksDB flushes a full write buffer by itself, so the buffer gets a size that it never reaches.
         long unreachableBytes = Integer.MAX_VALUE;
+        // The memtable's Bloom filter is a fraction of the buffer, and must keep the size that the tuning gave it.
         double bloomBytes = options.memtablePrefixBloomSizeRatio() * options.writeBufferSize();
         options.setWriteBufferSize(unreachableBytes)
                 .setMemtablePrefixBloomSizeRatio(bloomBytes / unreachableBytes)

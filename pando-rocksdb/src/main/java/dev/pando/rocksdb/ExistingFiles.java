@@ -16,7 +16,11 @@ import java.util.stream.Stream;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Checks that a directory holds a whole database that every member can read alike, or none. */
+/**
+ * When {@link Database} opens a directory, the directory may be empty, hold a restored checkpoint, or hold a database
+ * that the application has imported. RocksDB opens some incomplete databases without an error, and silently loses keys.
+ * These checks reject such a database, and also one that members could read differently.
+ */
 final class ExistingFiles {
     private static final String WAL_DIR = "wal_dir=";
     private static final String WAL_REMEDY = "Copy the .log files to its other files before the import. If all writes"
@@ -34,7 +38,10 @@ final class ExistingFiles {
         }
     }
 
-    /** Rejects a checkpoint whose database files the factory has changed. It may keep other files beside them. */
+    /**
+     * Rejects a restored checkpoint whose RocksDB files were changed by the application's state machine factory. The
+     * factory may keep other files in the directory.
+     */
     static void checkUnchanged(MachineContext context) {
         for (Path file : context.changesToCheckpoint().orElse(Set.of())) {
             if (file.toString().matches("CURRENT|MANIFEST-\\d+|\\d+\\.(sst|blob|log)")) {
@@ -49,6 +56,7 @@ final class ExistingFiles {
                 + " RaftOptions.importDatabases().");
     }
 
+    /** @param files the names of the directory's files */
     static void checkBeforeOpen(Path directory, Set<String> files) throws IOException {
         if (directory.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
             throw new IllegalArgumentException("RocksDB's Java API cannot open " + directory
@@ -79,14 +87,15 @@ final class ExistingFiles {
         }
     }
 
+    /** Rejects a database without write-ahead log files if its other files show that it had such a log. */
     private static void checkNeedsNoWal(Path directory, Set<String> files) throws IOException {
-        Optional<String> options = files.stream()
+        Optional<String> latestOptions = files.stream()
                 .filter(name -> name.matches("OPTIONS-\\d+"))
                 .max(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
-        if (options.isEmpty()) {
+        if (latestOptions.isEmpty()) {
             return;
         }
-        for (String line : Files.readAllLines(directory.resolve(options.get()), ISO_8859_1)) {
+        for (String line : Files.readAllLines(directory.resolve(latestOptions.get()), ISO_8859_1)) {
             String option = line.strip();
             if (option.startsWith(WAL_DIR) && !option.equals(WAL_DIR)) {
                 throw new IllegalArgumentException("The database lacks its write-ahead log, which was in "
@@ -98,7 +107,7 @@ final class ExistingFiles {
         }
     }
 
-    /** The value of a key with merge operands would depend on each member's merge operator. */
+    /** Rejects merge operands, because the value of their keys would depend on each member's merge operator. */
     static void checkNoMergeOperands(RocksDB db, Families families) throws RocksDBException {
         for (int family : families.existing()) {
             Map<String, String> tables =

@@ -27,6 +27,10 @@ final class Failures {
         return error instanceof CorruptFileException || hasCode(error, Status.Code.Corruption);
     }
 
+    /**
+     * Returns the exception to throw for an error. Corruption is also reported directly, because the application may
+     * catch the exception.
+     */
     UncheckedIOException of(Throwable error) {
         if (isCorruption(error)) {
             return report(error);

@@ -16,9 +16,12 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * The column families of an open database, by number. The declared families come first, and then those that only the
- * files have. A dropped family stays readable through its handle until the queries that began before have ended.
- * Thread-safe.
+ * The column families of an open database, by number. The <i>declared</i> families, which the state machine named in
+ * its constructor, come first. Then come those that only exist in the files.
+ *
+ * <p>A command may drop a family while a query still reads it. Each drop therefore starts a new generation of {@link
+ * Handles}. A query acquires the current generation, and releases it when it ends. The dropped family's handle is
+ * destroyed once no generation that contains it is in use. Thread-safe.
  */
 final class Families {
     static final int DEFAULT = 0;
@@ -27,12 +30,12 @@ final class Families {
     private final List<String> declared;
     private final List<ColumnFamilyDescriptor> descriptors;
 
-    /** Oldest first. The handle that each one's successor lacks is not destroyed yet. */
+    /** The dropped families whose handles are not destroyed yet, oldest first. */
     private final Deque<Dropped> dropped = new ArrayDeque<>();
 
     private volatile Handles current;
 
-    /** The handles between two drops. */
+    /** One generation: the handles of all families that exist between two drops. */
     static final class Handles {
         private final Map<Integer, ColumnFamilyHandle> byNumber = new TreeMap<>();
         private int users;
@@ -46,6 +49,7 @@ final class Families {
         }
     }
 
+    /** A dropped family, and the last generation that contains its handle. */
     private record Dropped(Handles handles, int family) {}
 
     Families(
@@ -62,6 +66,7 @@ final class Families {
         }
     }
 
+    /** Returns the number of a declared family, and throws for any other name. */
     int declared(String name) {
         int family = declared.indexOf(Objects.requireNonNull(name, "name"));
         if (family < 0) {
@@ -116,9 +121,11 @@ final class Families {
         next.byNumber.putAll(current.byNumber);
         next.byNumber.remove(family);
         db.dropColumnFamily(handle(family));
-        if (family < declared.size()) {
+        boolean isDeclared = family < declared.size();
+        if (isDeclared) {
             synchronized (this) { // RocksDB's list of handles is not thread-safe
-                next.byNumber.put(family, db.createColumnFamily(descriptors.get(family)));
+                ColumnFamilyHandle recreated = db.createColumnFamily(descriptors.get(family));
+                next.byNumber.put(family, recreated);
             }
         }
         synchronized (this) {
@@ -128,6 +135,10 @@ final class Families {
         }
     }
 
+    /**
+     * Stops at the first generation in use, because it may also contain the handles of families that were dropped
+     * later.
+     */
     private void destroyUnused() {
         while (!dropped.isEmpty() && dropped.element().handles.users == 0) {
             Dropped oldest = dropped.remove();

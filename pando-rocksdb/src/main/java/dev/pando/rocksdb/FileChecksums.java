@@ -22,10 +22,32 @@ final class FileChecksums {
     private static final int LOG_BLOCK_BYTES = 32 << 10;
     private static final int LOG_HEADER_BYTES = 7;
 
+    // A blob file has a header, a record for each blob, and a footer.
     private static final int BLOB_MAGIC = 2395959;
     private static final int BLOB_HEADER_BYTES = 30;
     private static final int BLOB_RECORD_HEADER_BYTES = 32;
     private static final int BLOB_FOOTER_BYTES = 32;
+
+    // Offsets in the header of a blob file.
+    private static final int HEADER_MAGIC = 0;
+    private static final int HEADER_VERSION = 4;
+    private static final int HEADER_HAS_EXPIRY = 12;
+    private static final int HEADER_FIRST_EXPIRY = 14;
+    private static final int HEADER_LAST_EXPIRY = 22;
+
+    // Offsets in the header of a record, which the key and value follow.
+    private static final int RECORD_KEY_LENGTH = 0;
+    private static final int RECORD_VALUE_LENGTH = 8;
+    private static final int RECORD_HEADER_CHECKSUM = 24;
+    private static final int RECORD_DATA_CHECKSUM = 28;
+
+    // Offsets in the footer.
+    private static final int FOOTER_BLOB_COUNT = 4;
+    private static final int FOOTER_CHECKSUM = 28;
+
+    // How RocksDB masks a checksum before it stores it (util/crc32c.h).
+    private static final int MASK_ROTATION_BITS = 15;
+    private static final int MASK_DELTA = 0xa282ead8;
 
     private FileChecksums() {}
 
@@ -42,14 +64,17 @@ final class FileChecksums {
         }
     }
 
-    /** Each record has a checksum, a length of two bytes, a type of one byte and data, and lies within one block. */
+    /**
+     * Verifies a manifest, which is a sequence of blocks with records. Each record has a checksum, a length of two
+     * bytes, a type of one byte and data, and lies within one block.
+     */
     static void verifyManifest(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             for (long left = Files.size(file); left > 0; left -= LOG_BLOCK_BYTES) {
                 ByteBuffer block = read(file, in, (int) Math.min(left, LOG_BLOCK_BYTES));
                 while (block.remaining() >= LOG_HEADER_BYTES) {
                     int expected = block.getInt();
-                    int length = 1 + Short.toUnsignedInt(block.getShort());
+                    int length = 1 + Short.toUnsignedInt(block.getShort()); // the checksum covers the type too
                     check(file, length <= block.remaining());
                     check(file, checksum(block, block.position(), length) == expected);
                     block.position(block.position() + length);
@@ -69,28 +94,30 @@ final class FileChecksums {
                 blobs++;
             }
             ByteBuffer footer = read(file, in, BLOB_FOOTER_BYTES); // magic number, count, expiry range, checksum
-            check(file, checksum(footer, 0, 28) == footer.getInt(28));
-            check(file, footer.getLong(4) == blobs);
+            check(file, checksum(footer, 0, FOOTER_CHECKSUM) == footer.getInt(FOOTER_CHECKSUM));
+            check(file, footer.getLong(FOOTER_BLOB_COUNT) == blobs);
         }
     }
 
     /** The header has no checksum. Its fields are constant, except for the column family and the compression. */
     private static void verifyBlobHeader(Path file, ByteBuffer header) throws IOException {
-        boolean isVersionOne = header.getInt(0) == BLOB_MAGIC && header.getInt(4) == 1;
-        boolean hasNoExpiry = header.get(12) == 0 && header.getLong(14) == 0 && header.getLong(22) == 0;
+        boolean isVersionOne = header.getInt(HEADER_MAGIC) == BLOB_MAGIC && header.getInt(HEADER_VERSION) == 1;
+        boolean hasNoExpiry = header.get(HEADER_HAS_EXPIRY) == 0
+                && header.getLong(HEADER_FIRST_EXPIRY) == 0
+                && header.getLong(HEADER_LAST_EXPIRY) == 0;
         check(file, isVersionOne && hasNoExpiry);
     }
 
-    /** Returns the size of the record. */
+    /** Verifies the next record, and returns its size. */
     private static long verifyBlob(Path file, InputStream in) throws IOException {
         ByteBuffer header = read(file, in, BLOB_RECORD_HEADER_BYTES); // two lengths, expiry, two checksums
-        check(file, checksum(header, 0, 24) == header.getInt(24));
-        long length = header.getLong(0) + header.getLong(8);
+        check(file, checksum(header, 0, RECORD_HEADER_CHECKSUM) == header.getInt(RECORD_HEADER_CHECKSUM));
+        long length = header.getLong(RECORD_KEY_LENGTH) + header.getLong(RECORD_VALUE_LENGTH);
         CRC32C crc = new CRC32C();
         for (long left = length; left > 0; left -= LOG_BLOCK_BYTES) {
             crc.update(read(file, in, (int) Math.min(left, LOG_BLOCK_BYTES)));
         }
-        check(file, masked(crc) == header.getInt(28));
+        check(file, masked(crc) == header.getInt(RECORD_DATA_CHECKSUM));
         return BLOB_RECORD_HEADER_BYTES + length;
     }
 
@@ -111,7 +138,7 @@ final class FileChecksums {
 
     /** Returns a checksum as RocksDB stores it. */
     private static int masked(CRC32C crc) {
-        return Integer.rotateRight((int) crc.getValue(), 15) + 0xa282ead8;
+        return Integer.rotateRight((int) crc.getValue(), MASK_ROTATION_BITS) + MASK_DELTA;
     }
 
     private static void check(Path file, boolean isIntact) throws CorruptFileException {

@@ -16,21 +16,34 @@ import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 
 /**
- * Starts all flushes of a database, so that a checkpoint is exact without blocking writes. Thread-safe.
+ * Starts all memtable flushes of a database, and takes its checkpoints. A checkpoint must hold exactly the state at one
+ * log index. RocksDB's own checkpoint would block commands until a flush has ended, so this class takes two steps.
  *
- * <p>RocksDB's own checkpoint waits for a flush. This one only switches to new memtables. Once the old ones are flushed,
- * the files hold exactly the state at the switch, until the next flush. The thread that needs that flush therefore
- * completes the checkpoint first, unless its task has. No thread waits for a task that has not started.
+ * <p>First, {@link #checkpoint} starts a flush between two commands, and does not wait for it. Later writes go to new
+ * memtables. Second, a background task waits for that flush and links the files, which then hold exactly the state at
+ * the first step.
+ *
+ * <p>Another flush between the steps would add later writes to the files. A thread that needs a flush therefore
+ * performs the second step itself, unless the task already has. It never waits for a task that has not started.
+ * Thread-safe.
  */
 final class Flusher {
-    /** Well below the size at which RocksDB would flush by itself. */
+    /** The highest limit on the active memtables. It is well below the size at which RocksDB would flush by itself. */
     private static final long MAX_LIMIT_BYTES = 1 << 30;
 
-    /** After each range deletion, the next read sorts all range tombstones of the memtable again. */
+    /**
+     * This many range deletions cause a flush. After each range deletion, the next read sorts all range tombstones of
+     * the memtable again.
+     */
     private static final int MAX_RANGE_TOMBSTONES = 256;
 
-    /** An iterator steps over each entry that a range tombstone of the same memtable covers, even beyond its bounds. */
+    /**
+     * This many memtable entries under range tombstones cause a flush. An iterator steps over each such entry, even
+     * beyond its bounds.
+     */
     private static final int MAX_COVERED_ENTRIES = 10_000;
+
+    private static final long POLL_MS = 2;
 
     private final RocksDB db;
     private final Families families;
@@ -48,7 +61,11 @@ final class Flusher {
     private @Nullable Pending pending;
     private boolean isClosed;
 
-    /** A checkpoint whose files are not linked yet. The snapshot keeps later writes recognizable by sequence number. */
+    /**
+     * A checkpoint whose files are not linked yet.
+     *
+     * @param snapshot RocksDB's snapshot at the first step. Its sequence number reveals files with later writes
+     */
     private record Pending(Path source, Path target, Snapshot snapshot, CompletableFuture<Set<Path>> result) {}
 
     Flusher(RocksDB db, Families families, Writer writer, long limitBytes, MemtableBudget budget) {
@@ -84,25 +101,28 @@ final class Flusher {
 
     void onWritten(long bytes) throws RocksDBException {
         budget.add(bytes);
-        if (activeBytes.addAndGet(bytes) >= limitBytes) {
+        long totalBytes = activeBytes.addAndGet(bytes);
+        if (totalBytes >= limitBytes) {
             startFlush();
         }
         budget.enforce();
     }
 
-    /** Fixes the state, and returns the task that links its files. No write may be in flight. */
+    /** Begins a checkpoint, and returns the task that links its files. No write may be in flight. */
     synchronized Callable<Set<Path>> checkpoint(Path source, Path target) throws RocksDBException {
         startFlush();
         CompletableFuture<Set<Path>> result = new CompletableFuture<>();
         pending = new Pending(source, target, db.getSnapshot(), result);
-        return () -> {
-            completeCheckpoint();
-            try {
-                return result.join();
-            } catch (CompletionException e) {
-                throw e.getCause() instanceof Exception cause ? cause : e;
-            }
-        };
+        return () -> awaitCheckpoint(result);
+    }
+
+    private Set<Path> awaitCheckpoint(CompletableFuture<Set<Path>> result) throws Exception {
+        completeCheckpoint();
+        try {
+            return result.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
+        }
     }
 
     synchronized void startFlush() throws RocksDBException {
@@ -110,7 +130,7 @@ final class Flusher {
             return;
         }
         completeCheckpoint();
-        budget.add(-activeBytes.getAndSet(0));
+        releaseBudget();
         rangeTombstones.set(0);
         coveredEntries.set(0);
         try (FlushOptions options = new FlushOptions().setAllowWriteStall(true)) {
@@ -133,7 +153,7 @@ final class Flusher {
             if (db.getLongProperty("rocksdb.background-errors") > 0) {
                 writer.throwIfFailed();
             }
-            Thread.sleep(2);
+            Thread.sleep(POLL_MS);
         }
     }
 
@@ -146,6 +166,10 @@ final class Flusher {
         return false;
     }
 
+    /**
+     * Performs the second step of the pending checkpoint, if there is one. A failure goes to its task, not to the
+     * caller.
+     */
     private synchronized void completeCheckpoint() {
         Pending checkpoint = pending;
         if (checkpoint == null) {
@@ -157,7 +181,8 @@ final class Flusher {
                 throw new IOException("The state machine is closed.");
             }
             awaitFlush();
-            checkpoint.result.complete(LiveFiles.link(db, checkpoint.snapshot, checkpoint.source, checkpoint.target));
+            Set<Path> immutableFiles = LiveFiles.link(db, checkpoint.snapshot, checkpoint.source, checkpoint.target);
+            checkpoint.result.complete(immutableFiles);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             checkpoint.result.completeExceptionally(e);
@@ -170,10 +195,15 @@ final class Flusher {
         }
     }
 
+    private void releaseBudget() {
+        long releasedBytes = activeBytes.getAndSet(0);
+        budget.add(-releasedBytes);
+    }
+
     synchronized void close() {
         isClosed = true;
         completeCheckpoint();
-        budget.add(-activeBytes.getAndSet(0));
+        releaseBudget();
         budget.unregister(this);
     }
 }

@@ -19,39 +19,56 @@ import org.jspecify.annotations.Nullable;
  * <p>RocksDB steps over each tombstone until a compaction removes it, so finding the head of a queue costs as much as
  * all earlier entries. A scan that has passed many tombstones therefore records a <i>gap</i>, and a put into a gap
  * splits it. Gaps never overlap. They are only a cache: forgetting one changes no result.
+ *
+ * <p>Versions are {@link Version} numbers. A query may scan an older version than the latest, which has two
+ * consequences. It can use only the gaps that were already empty in its version. And a range that it finds empty may
+ * have received puts since, so this class keeps the recent puts and applies them to a new gap.
  */
 final class Gaps {
+    // The memory limits for gaps and for recent puts, and what one of each costs apart from its keys.
     private static final int MAX_BYTES = 2 << 20;
     private static final int GAP_BYTES = 200;
     private static final int MAX_RECENT_BYTES = 512 << 10;
     private static final int PUT_BYTES = 48;
 
-    /** After this many splits, a put leaves only the wider part of a gap, so that a load of keys evicts no other gap. */
+    /**
+     * After this many splits, a put keeps only the wider part of a gap. Otherwise a bulk load into one gap would create
+     * so many parts that they evict all other gaps.
+     */
     private static final int MAX_SPLITS = 4;
 
-    /** Adjacent gaps are merged late, because a query on an older version cannot use the merged gap. */
+    /**
+     * Adjacent gaps are merged only when a scan passes more than this many. A merged gap is as new as its newest part,
+     * so queries on older versions cannot use it.
+     */
     private static final int MAX_ADJACENT = 16;
 
     private final NavigableMap<byte[], Gap> byStart = new TreeMap<>(Arrays::compareUnsigned);
     private final Set<Gap> leastRecentFirst = new LinkedHashSet<>();
     private long bytes;
 
-    /** All puts after {@link #recentAfter}. They bring a gap that a scan has found in an older version up to date. */
+    /** All puts with a version above {@link #recentAfter}, oldest first. */
     private final Deque<Put> recent = new ArrayDeque<>();
 
     private long recentAfter;
     private long recentBytes;
-    private boolean needsRecent;
+
+    /** Whether puts are kept. That starts only when a scan's gap had to be ignored for lack of them. */
+    private boolean keepsRecentPuts;
 
     /** A range without a key in any version from {@code since} on. */
-    private record Gap(KeyRange range, long since, int splits) {}
+    private record Gap(KeyRange range, long since, int splits) {
+        Gap(KeyRange range, long since) {
+            this(range, since, 0);
+        }
+    }
 
     private record Put(WriteSet.Key key, long version) {}
 
     /** Called before the first version with this put can be read. */
     synchronized void onPut(WriteSet.Key key, long version) {
         split(key.bytes);
-        if (!needsRecent) {
+        if (!keepsRecentPuts) {
             recentAfter = version;
             return;
         }
@@ -66,15 +83,19 @@ final class Gaps {
 
     /** Records that a range is empty in a version. */
     synchronized void onEmpty(KeyRange range, long version) {
-        if (version < recentAfter) {
-            needsRecent = true;
+        if (version < recentAfter) { // unknown puts may have filled the range since
+            keepsRecentPuts = true;
             return;
         }
         Gap last = lastBelow(range.to);
         if (last != null && last.range.endsAfter(range.from)) {
             return; // another scan was faster
         }
-        add(new Gap(range, version, 0));
+        add(new Gap(range, version));
+        splitByPutsAfter(version);
+    }
+
+    private void splitByPutsAfter(long version) {
         for (Iterator<Put> puts = recent.descendingIterator(); puts.hasNext(); ) {
             Put put = puts.next();
             if (put.version <= version) {
@@ -84,17 +105,25 @@ final class Gaps {
         }
     }
 
-    /** Records that the latest version has deleted a range. A scan cannot tell that it passes a range tombstone. */
+    /**
+     * Records that the latest version has deleted a range, by adding gaps between the known ones. A scan would not
+     * record them, because it cannot tell that it passes a range tombstone.
+     */
     synchronized void onDeleted(KeyRange range, long version) {
-        KeyRange rest = skip(range, true, version);
+        boolean isAscending = true;
+        KeyRange rest = skip(range, isAscending, version);
         while (!rest.isEmpty()) {
-            KeyRange unknown = untilNext(rest, true);
-            add(new Gap(unknown, version, 0));
-            rest = skip(rest.after(unknown, true), true, version);
+            KeyRange unknown = untilNext(rest, isAscending);
+            add(new Gap(unknown, version));
+            rest = rest.after(unknown, isAscending);
+            rest = skip(rest, isAscending, version);
         }
     }
 
-    /** Returns a range without the gaps in which its scan would start. */
+    /**
+     * Moves the start of a scan past the gaps that lie there, and returns the rest of its range. Also marks those gaps
+     * as recently used, and merges them if they are many.
+     */
     synchronized KeyRange skip(KeyRange range, boolean isAscending, long version) {
         List<Gap> passed = new ArrayList<>();
         KeyRange rest = range;
@@ -131,22 +160,25 @@ final class Gaps {
         KeyRange last = adjacent.get(adjacent.size() - 1).range;
         long since = adjacent.stream().mapToLong(Gap::since).max().orElseThrow();
         adjacent.forEach(this::remove);
-        add(new Gap(isAscending ? new KeyRange(first.from, last.to) : new KeyRange(last.from, first.to), since, 0));
+        KeyRange merged = isAscending ? new KeyRange(first.from, last.to) : new KeyRange(last.from, first.to);
+        add(new Gap(merged, since));
     }
 
+    /** Removes a key from the gap that contains it, if there is one. */
     private void split(byte[] key) {
         Gap gap = containing(key);
         if (gap == null) {
             return;
         }
         remove(gap);
-        KeyRange below = gap.range.after(key, false);
-        KeyRange above = gap.range.after(key, true);
+        KeyRange below = gap.range.below(key);
+        KeyRange above = gap.range.above(key);
         if (gap.splits < MAX_SPLITS || below.isEmpty() || above.isEmpty()) {
             int splits = Math.min(gap.splits + 1, MAX_SPLITS);
             add(new Gap(below, gap.since, splits));
             add(new Gap(above, gap.since, splits));
         } else {
+            // The shorter the prefix that its bounds share, the more keys a range can hold.
             KeyRange wider = below.commonPrefixLength() <= above.commonPrefixLength() ? below : above;
             add(new Gap(wider, gap.since, MAX_SPLITS));
         }
@@ -159,10 +191,14 @@ final class Gaps {
 
     private @Nullable Gap containingEndOf(KeyRange range) {
         Gap gap = lastBelow(range.to);
-        return gap != null && (gap.range.to == null || !range.endsAfter(gap.range.to)) ? gap : null;
+        if (gap == null) {
+            return null;
+        }
+        boolean reachesEnd = gap.range.to == null || !range.endsAfter(gap.range.to);
+        return reachesEnd ? gap : null;
     }
 
-    /** Returns the last gap that starts below an upper bound. */
+    /** Returns the last gap that starts below a {@link KeyRange#to} bound, or null if there is none. */
     private @Nullable Gap lastBelow(byte @Nullable [] bound) {
         Map.Entry<byte[], Gap> last = bound == null ? byStart.lastEntry() : byStart.lowerEntry(bound);
         return last == null ? null : last.getValue();

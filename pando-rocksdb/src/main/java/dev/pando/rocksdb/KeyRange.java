@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A range of keys. Its arrays are never modified. */
+/** A range of keys, which are ordered as unsigned bytes. Its arrays are never modified. */
 final class KeyRange {
     static final KeyRange ALL = new KeyRange(new byte[0], null);
     static final KeyRange NONE = new KeyRange(new byte[0], new byte[0]);
@@ -20,10 +20,15 @@ final class KeyRange {
         this.to = to;
     }
 
+    /** Returns a range with copies of these bounds. Null means no bound. */
     static KeyRange copyOf(byte @Nullable [] from, byte @Nullable [] to) {
         return new KeyRange(from == null ? ALL.from : from.clone(), to == null ? null : to.clone());
     }
 
+    /**
+     * Returns the keys with a prefix. The upper bound is the prefix without any trailing 0xFF bytes, and with its last
+     * byte incremented.
+     */
     static KeyRange ofPrefix(byte[] prefix) {
         Objects.requireNonNull(prefix, "prefix");
         for (int last = prefix.length - 1; last >= 0; last--) {
@@ -36,7 +41,7 @@ final class KeyRange {
         return new KeyRange(prefix, null);
     }
 
-    /** Returns the lowest key above this one. */
+    /** Returns the lowest key above this one, which is the key followed by a zero byte. */
     static byte[] successor(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }
@@ -55,10 +60,23 @@ final class KeyRange {
 
     /** Returns the part that a scan reaches after a key of this range. */
     KeyRange after(byte[] key, boolean isAscending) {
-        return isAscending ? new KeyRange(successor(key), to) : new KeyRange(from, key.clone());
+        return isAscending ? above(key) : below(key);
     }
 
-    /** Returns the part that a scan reaches after a range in which it starts. */
+    /** Returns the part that a scan passes before a key of this range. */
+    KeyRange before(byte[] key, boolean isAscending) {
+        return isAscending ? below(key) : above(key);
+    }
+
+    KeyRange above(byte[] key) {
+        return new KeyRange(successor(key), to);
+    }
+
+    KeyRange below(byte[] key) {
+        return new KeyRange(from, key.clone());
+    }
+
+    /** Returns what is left of this range once its scan has passed another range, in which the scan starts. */
     KeyRange after(KeyRange start, boolean isAscending) {
         if (!isAscending) {
             return new KeyRange(from, start.from);

@@ -11,7 +11,10 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 
-/** Makes a database from the flushed state of another, while that one continues to write and compact. */
+/**
+ * RocksDB's <i>live files</i> are those that hold its flushed state. {@link Flusher} uses this class to link them into
+ * a checkpoint directory, while the database continues to write and compact.
+ */
 final class LiveFiles {
     private LiveFiles() {}
 
@@ -25,8 +28,9 @@ final class LiveFiles {
         db.disableFileDeletions();
         try {
             RocksDB.LiveFiles live = db.getLiveFiles(false);
-            if (db.getLiveFilesMetaData().stream()
-                    .anyMatch(file -> file.largestSeqno() > version.getSequenceNumber())) {
+            boolean hasLaterWrites = db.getLiveFilesMetaData().stream()
+                    .anyMatch(file -> file.largestSeqno() > version.getSequenceNumber());
+            if (hasLaterWrites) {
                 throw new IOException(
                         "RocksDB flushed later writes by itself, as it does to recover from an I/O error.");
             }
@@ -35,12 +39,10 @@ final class LiveFiles {
             for (String file : live.files) {
                 String name = nameOf(file);
                 if (isImmutable(name)) {
-                    immutable.add(linkOrCopy(source.resolve(name), target.resolve(name)));
+                    Path linked = linkOrCopy(source.resolve(name), target.resolve(name));
+                    immutable.add(linked);
                 } else if (name.startsWith("MANIFEST-")) {
-                    Path copy = Files.copy(source.resolve(name), target.resolve(name));
-                    try (RandomAccessFile manifest = new RandomAccessFile(copy.toFile(), "rw")) {
-                        manifest.setLength(live.manifestFileSize);
-                    }
+                    copyPrefix(source.resolve(name), target.resolve(name), live.manifestFileSize);
                     Files.writeString(target.resolve("CURRENT"), name + "\n");
                 }
             }
@@ -50,7 +52,10 @@ final class LiveFiles {
         }
     }
 
-    /** Returns corruption in place of an I/O error if a file is missing, which RocksDB's Java API does not tell apart. */
+    /**
+     * RocksDB's Java API reports a missing file like any other I/O error. Returns a {@link CorruptFileException} for an
+     * I/O error if a live file is missing, and otherwise the error itself.
+     */
     static Exception explain(RocksDB db, Path directory, Exception error) {
         if (!Failures.hasCode(error, Status.Code.IOError)) {
             return error;
@@ -86,6 +91,13 @@ final class LiveFiles {
 
     private static boolean isImmutable(String name) {
         return name.endsWith(".sst") || name.endsWith(".blob");
+    }
+
+    private static void copyPrefix(Path file, Path copy, long length) throws IOException {
+        Files.copy(file, copy);
+        try (RandomAccessFile opened = new RandomAccessFile(copy.toFile(), "rw")) {
+            opened.setLength(length);
+        }
     }
 
     private static Path linkOrCopy(Path file, Path link) throws IOException {

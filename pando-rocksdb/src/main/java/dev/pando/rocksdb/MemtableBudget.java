@@ -9,8 +9,11 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Limits the active memtables of many databases, by flushing the largest. RocksDB's write buffer manager would flush
- * during checkpoints, and never frees the memory of an idle database. Thread-safe.
+ * A process may have many databases, each with its own memtables. This class limits their total size: the thread whose
+ * write exceeds the limit flushes the database with the largest active memtables.
+ *
+ * <p>RocksDB's write buffer manager cannot do this job. It would flush during a checkpoint (see {@link Flusher}), and
+ * it never frees the memory of an idle database. Thread-safe.
  */
 final class MemtableBudget {
     static final String PROPERTY = "pando.rocksdb.memtableBytes";

@@ -8,7 +8,10 @@ import org.rocksdb.RocksDBException;
 
 /** Reads the metrics of a database, without waiting for its commands. Thread-safe. */
 final class Monitor {
-    /** RocksDB delays writes under any heavy load, at first to 16 MiB/s, and further while compaction falls behind. */
+    /**
+     * A write rate limit at or below this counts as a stall. A higher limit is normal: RocksDB limits writes under any
+     * heavy load, at first to 16 MiB/s, and lowers the limit while compaction falls behind.
+     */
     private static final long STALLED_BYTES_PER_SECOND = 1 << 20;
 
     private final RocksDB db;
@@ -29,13 +32,13 @@ final class Monitor {
         Families.Handles handles = families.acquire();
         try {
             return Optional.of(new StoreMetrics(
-                    each(handles, "total-sst-files-size").sum()
-                            + each(handles, "total-blob-file-size").sum(),
-                    each(handles, "estimate-num-keys").sum(),
-                    each(handles, "size-all-mem-tables").sum(),
-                    each(handles, "block-cache-usage").max().orElse(0),
-                    each(handles, "estimate-pending-compaction-bytes").sum(),
-                    each(handles, "num-files-at-level0").max().orElse(0),
+                    perFamily(handles, "total-sst-files-size").sum()
+                            + perFamily(handles, "total-blob-file-size").sum(),
+                    perFamily(handles, "estimate-num-keys").sum(),
+                    perFamily(handles, "size-all-mem-tables").sum(),
+                    perFamily(handles, "block-cache-usage").max().orElse(0),
+                    perFamily(handles, "estimate-pending-compaction-bytes").sum(),
+                    perFamily(handles, "num-files-at-level0").max().orElse(0),
                     property("num-running-compactions"),
                     property("background-errors"),
                     property("is-write-stopped") > 0 || property("actual-delayed-write-rate") > 0));
@@ -44,6 +47,7 @@ final class Monitor {
         }
     }
 
+    /** Describes why writes make almost no progress, or returns empty if they are not stalled. */
     synchronized Optional<String> writeStall() {
         if (isClosed) {
             return Optional.empty();
@@ -52,7 +56,8 @@ final class Monitor {
             return describe("stopped writes");
         }
         long rate = property("actual-delayed-write-rate");
-        if (rate > 0 && (rate <= STALLED_BYTES_PER_SECOND || property("background-errors") > 0)) {
+        boolean isDelayed = rate > 0;
+        if (isDelayed && (rate <= STALLED_BYTES_PER_SECOND || property("background-errors") > 0)) {
             return describe("limited writes to " + rate + " bytes per second");
         }
         return Optional.empty();
@@ -73,7 +78,7 @@ final class Monitor {
         }
     }
 
-    private LongStream each(Families.Handles handles, String name) {
+    private LongStream perFamily(Families.Handles handles, String name) {
         return handles.all().stream().mapToLong(family -> {
             try {
                 return Long.parseUnsignedLong(db.getProperty(family, "rocksdb." + name));

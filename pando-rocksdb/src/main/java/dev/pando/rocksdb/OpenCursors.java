@@ -4,7 +4,11 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Limits the memory that the unfinished scans of one {@link Scope} pin. Guarded by the monitor of that scope. */
+/**
+ * An application need not finish or close its scans, and each open {@link Cursor} holds native memory. This class
+ * limits the open cursors of one {@link Scope} by closing the least recently used. A closed cursor reopens on its next
+ * step. Guarded by the monitor of the scope.
+ */
 final class OpenCursors {
     private static final int MAX_OPEN = 64;
 
@@ -25,7 +29,12 @@ final class OpenCursors {
         mostRecent = cursor;
     }
 
-    /** An iterator keeps its memtables in memory even after their flush, so none stays open across one. */
+    /**
+     * Closes all cursors if the database has started a flush since the last call, because an open iterator keeps
+     * flushed memtables in memory.
+     *
+     * @param flushes the number of flushes that the database has started
+     */
     void closeIfFlushed(long flushes) {
         if (flushes != seenFlushes) {
             seenFlushes = flushes;

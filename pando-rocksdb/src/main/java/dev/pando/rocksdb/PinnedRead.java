@@ -3,7 +3,10 @@ package dev.pando.rocksdb;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 
-/** The scope of a query: a RocksDB snapshot. Created by a {@link Transaction}, and used on any thread. */
+/**
+ * The {@link Scope} of a query. It holds a RocksDB snapshot and the column families of that moment, so the query sees
+ * one state while later commands run. It is created between two commands, and then used on any thread.
+ */
 final class PinnedRead extends Scope {
     private final Version version;
     private final ReadOptions options;

@@ -148,7 +148,10 @@ public abstract class RocksStateMachine<C, R, Q, A>
         return new Transaction(database, buffered, /* isCommand= */ true);
     }
 
-    /** Commits a transaction, and fails if a factory has used it to write to a checkpoint. */
+    /**
+     * Commits a transaction. Fails if the application's factory is writing to a restored checkpoint, because other
+     * members would lack those writes. The context reports changes to a checkpoint only while the factory runs.
+     */
     private void commit(Transaction transaction) {
         transaction.commit();
         boolean hasWrites = !buffered.isEmpty() || database.versionNumber() > 0;
@@ -167,7 +170,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
         }
     }
 
-    /** Uses the database between two commands, once it has the writes of all earlier ones. */
+    /** Writes the buffered writes of completed commands to the database, and then uses the database exclusively. */
     private <T> T betweenCommands(Scope.Access<T> access) {
         Transaction transaction = new Transaction(database, buffered, /* isCommand= */ false);
         try {
@@ -180,7 +183,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
     @Override
     public final void endBatch() {
         if (!buffered.isEmpty()) {
-            betweenCommands(() -> true);
+            betweenCommands(() -> true); // only for its first step, which writes the buffer
         }
     }
 

@@ -7,9 +7,13 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The versions that the scans of one command read. Scans without a write between them share one. A stream does not tell
- * its source that {@code findFirst} has ended it, so a version is also unpinned once the garbage collector finds it
- * unreachable. Guarded by the monitor of its {@link Transaction}.
+ * A command's scan must not see the command's later writes, so it reads a pinned {@link Version}. This class pins and
+ * unpins those versions for one {@link Transaction}, whose monitor guards it. Scans without a write between them share
+ * a version.
+ *
+ * <p>A version is unpinned when its last scan ends. But a stream that stops early, as with {@code findFirst}, does not
+ * notify its source. So that a long command does not accumulate pins, a version is also unpinned once the garbage
+ * collector finds that no scan refers to it.
  */
 final class ScanVersions {
     private final Database database;
@@ -17,7 +21,9 @@ final class ScanVersions {
     private final ReferenceQueue<Version> unreachable = new ReferenceQueue<>();
 
     private static final class Pin extends WeakReference<Version> {
+        /** An equal object, with which the version can be unpinned after the scans' object has been collected. */
         final Version copy;
+
         long scans;
 
         Pin(Version version, ReferenceQueue<Version> queue) {
@@ -32,9 +38,7 @@ final class ScanVersions {
 
     /** Returns the current version. The scan must keep the result reachable. */
     Version acquire() {
-        for (Object pin = unreachable.poll(); pin != null; pin = unreachable.poll()) {
-            unpin((Pin) pin);
-        }
+        unpinUnreachable();
         Pin current = byNumber.get(database.versionNumber());
         if (current != null) {
             Version shared = current.get();
@@ -56,6 +60,12 @@ final class ScanVersions {
         pin.scans--;
         if (pin.scans == 0) {
             unpin(pin);
+        }
+    }
+
+    private void unpinUnreachable() {
+        for (Object pin = unreachable.poll(); pin != null; pin = unreachable.poll()) {
+            unpin((Pin) pin);
         }
     }
 

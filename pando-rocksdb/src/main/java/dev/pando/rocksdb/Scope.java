@@ -19,8 +19,12 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 
 /**
- * The access of one command or query to the database. RocksDB crashes the JVM if a freed object is used, so each use
- * holds this scope's monitor and checks that it is open, and the database closes its scopes first. Thread-safe.
+ * The period in which one command ({@link Transaction}) or query ({@link PinnedRead}) may use the database. This class
+ * implements the readers and scans that the application receives.
+ *
+ * <p>The application may keep a reader too long, and RocksDB crashes the JVM if a freed object is used. Each use
+ * therefore goes through {@link #access}, which holds this scope's monitor and checks that the scope is open. The
+ * database closes all scopes before it frees anything. Thread-safe.
  */
 abstract class Scope {
     /** RocksDB holds all values of one multi-get outside the heap. */
@@ -39,12 +43,15 @@ abstract class Scope {
 
     abstract ReadOptions readOptions();
 
-    /** Returns a value that the database does not have yet, {@link WriteSet#DELETED}, or null if there is neither. */
+    /**
+     * Looks for a write that is still on the heap. Returns its value, {@link WriteSet#DELETED} for a deletion, or null
+     * if there is no such write.
+     */
     byte @Nullable [] unwritten(int family, byte[] key) {
         return null;
     }
 
-    /** Returns a version with all that this scope sees now. */
+    /** Returns a pinned version that includes every write that this scope can see now. */
     abstract Version beginScan() throws RocksDBException, IOException;
 
     void endScan(Version version) {}
@@ -60,7 +67,7 @@ abstract class Scope {
         }
     }
 
-    /** Receives a failure that other members do not have, before it is thrown. */
+    /** Called before a failure is thrown that only this member has: an I/O error, corruption or an interrupt. */
     void onLocalFailure(RuntimeException failure) {}
 
     interface Access<T> {
@@ -141,7 +148,11 @@ abstract class Scope {
                 for (int i = 0; i < chunk.size(); i++) {
                     // RocksDB's multi-get returns null for a key that it cannot read, so a get must confirm each null.
                     boolean isFinal = stored.get(i) != null && unwritten(family, chunk.get(i)) == null;
-                    values.add(isFinal ? stored.get(i) : lookUp(chunk.get(i)));
+                    if (isFinal) {
+                        values.add(stored.get(i));
+                    } else {
+                        values.add(lookUp(chunk.get(i)));
+                    }
                 }
             }
             return values;
@@ -149,12 +160,12 @@ abstract class Scope {
 
         @Override
         public Stream<Map.Entry<byte[], byte[]>> scan(byte @Nullable [] from, byte @Nullable [] to) {
-            return stream(KeyRange.copyOf(from, to), true);
+            return stream(KeyRange.copyOf(from, to), /* isAscending= */ true);
         }
 
         @Override
         public Stream<Map.Entry<byte[], byte[]>> scanDescending(byte @Nullable [] from, byte @Nullable [] to) {
-            return stream(KeyRange.copyOf(from, to), false);
+            return stream(KeyRange.copyOf(from, to), /* isAscending= */ false);
         }
 
         private Stream<Map.Entry<byte[], byte[]>> stream(KeyRange range, boolean isAscending) {

@@ -8,7 +8,11 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
-/** The open scopes of a database: any number of queries, and at most one transaction. Thread-safe. */
+/**
+ * Tracks the open {@link Scope}s of a database: any number of queries, and at most one {@link Transaction}. It rejects
+ * a scope that would disturb a command, and closes all scopes before the database frees its native objects.
+ * Thread-safe.
+ */
 final class Scopes {
     private static final ThreadLocal<Boolean> IS_IN_QUERY = ThreadLocal.withInitial(() -> false);
 
@@ -16,7 +20,7 @@ final class Scopes {
     private final Set<PinnedRead> reads = new HashSet<>();
     private @Nullable Transaction transaction;
 
-    /** Why the database holds a part of a command, if it does. */
+    /** The failure that left only some of a command's writes in the database; null if there was none. */
     private @Nullable Throwable brokenBy;
 
     private volatile boolean isClosed;
@@ -41,7 +45,11 @@ final class Scopes {
         }
     }
 
-    /** Waits while another thread inspects the database, because that thread must not make a command fail. */
+    /**
+     * Registers a transaction. If another thread has one that is not a command, as in {@link
+     * RocksStateMachine#inspect}, this method waits, because that thread must not make a command fail. Any other
+     * overlap is the application's mistake, and throws.
+     */
     synchronized void begin(Transaction next) {
         checkNotInQuery();
         while (transaction != null) {

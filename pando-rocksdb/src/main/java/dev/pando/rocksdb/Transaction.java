@@ -12,21 +12,25 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 
 /**
- * The scope of a command, or of another exclusive use of the database. {@link #finish} undoes its writes unless it has
- * committed.
+ * The {@link Scope} of a command, or of another exclusive use of the database. {@link RocksStateMachine} calls {@link
+ * #commit} if the command succeeds, and {@link #finish} in any case.
  *
- * <p>Writes normally stay on the heap, and join those of the batch on commit. A command that scans, or writes much,
- * <i>spills</i> them to the database, so a scan is a plain iterator that cannot depend on batch boundaries. Queries and
- * checkpoints begin only between commands, so they never see a part of one.
+ * <p>A command's writes normally stay on the heap, in {@link #writes}. A commit moves them to {@link #buffered}, which
+ * collects the writes of several commands for one RocksDB write. A rejection just discards them.
+ *
+ * <p>A command that scans, or writes much, <i>spills</i>: it writes both sets to the database early. A scan then needs
+ * only a RocksDB iterator, and cannot depend on what this member happened to have buffered. If the command is rejected
+ * after a spill, an {@link UndoLog} restores the old values. Queries and checkpoints begin only between commands, so
+ * they never see a part of one.
  */
 final class Transaction extends Scope {
-    /** Each get searches the deleted ranges. */
+    /** More pending range deletions than this cause a spill, because each get searches them. */
     private static final int MAX_DELETED_RANGES = 16;
 
     final Thread thread = Thread.currentThread();
     final boolean isCommand;
 
-    /** The writes of earlier commands. */
+    /** The writes of earlier commands that the database does not have yet. */
     private final WriteSet buffered;
 
     /** The range deletions since the last spill. They take effect before {@link #writes}. */
@@ -41,7 +45,10 @@ final class Transaction extends Scope {
     /** Whether the database or {@link #buffered} holds only some of this command's writes. */
     private boolean isPartial;
 
-    /** Thrown again at the end, because a command that caught a local failure would diverge from other members. */
+    /**
+     * A failure that only this member has, such as an I/O error. It is thrown again at the end, because a command that
+     * caught it would diverge from other members.
+     */
     private @Nullable RuntimeException failure;
 
     private record DeletedRange(int family, KeyRange range) {}
@@ -91,7 +98,10 @@ final class Transaction extends Scope {
         });
     }
 
-    /** Closes this scope. A local failure is thrown, so that it replaces any result or rejection. */
+    /**
+     * Undoes the writes that were spilled but not committed, and closes this scope. Throws {@link #failure} if there is
+     * one, so that it replaces the command's result or rejection.
+     */
     synchronized void finish() {
         try {
             if (isPartial && undoLog != null && failure == null) {
@@ -111,7 +121,7 @@ final class Transaction extends Scope {
     @Override
     void check() {
         super.check();
-        if (!thread.equals(Thread.currentThread())) {
+        if (!thread.equals(Thread.currentThread())) { // the application has passed the batch to another thread
             Scopes.checkNotInQuery();
         }
         if (failure != null) {
@@ -190,6 +200,7 @@ final class Transaction extends Scope {
         });
     }
 
+    /** Deletes a family's keys, which can be undone. The family itself is dropped only on commit. */
     private synchronized void drop(String name) {
         check();
         database.families.droppable(name).ifPresent(family -> {

@@ -17,13 +17,18 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 
 /**
- * Undoes what a command has written to the database. It pins the version before the command, and lists the keys and
- * ranges to copy back from there. A long list continues in a file. Guarded by the monitor of its {@link Transaction}.
+ * A command that scans or writes much puts its writes into the database before it ends, and may still be rejected. This
+ * class undoes those writes. It pins the version from before the command, and records which keys and ranges the command
+ * has changed. {@link #undo(WriteSet)} copies them back from the pinned version.
+ *
+ * <p>The newest records are on the heap, and full chunks of them move to a temporary file. Guarded by the monitor of
+ * its {@link Transaction}.
  */
 final class UndoLog {
     private static final int CHUNK_BYTES = 1 << 20;
 
-    // A record is a family, a key or lower bound, and an upper bound or one of these in place of its length.
+    // A record is a family number and two byte strings, each after its length: the bounds of a range. For a single key,
+    // or a range without an upper bound, one of these markers replaces the second length.
     private static final int SINGLE_KEY = -1;
     private static final int NO_BOUND = -2;
 
@@ -58,20 +63,27 @@ final class UndoLog {
 
     private void beginRecord(int family, byte[] key) throws IOException {
         if (tail.size() >= CHUNK_BYTES) {
-            if (file == null) {
-                file = new RandomAccessFile(path().toFile(), "rw");
-            }
-            byte[] chunk = tail.toByteArray();
-            file.write(chunk);
-            chunksInFile.add(new Chunk(chunk.length, checksum(chunk)));
-            tail.reset();
+            moveTailToFile();
         }
         out.writeInt(family);
         out.writeInt(key.length);
         out.write(key);
     }
 
-    /** Writes the old values through a write set, which may keep the last of them. */
+    private void moveTailToFile() throws IOException {
+        if (file == null) {
+            file = new RandomAccessFile(path().toFile(), "rw");
+        }
+        byte[] chunk = tail.toByteArray();
+        file.write(chunk);
+        chunksInFile.add(new Chunk(chunk.length, checksum(chunk)));
+        tail.reset();
+    }
+
+    /**
+     * Puts the old values into a write set, which is written to the database whenever it is full. The last values may
+     * remain in the set.
+     */
     void undo(WriteSet writes) throws RocksDBException, IOException {
         if (file != null) {
             file.seek(0);
@@ -92,22 +104,25 @@ final class UndoLog {
         try (ReadOptions options = new ReadOptions().setSnapshot(before.snapshot())) {
             while (in.available() > 0) {
                 int family = in.readInt();
-                byte[] key = in.readNBytes(in.readInt());
-                int length = in.readInt();
-                if (length == SINGLE_KEY) {
+                int keyLength = in.readInt();
+                byte[] key = in.readNBytes(keyLength);
+                int lengthOrMarker = in.readInt();
+                if (lengthOrMarker == SINGLE_KEY) {
                     byte[] old = database.get(database.families.handle(family), options, key);
                     write(writes, family, key, old == null ? WriteSet.DELETED : old);
-                } else if (length == NO_BOUND) {
+                } else if (lengthOrMarker == NO_BOUND) {
                     copyBack(writes, family, new KeyRange(key, null));
                 } else {
-                    copyBack(writes, family, new KeyRange(key, in.readNBytes(length)));
+                    byte[] upperBound = in.readNBytes(lengthOrMarker);
+                    copyBack(writes, family, new KeyRange(key, upperBound));
                 }
             }
         }
     }
 
     private void copyBack(WriteSet writes, int family, KeyRange range) throws RocksDBException {
-        try (Cursor cursor = database.cursor(family, database.families.handle(family), before, range, true)) {
+        try (Cursor cursor =
+                database.cursor(family, database.families.handle(family), before, range, /* isAscending= */ true)) {
             for (Map.Entry<byte[], byte[]> entry = cursor.next(); entry != null; entry = cursor.next()) {
                 write(writes, family, entry.getKey(), entry.getValue());
             }

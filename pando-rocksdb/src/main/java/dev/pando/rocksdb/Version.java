@@ -3,8 +3,10 @@ package dev.pando.rocksdb;
 import org.rocksdb.Snapshot;
 
 /**
- * A pinned state of a database.
+ * A state of a database that stays readable during later writes, from {@link Database#pin} until {@link
+ * Database#unpin}.
  *
- * @param number the number of writes to the database that the state includes
+ * @param snapshot RocksDB's snapshot, which is unrelated to a Raft snapshot
+ * @param number how many write batches the state includes, counted since the database was opened
  */
 record Version(Snapshot snapshot, long number) {}

@@ -6,7 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The last write to each of some keys, on the heap. Not thread-safe. */
+/**
+ * Writes that wait on the heap until {@link Database#drain} passes them to RocksDB as one batch. Only the last write to
+ * each key is kept. Not thread-safe.
+ */
 final class WriteSet {
     /** The value of a deleted key, compared by identity. */
     static final byte[] DELETED = new byte[0];
@@ -27,7 +30,11 @@ final class WriteSet {
 
     void put(Key key, byte[] value) {
         byte[] old = values.put(key, value);
-        bytes += value.length + (old == null ? key.bytes.length + ENTRY_BYTES : -old.length);
+        if (old == null) {
+            bytes += key.bytes.length + value.length + ENTRY_BYTES;
+        } else {
+            bytes += value.length - old.length;
+        }
     }
 
     void removeAll(int family, KeyRange range) {

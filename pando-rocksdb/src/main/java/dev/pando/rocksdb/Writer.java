@@ -10,7 +10,13 @@ import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** Writes batches without the write-ahead log. Thread-safe. */
+/**
+ * Writes batches to RocksDB without its write-ahead log.
+ *
+ * <p>When compaction falls behind, RocksDB delays or stops writes. Its own wait ignores interrupts, and never ends if a
+ * delay turns into a lasting stop. This class therefore makes RocksDB reject such a write, and waits and retries by
+ * itself. Thread-safe.
+ */
 final class Writer {
     private static final int POLLS_PER_SECOND = 500;
 
@@ -27,8 +33,8 @@ final class Writer {
     }
 
     /**
-     * Polls while RocksDB delays or stops writes. Its own wait ignores interrupts, and never ends if a delay turns into
-     * a lasting stop.
+     * Retries until the batch is written. An interrupt, or the closing of the database, ends a wait with {@link
+     * CancellationException}.
      */
     void write(WriteBatch batch) throws RocksDBException {
         // RocksDB charges a rejected write against its rate too, so each wait is twice as long as the last.
@@ -38,12 +44,19 @@ final class Writer {
             if (isWritten) {
                 return;
             }
-            bytes = isStopped() ? batch.getDataSize() : Math.min(2 * bytes, Integer.MAX_VALUE);
+            if (isStopped()) {
+                bytes = batch.getDataSize(); // no rate applies, so the back-off starts over
+            } else {
+                bytes = Math.min(2 * bytes, Integer.MAX_VALUE);
+            }
             awaitAllowance(bytes);
         }
     }
 
-    /** Waits for the time that these bytes take at the delayed rate, but only briefly if there is no such rate. */
+    /**
+     * Waits as long as writing these bytes takes at RocksDB's limited rate. Returns early if writes are no longer
+     * limited, or are stopped.
+     */
     private void awaitAllowance(long bytes) throws RocksDBException {
         long remaining = bytes;
         while (remaining > 0) {
@@ -70,6 +83,7 @@ final class Writer {
         }
     }
 
+    /** Returns false if RocksDB would have to delay the write. */
     private boolean tryWrite(WriteBatch batch) throws RocksDBException {
         try {
             db.write(notWaiting, batch);

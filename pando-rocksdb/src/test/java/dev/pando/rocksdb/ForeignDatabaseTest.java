@@ -27,6 +27,7 @@ final class ForeignDatabaseTest {
     @TempDir
     Path dir;
 
+    /** Returns the directory of the application's database. */
     private Path old() {
         return dir.resolve("old");
     }
@@ -60,7 +61,7 @@ final class ForeignDatabaseTest {
             log = Path.of(old() + db.getSortedWalFiles().get(0).pathName());
         }
         byte[] data = Files.readAllBytes(log);
-        data[50] ^= 1;
+        data[50] ^= 1; // within the first of the two records
         Files.write(log, data);
         assertThatThrownBy(() -> new Scripted(old())).isInstanceOf(CorruptStoreException.class);
     }
@@ -157,8 +158,9 @@ final class ForeignDatabaseTest {
     @Test
     @EnabledIfSystemProperty(named = "sun.jnu.encoding", matches = "UTF-8")
     void pathThatTheNativeLibraryWouldMisreadIsRejected() {
-        assertThatThrownBy(() -> new Scripted(dir.resolve(Character.toString(0x1F600))))
-                .hasMessageContaining("above U+FFFF");
+        String emoji = Character.toString(0x1F600);
+
+        assertThatThrownBy(() -> new Scripted(dir.resolve(emoji))).hasMessageContaining("above U+FFFF");
     }
 
     private void assertRejected(String message) {

@@ -19,13 +19,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 
-/** The process of {@link WriteStallTest}: three members, whose first leader has a small disk. */
+/**
+ * A child process of {@link WriteStallTest}, with three members. The first leader's disk has space for small flushes,
+ * but not for a compaction, so RocksDB eventually stalls its writes. Another member must then take over, and no write
+ * may be lost. A failed assertion gives the process a non-zero exit code.
+ */
 final class FullLeaderDisk {
     private static final MachineType<Long, Long> TYPE = new MachineType<>("store", Codec.longs(), Codec.longs());
     private static final QueryType<Long, Long> COUNT = new QueryType<>(Codec.longs(), Codec.longs());
 
     /** The number of level-0 files that starts a compaction. */
     private static final int COMPACTION_FILES = 4;
+
+    /** Less than a compaction needs to rewrite the large value. */
+    private static final long FREE_BYTES = 4 << 20;
+
+    private static final long LARGE_VALUE_KIB = 8000;
+    private static final long SMALL_VALUE_KIB = 4;
 
     private FullLeaderDisk() {}
 
@@ -61,32 +71,48 @@ final class FullLeaderDisk {
                         .join("127.0.0.1:0", a.self().address());
                 Member c = options.dataDir(dir.resolve("c"))
                         .join("127.0.0.1:0", a.self().address())) {
-            long keys = a.machine(TYPE).submit(8000L, RealClock.TIMEOUT);
+            addKey(a, LARGE_VALUE_KIB);
+            long keys = 1;
             a.compactAsync().join();
-            fill(dir.resolve("small"), 4 << 20);
+            fill(dir.resolve("small"), FREE_BYTES);
 
             // The first compaction fills the disk until it fails. A flush in that moment would halt the state machine.
+            // So write only enough files to start it, and then wait until it has failed and freed its space.
             while (metrics(a).backgroundErrors() == 0) {
-                if (metrics(a).level0Files() == keys && keys < COMPACTION_FILES) {
-                    keys += a.machine(TYPE).submit(4L, RealClock.TIMEOUT);
+                boolean areAllKeysFlushed = metrics(a).level0Files() == keys;
+                if (areAllKeysFlushed && keys < COMPACTION_FILES) {
+                    addKey(a, SMALL_VALUE_KIB);
+                    keys++;
                 }
             }
-            while (dir.resolve("small").toFile().getUsableSpace() < 1 << 20) {
+            while (dir.resolve("small").toFile().getUsableSpace() < FREE_BYTES / 4) {
                 Thread.onSpinWait();
             }
 
-            while (b.status()
-                    .leader()
-                    .filter(leader -> !leader.equals(a.self().id()))
-                    .isEmpty()) {
-                keys += b.machine(TYPE).submit(4L, RealClock.TIMEOUT);
+            // Level-0 files now accumulate until the leader stalls.
+            while (!seesAnotherLeader(b, a)) {
+                addKey(b, SMALL_VALUE_KIB);
+                keys++;
             }
-            keys += c.machine(TYPE).submit(4L, RealClock.TIMEOUT);
+            addKey(c, SMALL_VALUE_KIB);
+            keys++;
 
             assertThat(b.machine(TYPE).queries(COUNT).read(0L)).isEqualTo(keys);
             assertThat(a.readiness().state()).as("%s", a.status().events()).isEqualTo(Readiness.State.STUCK);
             assertThat(metrics(a).isStalled()).isTrue();
         }
+    }
+
+    private static void addKey(Member member, long valueKibibytes) {
+        long addedKeys = member.machine(TYPE).submit(valueKibibytes, RealClock.TIMEOUT);
+        assertThat(addedKeys).isOne();
+    }
+
+    private static boolean seesAnotherLeader(Member observer, Member formerLeader) {
+        return observer.status()
+                .leader()
+                .filter(leader -> !leader.equals(formerLeader.self().id()))
+                .isPresent();
     }
 
     private static StoreMetrics metrics(Member member) {

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Path;
 
 /** A process that tries to lock a database as RocksDB does, and keeps the lock until it is closed. */
@@ -38,8 +39,9 @@ final class OtherProcess implements AutoCloseable {
 
     public static void main(String[] args) throws IOException {
         try (FileChannel channel = FileChannel.open(Path.of(args[0]), WRITE)) {
-            System.out.println(channel.tryLock() != null);
-            System.in.readAllBytes();
+            FileLock lock = channel.tryLock();
+            System.out.println(lock != null);
+            System.in.readAllBytes(); // blocks until the parent ends
         }
     }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,10 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.SstFileManager;
 
+/**
+ * A checkpoint must hold exactly the state at the call of {@code checkpoint()}, although the task that the call returns
+ * links the files later. See {@link Flusher}. A write buffer of one byte makes each batch flush.
+ */
 @Tag("real-clock")
 final class RocksCheckpointTest {
     @TempDir
@@ -60,12 +65,14 @@ final class RocksCheckpointTest {
                 new Scripted(directory("live"), (family, options) -> options.setWriteBufferSize(2000), "blobs")) {
             int value = 0;
             for (int round = 0; round < 8; round++) {
-                int expected = ++value;
+                value++;
+                int expected = value;
                 setBoth(machine, expected);
                 FutureTask<Set<Path>> task = new FutureTask<>(machine.checkpoint(directory("copy" + round)));
                 new Thread(task).start();
                 while (!task.isDone()) {
-                    setBoth(machine, ++value);
+                    value++;
+                    setBoth(machine, value);
                 }
                 task.get();
                 assertBoth("copy" + round, expected);
@@ -73,12 +80,14 @@ final class RocksCheckpointTest {
         }
     }
 
+    /** Writes a value to one key in each of the two column families, and ends the batch. */
     private static void setBoth(Scripted machine, int value) {
         machine.put("a", "" + value);
         machine.run(batch -> batch.family("blobs").put(bytes("b"), bytes("" + value)));
         machine.endBatch();
     }
 
+    /** Opens the checkpoint in a directory, and asserts that it has the value of one {@link #setBoth} call. */
     private void assertBoth(String name, int value) throws IOException {
         try (Scripted copy = new Scripted(directory(name), "blobs")) {
             assertThat(copy.read(reader -> all(reader) + " " + all(reader.family("blobs"))))
@@ -136,13 +145,15 @@ final class RocksCheckpointTest {
         }
         Files.write(table, bytes("corrupt"), StandardOpenOption.WRITE);
         try (Scripted machine = new Scripted(directory("copy"))) {
-            assertThatThrownBy(() -> machine.run(batch -> {
-                        try {
-                            all(batch);
-                        } catch (RuntimeException e) {
-                            throw new CommandRejectedException("no");
-                        }
-                    }))
+            Consumer<RocksBatch> rejectsOnFailure = batch -> {
+                try {
+                    all(batch);
+                } catch (RuntimeException e) {
+                    throw new CommandRejectedException("no");
+                }
+            };
+
+            assertThatThrownBy(() -> machine.run(rejectsOnFailure))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("checksum");
         }
@@ -152,8 +163,8 @@ final class RocksCheckpointTest {
     void flushByRocksDbItselfFailsTheCheckpoint() throws Exception {
         try (RocksDB db = RocksDB.open(directory("live").toString());
                 FlushOptions options = new FlushOptions()) {
-            Callable<Set<Path>> task =
-                    flusher(db, new MemtableBudget(100)).checkpoint(directory("live"), directory("copy"));
+            Callable<Set<Path>> task = flusher(db, new MemtableBudget(/* limitBytes= */ 100))
+                    .checkpoint(directory("live"), directory("copy"));
             db.put(bytes("a"), bytes("later"));
             db.flush(options);
             db.compactRange();
@@ -163,15 +174,15 @@ final class RocksCheckpointTest {
 
     @Test
     void budgetFlushesTheLargestMemtableEvenIfItsDatabaseIsIdle() throws Exception {
-        MemtableBudget budget = new MemtableBudget(100);
+        MemtableBudget budget = new MemtableBudget(/* limitBytes= */ 100);
         try (RocksDB idle = RocksDB.open(directory("idle").toString());
                 RocksDB busy = RocksDB.open(directory("busy").toString())) {
             Flusher large = flusher(idle, budget);
             Flusher small = flusher(busy, budget);
             idle.put(bytes("a"), new byte[90]);
             large.onWritten(90);
-            small.onWritten(20);
-            small.onWritten(20);
+            small.onWritten(20); // exceeds the budget
+            small.onWritten(20); // fits again
             large.awaitFlush();
             assertThat(idle.getLiveFilesMetaData()).hasSize(1);
             assertThat(List.of(large.activeBytes(), small.activeBytes())).containsExactly(0L, 40L);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Import and repair, with real members. */
+/** The import of an existing RocksDB, and the repair and transfer of its files, with real members. */
 @Tag("slow")
 @Tag("real-clock")
 final class RocksClusterTest {
@@ -42,9 +42,13 @@ final class RocksClusterTest {
     private static final MachineType<Long, Long> TYPE = new MachineType<>("keys", Codec.longs(), Codec.longs());
     private static final QueryType<Long, Long> COUNT = new QueryType<>(Codec.longs(), Codec.longs());
 
+    private static final int IMPORTED_KEYS = 10_000;
+    private static final long FIRST_NEW_KEY = IMPORTED_KEYS;
+
     @TempDir
     Path dir;
 
+    /** A command adds the key with its number, and a query counts all keys. */
     private static final class Keys extends RocksStateMachine<Long, Long, Long, Long> {
         Keys(MachineContext context) {
             super(context, COUNT);
@@ -77,7 +81,7 @@ final class RocksClusterTest {
     private Member startFromImport() throws Exception {
         Path old = dir.resolve("old");
         try (RocksDB database = RocksDB.open(old.toString())) {
-            for (int i = 0; i < 10_000; i++) {
+            for (int i = 0; i < IMPORTED_KEYS; i++) {
                 database.put(key(i), key(i));
             }
         }
@@ -127,9 +131,9 @@ final class RocksClusterTest {
     void importedKeysReachAMemberThatJoins() throws Exception {
         try (Member first = startFromImport();
                 Member second = options("second").join(LISTEN, first.self().address())) {
-            first.machine(TYPE).submit(10_000L);
+            first.machine(TYPE).submit(FIRST_NEW_KEY);
 
-            assertThat(List.of(count(first), count(second))).containsOnly(10_001L);
+            assertThat(List.of(count(first), count(second))).containsOnly(IMPORTED_KEYS + 1L);
         }
     }
 
@@ -143,16 +147,20 @@ final class RocksClusterTest {
                     rebuilt.countDown();
                 }
             });
-            second.machine(TYPE).submit(10_000L);
+            second.machine(TYPE).submit(FIRST_NEW_KEY);
             flipBitInATable(dir.resolve("second"));
 
             assertThatThrownBy(() -> count(second)).isInstanceOf(MachineHaltedException.class);
             rebuilt.await();
 
-            assertThat(count(second)).isEqualTo(10_001);
+            assertThat(count(second)).isEqualTo(IMPORTED_KEYS + 1);
         }
     }
 
+    /**
+     * A witness is a voter without state machines, which copies its snapshots from other members. Here the second
+     * member misses two writes, and later only the witness is there to serve them.
+     */
     @Test
     void witnessCopiesOnlyNewTablesAndServesThemAfterARestart() throws Exception {
         RaftOptions asWitness = Raft.options()
@@ -169,8 +177,8 @@ final class RocksClusterTest {
                 secondAddress = second.self().address();
             }
             Map<Path, FileTime> imported = largeCheckpointFiles(dir.resolve("witness"));
-            first.machine(TYPE).submit(10_000L);
-            first.machine(TYPE).submit(10_001L);
+            first.machine(TYPE).submit(FIRST_NEW_KEY);
+            first.machine(TYPE).submit(FIRST_NEW_KEY + 1);
             witness.log().committed();
             witness.compactAsync().join();
 
@@ -180,12 +188,15 @@ final class RocksClusterTest {
 
         try (Member witness = asWitness.resume(witnessAddress);
                 Member second = options("second").resume(secondAddress)) {
-            assertThat(count(second)).isEqualTo(10_002);
+            assertThat(count(second)).isEqualTo(IMPORTED_KEYS + 2);
             assertThat(second.status().vitals().storage().snapshotsReceived()).isOne();
             assertThat(witness.status().vitals().storage().snapshotsTaken()).isZero();
         }
     }
 
+    /**
+     * Returns when each large file in a member's snapshots was modified. A file that is copied again gets a new time.
+     */
     private static Map<Path, FileTime> largeCheckpointFiles(Path dataDirectory) throws IOException {
         Map<Path, FileTime> modified = new HashMap<>();
         try (Stream<Path> files = Files.walk(dataDirectory)) {
@@ -213,6 +224,7 @@ final class RocksClusterTest {
         }
     }
 
+    /** A faulty factory, which writes a key directly to RocksDB even if the directory holds a checkpoint. */
     private static Keys alwaysImporting(MachineContext context) {
         try (RocksDB database = RocksDB.open(context.directory().toString())) {
             database.put(key(7), key(7));
@@ -222,10 +234,12 @@ final class RocksClusterTest {
         return new Keys(context);
     }
 
+    /** A factory that writes a key directly to RocksDB, but only if the directory has no database. */
     private static Keys importing(MachineContext context) {
         return Files.exists(context.directory().resolve("CURRENT")) ? new Keys(context) : alwaysImporting(context);
     }
 
+    /** A faulty factory, which applies a command that is not in the log. */
     private static Keys applying(MachineContext context) {
         Keys keys = new Keys(context);
         keys.apply(null, 8L);

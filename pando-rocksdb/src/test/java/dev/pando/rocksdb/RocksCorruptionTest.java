@@ -21,32 +21,45 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Whichever operation finds a corrupt file must report it to Pando, so that the member can repair its store. */
 @Tag("slow")
 @Tag("real-clock")
 final class RocksCorruptionTest {
+    private static final int KEYS = 2000;
+
     @TempDir
     Path dir;
 
+    /** The context of the state machine that was opened last. */
     private Scripted.Context context;
 
+    /** Opens a state machine that flushes each batch, and keeps its values in blob files. */
     private Scripted open(String name) {
         context = new Scripted.Context(dir.resolve(name));
         return new Scripted(
                 context, (family, options) -> options.setEnableBlobFiles(true).setWriteBufferSize(1));
     }
 
-    /** Leaves a checkpoint in {@code copy}, whose files {@code first} shares as a snapshot would. */
+    /**
+     * Creates a checkpoint in the directory {@code copy}. Its files have second hard links in {@code first}, so that
+     * {@link CheckpointVerifier} regards them as part of a snapshot.
+     */
     private void createCopy() throws Exception {
         try (Scripted machine = open("first")) {
-            machine.run(batch -> putKeys(batch, 0, 2000));
+            machine.run(batch -> putKeys(batch, 0, KEYS));
             machine.checkpointTo(dir.resolve("copy"));
         }
     }
 
-    private void corrupt(String part, String fault) throws IOException {
+    /**
+     * Corrupts the newest file in the directory {@code copy} whose name contains a text.
+     *
+     * @param fault "delete", "truncate", or "flip" to change one bit
+     */
+    private void corrupt(String namePart, String fault) throws IOException {
         Path copy = dir.resolve("copy");
         Path file = copy.resolve(ExistingFiles.list(copy).stream()
-                .filter(name -> name.contains(part))
+                .filter(name -> name.contains(namePart))
                 .max(Comparator.naturalOrder())
                 .orElseThrow());
         byte[] data = Files.readAllBytes(file);
@@ -71,15 +84,16 @@ final class RocksCorruptionTest {
         ".blob,flip", ".blob,truncate", ".blob,delete",
         "MANIFEST,flip", "MANIFEST,truncate", "MANIFEST,delete"
     })
-    void checkpointVerifiesFilesThatNoSnapshotHasAdoptedEvenIfTheyAreCached(String part, String fault)
+    void checkpointVerifiesFilesThatNoSnapshotHasAdoptedEvenIfTheyAreCached(String namePart, String fault)
             throws Exception {
         try (Scripted machine = open("copy")) {
-            machine.run(batch -> putKeys(batch, 0, 2000));
+            machine.run(batch -> putKeys(batch, 0, KEYS));
+            // Verifies the files once, and discards the checkpoint as a failed snapshot would.
             for (Path file : machine.checkpointTo(dir.resolve("failed"))) {
                 Files.delete(file);
             }
-            assertThat(machine.contents()).hasSize(2000);
-            corrupt(part, fault);
+            assertThat(machine.contents()).hasSize(KEYS);
+            corrupt(namePart, fault);
             assertReported(catchThrowable(() -> machine.checkpointTo(dir.resolve("next"))));
         }
     }
@@ -100,6 +114,7 @@ final class RocksCorruptionTest {
     @Test
     void manifestOfManyBlocksIsIntact() throws Exception {
         try (Scripted machine = open("live")) {
+            // The manifest holds the first and last key of each table, and such a key is longer than a block.
             IntStream.range(0, 3).forEach(i -> machine.put(i + "k".repeat(50_000), ""));
             assertThat(machine.checkpointTo(dir.resolve("copy"))).isNotEmpty();
         }
@@ -118,10 +133,10 @@ final class RocksCorruptionTest {
         "CURRENT,flip",
         "CURRENT,delete"
     })
-    void openingOrMultiGetReportsCorruption(String part, String fault) throws Exception {
+    void openingOrMultiGetReportsCorruption(String namePart, String fault) throws Exception {
         createCopy();
-        corrupt(part, fault);
-        List<byte[]> keys = IntStream.range(0, 2000).mapToObj(Scripted::key).toList();
+        corrupt(namePart, fault);
+        List<byte[]> keys = IntStream.range(0, KEYS).mapToObj(Scripted::key).toList();
         assertReported(catchThrowable(() -> {
             try (Scripted machine = open("copy")) {
                 machine.read(reader -> reader.multiGet(keys));
@@ -145,6 +160,7 @@ final class RocksCorruptionTest {
         context = new Scripted.Context(dir.resolve("copy"));
         try (Scripted machine = new Scripted(
                 context, (family, options) -> options.setWriteBufferSize(1).setLevel0FileNumCompactionTrigger(2))) {
+            // A second table that overlaps the corrupt one starts a compaction of both.
             machine.run(batch -> putKeys(batch, 5, 6));
             machine.endBatch();
             assertThat(context.corruption().get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS))

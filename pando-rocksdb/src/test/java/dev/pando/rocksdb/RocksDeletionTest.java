@@ -28,7 +28,11 @@ import org.rocksdb.Options;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 
+/** Deleting ranges and column families, undoing that, and scanning past deleted keys. */
 final class RocksDeletionTest {
+    /** Each round of a workload has this many key numbers of its own, which are enough for a range tombstone. */
+    private static final int KEYS_PER_ROUND = 300;
+
     @TempDir
     Path dir;
 
@@ -38,7 +42,8 @@ final class RocksDeletionTest {
             machine.run(batch -> putKeys(batch, 0, 500));
             List<String> before = machine.contents();
             machine.rejectAfter(batch -> {
-                batch.deletePrefix(bytes("1"));
+                batch.deletePrefix(bytes("1")); // all keys
+                // 4 MB of keys, which make the undo log continue in its file.
                 IntStream.range(0, 400).forEach(i -> batch.put(Arrays.copyOf(key(i), 10_000), key(i)));
                 assertThat(dir.resolve("PANDO-UNDO")).isNotEmptyFile();
             });
@@ -49,16 +54,18 @@ final class RocksDeletionTest {
 
     @Test
     void manyOpenScansKeepTheirVersionsAndPositions() {
+        int scanCount = 200; // more than OpenCursors keeps open
         try (Scripted machine = new Scripted(dir)) {
             machine.put("a", "");
             machine.run(batch -> {
                 List<Iterator<Map.Entry<byte[], byte[]>>> scans = new ArrayList<>();
-                for (int i = 0; i < 200; i++) {
+                for (int i = 0; i < scanCount; i++) {
                     batch.put(bytes("b"), key(i));
                     scans.add(batch.scan(null, null).iterator());
-                    scans.get(i).next().getKey()[0] = 'z';
+                    byte[] firstKey = scans.get(i).next().getKey();
+                    firstKey[0] = 'z'; // the caller owns the array, so this must not move the scan
                 }
-                for (int i = 0; i < 200; i++) {
+                for (int i = 0; i < scanCount; i++) {
                     assertThat(scans.get(i).next().getValue()).isEqualTo(key(i));
                 }
             });
@@ -81,6 +88,7 @@ final class RocksDeletionTest {
             machine.run(batch -> batch.family("f").put(bytes("a"), bytes("1")));
             assertThat(machine.read(reader -> all(reader.family("f")))).isEqualTo(List.of("a=1"));
         }
+        // A state machine can also drop a family that it does not declare, and dropping it twice is harmless.
         try (Scripted undeclared = new Scripted(dir.resolve("earlier"));
                 Options options = new Options()) {
             assertThat(undeclared.hasInitialState()).contains(true);
@@ -95,6 +103,11 @@ final class RocksDeletionTest {
         }
     }
 
+    /**
+     * Each workload adds keys and removes them again, which leaves ever more tombstones. The test counts the steps of
+     * RocksDB's iterators in each period. Without {@link Gaps}, late periods would take many times the steps of early
+     * ones.
+     */
     @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"queue", "stack", "priorities", "ranges", "queried"})
@@ -102,42 +115,67 @@ final class RocksDeletionTest {
         try (Scripted machine = new Scripted(dir.resolve("db"));
                 RocksDB counters = RocksDB.open(dir.resolve("counters").toString())) {
             counters.setPerfLevel(PerfLevel.ENABLE_COUNT); // for all databases that this thread uses
-            long[] steps = new long[10];
-            for (int round = 0; round < 200; round++) {
+            int periods = 10;
+            int roundsPerPeriod = 20;
+            long[] steps = new long[periods];
+
+            for (int round = 0; round < periods * roundsPerPeriod; round++) {
                 counters.getPerfContext().reset();
-                addAndRemove(machine, kind, round * 300);
-                steps[round / 20] += counters.getPerfContext().getNextOnMemtableCount();
-                steps[round / 20] += counters.getPerfContext().getPrevOnMemtableCount();
+                addAndRemove(machine, kind, round * KEYS_PER_ROUND);
+                int period = round / roundsPerPeriod;
+                steps[period] += counters.getPerfContext().getNextOnMemtableCount();
+                steps[period] += counters.getPerfContext().getPrevOnMemtableCount();
             }
-            // Where flushes remove the tombstones, the steps rise and fall.
-            long lowestLately = Arrays.stream(steps, kind.equals("ranges") ? 5 : 9, 10)
-                    .min()
-                    .orElseThrow();
-            assertThat(lowestLately).isPositive().isLessThan(2 * (steps[0] + steps[1]));
+
+            // Range deletions cause flushes, so their steps rise and fall. For them, the best late period counts.
+            int firstLatePeriod = kind.equals("ranges") ? periods / 2 : periods - 1;
+            long lateSteps =
+                    Arrays.stream(steps, firstLatePeriod, periods).min().orElseThrow();
+            long earlySteps = steps[0] + steps[1];
+            assertThat(lateSteps).isPositive().isLessThan(2 * earlySteps);
         }
     }
 
     private static void addAndRemove(Scripted machine, String kind, int first) throws Exception {
-        if (kind.equals("ranges")) {
-            machine.run(batch -> putKeys(batch, first, first + 300));
-            machine.run(batch -> batch.deleteRange(head(batch.scan(null, null)), key(first + 300)));
-            return;
+        switch (kind) {
+            case "ranges" -> addAndRemoveAsRange(machine, first);
+            case "queried" -> addAndRemoveDuringQuery(machine, first);
+            case "queue" -> addAndPop(machine, first, /* priorities= */ 1, /* popsLast= */ false);
+            case "stack" -> addAndPop(machine, first, /* priorities= */ 1, /* popsLast= */ true);
+            case "priorities" -> addAndPop(machine, first, /* priorities= */ 3, /* popsLast= */ false);
+            default -> throw new IllegalArgumentException(kind);
         }
-        if (kind.equals("queried")) {
-            try (var read = machine.beginRead(Scripted::all)) {
-                machine.run(batch -> putKeys(batch, first, first + 100));
-                machine.endBatch();
-                machine.run(batch -> IntStream.range(first, first + 100).forEach(i -> batch.delete(key(i))));
-                assertThat(read.run()).isEqualTo(List.of());
-            }
-            return;
+    }
+
+    private static void addAndRemoveAsRange(Scripted machine, int first) {
+        int end = first + KEYS_PER_ROUND;
+        machine.run(batch -> putKeys(batch, first, end));
+        machine.run(batch -> batch.deleteRange(head(batch.scan(null, null)), key(end)));
+    }
+
+    /** Here only the query scans, and its version is always older than the latest puts. */
+    private static void addAndRemoveDuringQuery(Scripted machine, int first) throws Exception {
+        int end = first + 100;
+        try (var read = machine.beginRead(Scripted::all)) {
+            machine.run(batch -> putKeys(batch, first, end));
+            machine.endBatch();
+            machine.run(batch -> IntStream.range(first, end).forEach(i -> batch.delete(key(i))));
+            assertThat(read.run()).isEqualTo(List.of());
         }
-        for (int i = first; i < first + 24; i++) {
-            machine.put((kind.equals("priorities") ? i % 3 : 0) + text(key(i)), "");
+    }
+
+    /** Adds keys that start with a priority, and then removes the first or last key until none is left. */
+    private static void addAndPop(Scripted machine, int first, int priorities, boolean popsLast) {
+        int count = 24;
+        for (int i = first; i < first + count; i++) {
+            int priority = i % priorities;
+            machine.put(priority + text(key(i)), "");
         }
-        for (int i = 0; i < 24; i++) {
-            machine.run(batch -> batch.delete(
-                    head(kind.equals("stack") ? batch.scanDescending(null, null) : batch.scan(null, null))));
+        for (int i = 0; i < count; i++) {
+            machine.run(batch -> {
+                var scan = popsLast ? batch.scanDescending(null, null) : batch.scan(null, null);
+                batch.delete(head(scan));
+            });
         }
         machine.run(batch -> assertThat(batch.scanDescending(null, null)).isEmpty());
     }

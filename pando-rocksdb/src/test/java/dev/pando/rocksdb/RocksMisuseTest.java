@@ -33,6 +33,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksMemEnv;
 import org.rocksdb.VectorMemTableConfig;
 
+/** An application's mistake must cause an exception, and must neither crash the JVM nor silently change the state. */
 @Tag("real-clock")
 final class RocksMisuseTest {
     @TempDir
@@ -72,9 +73,9 @@ final class RocksMisuseTest {
                 })) {
             machine.run(batch -> {
                 escaped.complete(batch);
-                assertThat(CompletableFuture.supplyAsync(() -> catchThrowable(read::run))
-                                .join())
-                        .hasMessageContaining("use only the reader");
+                Throwable queryFailure = CompletableFuture.supplyAsync(() -> catchThrowable(read::run))
+                        .join();
+                assertThat(queryFailure).hasMessageContaining("use only the reader");
             });
             assertThat(machine.contents()).isEmpty();
         }
@@ -87,6 +88,7 @@ final class RocksMisuseTest {
             machine.inspect(reader -> {
                 Thread thread = new Thread(command);
                 thread.start();
+                // Stays in inspect() until the command waits for it, or has failed.
                 while (thread.isAlive() && thread.getState() != Thread.State.WAITING) {
                     Thread.onSpinWait();
                 }

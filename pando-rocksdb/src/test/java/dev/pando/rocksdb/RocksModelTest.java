@@ -20,10 +20,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.CompactionStyle;
 import org.rocksdb.Options;
 
-/** Compares large random commands with a sorted map. They leave enough tombstones for gaps and range deletions. */
+/**
+ * Applies large random commands both to RocksDB and to a sorted map, the model, and compares all reads. The commands
+ * delete enough keys to cause range tombstones and {@link Gaps}. Each seed also selects another tuning.
+ */
 @Tag("slow")
 final class RocksModelTest {
     private static final int KEYS = 3000;
+    private static final int ROUNDS = 100;
+    private static final int STEPS_PER_COMMAND = 5;
+    private static final int SHORT_RANGE_KEYS = 3;
+    private static final int LONG_RANGE_KEYS = 900;
+    private static final String ABOVE_ALL_KEYS = "z";
 
     @TempDir
     Path dir;
@@ -46,12 +54,14 @@ final class RocksModelTest {
                         .setTtl(1));
         try (Scripted machine =
                 new Scripted(dir, (family, options) -> tunings.get(seed).accept(options), "f")) {
-            for (int round = 0; round < 100; round++) {
+            for (int round = 0; round < ROUNDS; round++) {
                 NavigableMap<String, String> before = new TreeMap<>(model);
                 try (var read = machine.beginRead(reader -> beginScan(random, reader.family("f"), before))) {
                     runCommand(random, machine);
                     runCommand(random, machine);
-                    ((Runnable) read.run()).run();
+                    // The query runs only now, but must see the state from before the commands.
+                    Runnable scanCheck = (Runnable) read.run();
+                    scanCheck.run();
                 }
             }
         }
@@ -60,13 +70,14 @@ final class RocksModelTest {
     private void runCommand(Random random, Scripted machine) {
         NavigableMap<String, String> before = new TreeMap<>(model);
         Consumer<RocksBatch> command = batch -> {
-            List<Runnable> scans = new ArrayList<>();
-            for (int i = 0; i < 5; i++) {
-                step(random, batch.family("f"), scans);
+            List<Runnable> scanChecks = new ArrayList<>();
+            for (int i = 0; i < STEPS_PER_COMMAND; i++) {
+                step(random, batch.family("f"), scanChecks);
             }
-            scans.forEach(Runnable::run);
+            scanChecks.forEach(Runnable::run);
         };
-        if (random.nextInt(4) == 0) {
+        boolean isRejected = random.nextInt(4) == 0;
+        if (isRejected) {
             machine.rejectAfter(command);
             model = before;
         } else {
@@ -74,10 +85,13 @@ final class RocksModelTest {
         }
     }
 
-    private void step(Random random, RocksBatch batch, List<Runnable> scans) {
+    /** Performs one random operation. A scan is only opened, and is checked after the command's later writes. */
+    private void step(Random random, RocksBatch batch, List<Runnable> scanChecks) {
         int from = random.nextInt(KEYS);
-        int to = from + 1 + random.nextInt(random.nextBoolean() ? 3 : 900);
-        switch (random.nextInt(10)) {
+        boolean isShort = random.nextBoolean();
+        int to = from + 1 + random.nextInt(isShort ? SHORT_RANGE_KEYS : LONG_RANGE_KEYS);
+        int choice = random.nextInt(10);
+        switch (choice) {
             case 0, 1, 2 -> {
                 for (int i = from; i < to; i++) {
                     batch.put(key(i), key(from));
@@ -93,26 +107,37 @@ final class RocksModelTest {
                 model.subMap(text(key(from)), text(key(to))).clear();
             }
             case 6 -> {
-                if (random.nextInt(30) == 0) {
+                boolean dropsFamily = random.nextInt(30) == 0;
+                if (dropsFamily) {
                     batch.dropFamily("f");
                     model.clear();
                 }
-                List<byte[]> keys =
-                        IntStream.range(from, to).mapToObj(Scripted::key).toList();
-                assertThat(batch.multiGet(keys).stream().map(Scripted::text).toList())
-                        .isEqualTo(
-                                keys.stream().map(key -> model.get(text(key))).toList());
+                assertMultiGetMatches(batch, from, to);
             }
-            default -> scans.add(beginScan(random, batch, model));
+            default -> scanChecks.add(beginScan(random, batch, model));
         }
     }
 
-    /** Returns the task that reads the scan and checks its result. */
+    private void assertMultiGetMatches(RocksReader reader, int from, int to) {
+        List<byte[]> keys = IntStream.range(from, to).mapToObj(Scripted::key).toList();
+        List<String> expected = keys.stream().map(key -> model.get(text(key))).toList();
+        List<String> actual = reader.multiGet(keys).stream().map(Scripted::text).toList();
+        assertThat(actual).isEqualTo(expected);
+    }
+
+    /** Opens a scan of a random range. Returns the task that reads the scan and checks its result. */
     private static Runnable beginScan(Random random, RocksReader reader, NavigableMap<String, String> model) {
         int start = random.nextInt(KEYS);
-        byte[] from = random.nextBoolean() ? null : key(start);
-        byte[] to = random.nextBoolean() ? null : key(start + random.nextInt(KEYS));
-        var range = model.subMap(from == null ? "" : text(from), true, to == null ? "z" : text(to), false);
+        boolean startsAtFirstKey = random.nextBoolean();
+        boolean endsAtLastKey = random.nextBoolean();
+        byte[] from = startsAtFirstKey ? null : key(start);
+        byte[] to = null;
+        if (!endsAtLastKey) {
+            to = key(start + random.nextInt(KEYS));
+        }
+        String modelFrom = startsAtFirstKey ? "" : text(from);
+        String modelTo = endsAtLastKey ? ABOVE_ALL_KEYS : text(to);
+        var range = model.subMap(modelFrom, /* fromInclusive= */ true, modelTo, /* toInclusive= */ false);
         boolean isAscending = random.nextBoolean();
         var ordered = isAscending ? range : range.descendingMap();
         List<String> expected =

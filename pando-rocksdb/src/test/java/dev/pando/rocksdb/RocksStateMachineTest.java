@@ -35,6 +35,10 @@ import org.rocksdb.DbPath;
 import org.rocksdb.LRUCache;
 import org.rocksdb.WriteBufferManager;
 
+/**
+ * The reads, writes and hooks of a {@link RocksStateMachine}, without a member. Entries are written as {@code
+ * key=value}. Each character is one byte, so the octal escape {@code \377} is the highest byte, 0xFF.
+ */
 final class RocksStateMachineTest {
     @TempDir
     Path dir;
@@ -63,7 +67,8 @@ final class RocksStateMachineTest {
                     randomStep(random, batch, next);
                 }
             };
-            if (random.nextInt(3) == 0) {
+            boolean isRejected = random.nextInt(3) == 0;
+            if (isRejected) {
                 machine.rejectAfter(command);
             } else {
                 machine.run(command);
@@ -76,6 +81,7 @@ final class RocksStateMachineTest {
         assertThat(machine.contents()).isNotEmpty().isEqualTo(lines(model));
     }
 
+    /** Applies a random write to both the batch and the model, or checks that a random read gives the same on both. */
     private static void randomStep(Random random, RocksBatch batch, NavigableMap<String, String> model) {
         String key = "k" + random.nextInt(20);
         switch (random.nextInt(12)) {
@@ -104,7 +110,7 @@ final class RocksStateMachineTest {
     void largeRejectedCommandLeavesNoWriteInAnyFamily() {
         machine.put("k1", "old");
         machine.rejectAfter(batch -> {
-            for (int i = 0; i < 30; i++) {
+            for (int i = 0; i < 30; i++) { // 3 MB, so that writes reach RocksDB before the rejection
                 batch.put(bytes("k" + i), new byte[100_000]);
                 batch.family("index").put(bytes("k" + i), bytes("x"));
             }

@@ -23,8 +23,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.rocksdb.Options;
 
-/** A state machine whose commands and queries are functions, for tests without a member. */
+/**
+ * A state machine whose commands and queries are functions, for tests without a member. Its helpers convert between
+ * bytes and text with one character per byte, and show an entry as {@code key=value}.
+ */
 class Scripted extends RocksStateMachine<Consumer<RocksBatch>, String, Function<RocksReader, ?>, Object> {
+    /** A context whose {@code corruption} future completes with the first corruption that is reported. */
     record Context(Path directory, Optional<String> group, CompletableFuture<CorruptStoreException> corruption)
             implements MachineContext {
         Context(Path directory) {
@@ -69,6 +73,7 @@ class Scripted extends RocksStateMachine<Consumer<RocksBatch>, String, Function<
         apply(null, command);
     }
 
+    /** Runs a command and then rejects it, which must undo its writes. */
     void rejectAfter(Consumer<RocksBatch> command) {
         assertThatThrownBy(() -> run(command.andThen(batch -> {
                     throw new CommandRejectedException("no");
@@ -85,6 +90,7 @@ class Scripted extends RocksStateMachine<Consumer<RocksBatch>, String, Function<
         return bytes(String.valueOf(1_000_000 + number));
     }
 
+    /** Puts the numbered keys from {@code from} up to but excluding {@code to}, each with itself as its value. */
     static void putKeys(RocksBatch batch, int from, int to) {
         IntStream.range(from, to).forEach(i -> batch.put(key(i), key(i)));
     }

@@ -17,9 +17,15 @@ import org.rocksdb.Env;
 import org.rocksdb.RocksDB;
 import org.rocksdb.SstFileManager;
 
+/**
+ * RocksDB delays and then stops writes when too many level-0 files wait for compaction. These tests cause that by
+ * leaving disk space for flushes, but not for a compaction.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class WriteStallTest {
+    private static final int STALL_AT_FILES = 4;
+
     @TempDir
     Path dir;
 
@@ -29,11 +35,10 @@ final class WriteStallTest {
         try (SstFileManager space = new SstFileManager(Env.getDefault());
                 Scripted machine =
                         new Scripted(dir.resolve("live"), (family, options) -> options.setSstFileManager(space)
-                                .setLevel0SlowdownWritesTrigger(4)
-                                .setLevel0StopWritesTrigger(4))) {
-            space.setMaxAllowedSpaceUsage(1 << 20);
-            space.setCompactionBufferSize(1 << 20); // leaves space for flushes alone
-            for (int i = 0; i < 4; i++) {
+                                .setLevel0SlowdownWritesTrigger(STALL_AT_FILES)
+                                .setLevel0StopWritesTrigger(STALL_AT_FILES))) {
+            preventCompaction(space);
+            for (int i = 0; i < STALL_AT_FILES; i++) { // each checkpoint flushes one file
                 assertThat(machine.writeStall()).isEmpty();
                 machine.put("a", "" + i);
                 machine.checkpointTo(dir.resolve("copy" + i));
@@ -55,20 +60,22 @@ final class WriteStallTest {
         try (SstFileManager space = new SstFileManager(Env.getDefault());
                 Scripted machine =
                         new Scripted(dir.resolve("live"), (family, options) -> options.setSstFileManager(space)
-                                .setLevel0SlowdownWritesTrigger(4)
+                                .setLevel0SlowdownWritesTrigger(STALL_AT_FILES)
                                 .setDelayedWriteRate(32 << 10))) {
-            space.setMaxAllowedSpaceUsage(1 << 20);
-            space.setCompactionBufferSize(1 << 20);
-            for (int i = 0; i < 4; i++) {
+            preventCompaction(space);
+            for (int i = 0; i < STALL_AT_FILES; i++) { // each checkpoint flushes one file
                 machine.put("a", "" + i);
                 machine.checkpointTo(dir.resolve("copy" + i));
             }
-            for (int i = 0; i < 4; i++) {
+            // At the delayed rate of 32 KiB/s, small writes complete soon.
+            int smallWrites = 4;
+            for (int i = 0; i < smallWrites; i++) {
                 machine.put("b" + i, "x".repeat(2_000));
                 machine.endBatch();
             }
-            assertThat(machine.contents()).hasSize(5);
+            assertThat(machine.contents()).hasSize(1 + smallWrites);
 
+            // Large writes would wait for seconds, so they notice the interrupt.
             Thread.currentThread().interrupt();
             Throwable thrown = catchThrowable(() -> {
                 for (int i = 0; i < 4; i++) {
@@ -93,6 +100,13 @@ final class WriteStallTest {
                 FullLeaderDisk.class.getName(),
                 dir.toString());
         assertThat(exitCode).as("%s", Files.readString(dir.resolve("output"))).isZero();
+    }
+
+    /** Makes compactions leave all of the allowed space free. Flushes may still use it. */
+    private static void preventCompaction(SstFileManager space) {
+        long allowedBytes = 1 << 20;
+        space.setMaxAllowedSpaceUsage(allowedBytes);
+        space.setCompactionBufferSize(allowedBytes);
     }
 
     private boolean canMount() throws InterruptedException {
