@@ -56,7 +56,7 @@ sealed interface CounterCommand {
                 case 'a' -> new Add(in.readLong());
                 case 'c' -> new CompareAndSet(in.readLong(), in.readLong());
                 case 'r' -> new Read();
-                default -> throw new IOException("Unknown counter command type " + kind + ".");
+                default -> throw NewerFeature.unknownCommandType("counter", kind);
             };
         }
     }

@@ -258,7 +258,7 @@ sealed interface LockCommand {
                 case 'A' -> new SessionAcquire(readAcquire(in), Wire.readNumber(in));
                 case 'x' -> new LeaveQueues(in.readLong());
                 case 'w' -> new Turn(Wire.readText(in), Wire.readNumber(in));
-                default -> throw new IOException("Unknown lock command type " + kind + ".");
+                default -> throw NewerFeature.unknownCommandType("lock", kind);
             };
         }
     }

@@ -277,7 +277,7 @@ sealed interface MapCommand {
                 case 'p' ->
                     new Put(Wire.readText(in), Wire.readBytes(in), Wire.readNumber(in) - 1, Wire.readNumber(in));
                 case 'r' -> new Remove(Wire.readText(in), Wire.readNumber(in) - 1);
-                default -> throw new IOException("Unknown map command type " + kind + ".");
+                default -> throw NewerFeature.unknownCommandType("map", kind);
             };
         }
     }

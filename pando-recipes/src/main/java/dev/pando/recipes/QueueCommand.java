@@ -227,7 +227,7 @@ sealed interface QueueCommand {
                 case 'x' -> new Discard(Wire.readNumber(in));
                 case 'l' -> new DeadLetters(Wire.readNumber(in), Wire.readNumber(in));
                 case 'a' -> new Available();
-                default -> throw new IOException("Unknown queue command type " + kind + ".");
+                default -> throw NewerFeature.unknownCommandType("queue", kind);
             };
         }
     }
