@@ -4,7 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** All changes of some keys of a map after a version, oldest first. Guarded by its {@link MapHistory}. */
+/**
+ * The recent changes of a map, or of a range of its keys, oldest first. Watches and listings read them.
+ *
+ * <p>A <i>version</i> is the log index of a command or expiry, and may have several changes. The log holds every change
+ * after {@link #oldestVersion()}. To stay within a size, it evicts the oldest versions, each as a whole. Guarded by the
+ * monitor of its {@link MapHistory}.
+ */
 final class ChangeLog {
     private final Consumer<MapChange> onEvicted;
 
@@ -29,24 +35,38 @@ final class ChangeLog {
         return bytes;
     }
 
-    /** @param maxBytes the size to keep besides the changes of the latest version */
+    /**
+     * Appends a change. The log is trimmed only before the first change of a version.
+     *
+     * @param maxBytes the size to keep besides the changes of the latest version
+     */
     void add(MapChange change, long maxBytes) {
         if (change.version() <= oldestVersion) { // the rest of its version is already evicted
             onEvicted.accept(change);
             return;
         }
-        if (bytes > maxBytes && changes.get(changes.size() - 1).version() != change.version()) {
+        if (bytes > maxBytes && change.version() != latestVersion()) {
             trimTo(maxBytes);
         }
         changes.add(change);
         bytes += change.bytes();
     }
 
-    /** Evicts the oldest versions, each as a whole. */
-    @SuppressWarnings("NullAway") // see changes
+    private long latestVersion() {
+        return changes.get(changes.size() - 1).version();
+    }
+
+    /** Evicts the oldest versions, each as a whole, until the log has at most this size. */
+    @SuppressWarnings("NullAway") // evicted elements are null, and never read
     void trimTo(long maxBytes) {
-        while (head < changes.size() && (bytes > maxBytes || changes.get(head).version() == oldestVersion)) {
-            MapChange oldest = changes.set(head++, null);
+        while (head < changes.size()) {
+            MapChange oldest = changes.get(head);
+            boolean isVersionPartlyEvicted = oldest.version() == oldestVersion;
+            if (bytes <= maxBytes && !isVersionPartlyEvicted) {
+                break;
+            }
+            changes.set(head, null);
+            head++;
             oldestVersion = oldest.version();
             bytes -= oldest.bytes();
             onEvicted.accept(oldest);

@@ -15,11 +15,12 @@ import java.util.function.Function;
  * thread that locked it, and its lease is renewed until that thread unlocks it. Threads of all processes receive it in
  * order of arrival. Within a JVM, an unlock happens-before the next successful lock.
  *
- * <p>Unlike a local lock, this lock can be {@linkplain #lost lost}. From then on, {@link #token} and
- * {@link #unlock} throw {@link IllegalMonitorStateException} on the former holder's thread. So does an attempt to reenter
- * the lock, unless the thread has already learned of the loss from that exception or from
- * {@link #isHeldByCurrentThread}. Once it has, it owes no unlocks, and its next locking call acquires the lock with a new
- * token.
+ * <p>Unlike a local lock, this lock can be {@linkplain #lost lost}, for example if its lease cannot be renewed. From then
+ * on, {@link #token} and {@link #unlock} throw {@link IllegalMonitorStateException} on the former holder's thread.
+ *
+ * <p>The thread learns of the loss from that exception, or from {@link #isHeldByCurrentThread}. Until it has, an attempt
+ * to reenter the lock throws the same exception. Afterwards the thread need not unlock, and its next locking call
+ * acquires the lock with a new token.
  *
  * <p>The locking methods wait through elections. If they throw a {@link dev.pando.RaftException}, for example because the
  * member or client is closed, the thread does not hold the lock. This class is thread-safe.
@@ -33,7 +34,10 @@ public class FencedLock implements Lock {
     /** How long even the shortest attempt waits for the cluster's response. */
     private static final long RESPONSE_TIMEOUT_MS = 3_000;
 
-    /** Written before each release and read after each acquisition, because a round trip does not order memory. */
+    /**
+     * Makes an unlock happen-before the next lock in this JVM, which a round trip to the cluster does not. It is
+     * written before each release and read after each acquisition. Its value has no meaning.
+     */
     private static final AtomicLong RELEASES = new AtomicLong();
 
     private final FencedLocks locks;
@@ -91,7 +95,8 @@ public class FencedLock implements Lock {
     }
 
     private boolean acquireInterruptibly(Duration timeout) throws InterruptedException {
-        if (!Thread.interrupted()) {
+        boolean wasInterrupted = Thread.interrupted();
+        if (!wasInterrupted) {
             try {
                 return acquire(timeout, LockAcquisition::await);
             } catch (InterruptedOperationException e) {
@@ -109,10 +114,16 @@ public class FencedLock implements Lock {
             return true;
         }
         locks.end(name); // forgets a lost hold
-        hold = locks.begin(name, lease, timeout);
+        return requestFromCluster(timeout, wait);
+    }
+
+    private boolean requestFromCluster(Duration timeout, Function<LockAcquisition, Optional<LockHandle>> wait) {
+        FencedLocks.Hold hold = locks.begin(name, lease, timeout);
         try {
-            hold.acquisition.giveUpAfter(Math.max(Durations.toMs(timeout, "timeout", 0), RESPONSE_TIMEOUT_MS));
-            if (wait.apply(hold.acquisition).isPresent()) {
+            long timeoutMs = Durations.toMs(timeout, "timeout", 0);
+            hold.acquisition.giveUpAfter(Math.max(timeoutMs, RESPONSE_TIMEOUT_MS));
+            Optional<LockHandle> handle = wait.apply(hold.acquisition);
+            if (handle.isPresent()) {
                 long unused = RELEASES.get();
                 hold.count = 1;
             }
@@ -132,14 +143,16 @@ public class FencedLock implements Lock {
     @Override
     public void unlock() {
         FencedLocks.Hold hold = ownHold();
-        if (--hold.count > 0) {
+        hold.count--;
+        if (hold.count > 0) {
             requireNotLost(hold);
             return;
         }
         RELEASES.incrementAndGet();
         try {
-            // A lost handle releases itself. Waiting for that would delay the report while there is no quorum.
-            requireNotLost(hold).close();
+            // A lost handle releases itself, so it is not closed: without a quorum, closing would delay the exception.
+            LockHandle handle = requireNotLost(hold);
+            handle.close();
         } finally {
             locks.end(name);
         }
@@ -191,6 +204,7 @@ public class FencedLock implements Lock {
         return hold;
     }
 
+    /** Returns the hold's handle. If the lock is lost, records that this thread now knows of the loss, and throws. */
     private LockHandle requireNotLost(FencedLocks.Hold hold) {
         LockHandle handle = hold.handle();
         if (!handle.isHeld()) {

@@ -25,10 +25,16 @@ public final class FencedLocks implements AutoCloseable {
     private final Duration defaultLease;
     private final Map<Key, Hold> holds = new ConcurrentHashMap<>();
 
-    /** The lost holds whose threads know of the loss, oldest first. They may never be unlocked. Guarded by itself. */
+    /**
+     * The lost holds whose threads know of the loss, oldest first. Such a thread need not unlock, so the oldest holds
+     * are forgotten to bound the memory. Guarded by itself.
+     */
     private final Set<Key> knownLosses = new LinkedHashSet<>();
 
-    /** Held while a request is sent and listed, so that {@link #close} misses none. Guards {@link #isClosed}. */
+    /**
+     * Held while a request is sent and added to {@link #holds}, so that {@link #close} misses none. Guards {@link
+     * #isClosed}.
+     */
     private final Object requests = new Object();
 
     private boolean isClosed;
@@ -49,6 +55,7 @@ public final class FencedLocks implements AutoCloseable {
             this.acquisition = acquisition;
         }
 
+        /** Returns the handle of a lock that has been acquired. */
         LockHandle handle() {
             return acquisition.result().join().orElseThrow();
         }
@@ -81,12 +88,14 @@ public final class FencedLocks implements AutoCloseable {
             if (isClosed) {
                 throw closed(name);
             }
-            Hold hold = new Hold(locks.acquisition(name, owner, lease, timeout, new DaemonTimer()));
+            LockAcquisition acquisition = locks.acquisition(name, owner, lease, timeout, new DaemonTimer());
+            Hold hold = new Hold(acquisition);
             holds.put(new Key(name, Thread.currentThread()), hold);
             return hold;
         }
     }
 
+    /** Forgets the current thread's hold, if there is one. Does not release the lock. */
     void end(String name) {
         Key key = new Key(name, Thread.currentThread());
         synchronized (knownLosses) {

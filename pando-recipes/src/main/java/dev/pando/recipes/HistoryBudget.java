@@ -8,15 +8,26 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /**
- * Bounds the change logs of many maps together. Beyond the limit, the largest logs are trimmed to one size, even if their
- * maps are idle. The changes that watches have yet to receive come first, with up to half of the limit. Thread-safe;
- * its lock is taken before a history's.
+ * Each map keeps recent changes in {@link ChangeLog}s for its watches and listings, and a process may have thousands of
+ * maps. This class limits the memory of all those logs together.
+ *
+ * <p>A {@link MapHistory} calls {@link #charge} when its logs grow. If that exceeds the limit, the calling thread trims
+ * the logs of all maps, including idle ones. First, up to half of the limit is reserved for changes that watches have
+ * yet to receive. The rest is then divided so that small logs stay whole, and large logs shrink to one common size.
+ *
+ * <p>Thread-safe. This object's monitor is taken before that of a history.
  */
 final class HistoryBudget {
-    /** For the process's ranges that are listed or watched, and its maps that have ever been watched. */
+    /**
+     * The process's budget for changes that have readers: the logs of listed or watched ranges, and the recent changes
+     * of maps that have ever been watched.
+     */
     static final HistoryBudget READ = new HistoryBudget(Runtime.getRuntime().maxMemory() / 8);
 
-    /** For the process's other changes, which let a first watch start from a version that its caller has just read. */
+    /**
+     * The process's budget for the recent changes of other maps. They let a map's first watch start from a version that
+     * its caller has just read.
+     */
     static final HistoryBudget UNREAD =
             new HistoryBudget(Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 32));
 
@@ -25,7 +36,7 @@ final class HistoryBudget {
     /** Weak, because a state machine is not told when it is discarded. Guarded by this. */
     private final Set<MapHistory> histories = Collections.newSetFromMap(new WeakHashMap<>());
 
-    /** The size at the last count, plus all that was added since. */
+    /** At least the size of all logs: their size after the last trim, plus all that was added since. */
     private final AtomicLong upperBound = new AtomicLong();
 
     HistoryBudget(long maxBytes) {
@@ -37,28 +48,41 @@ final class HistoryBudget {
     }
 
     void charge(long bytes) {
-        if (bytes > 0 && upperBound.addAndGet(bytes) > maxBytes) {
+        if (bytes <= 0) {
+            return;
+        }
+        long totalBytes = upperBound.addAndGet(bytes);
+        if (totalBytes > maxBytes) {
             trim();
         }
     }
 
-    /** Leaves an eighth free, so that the logs are not counted for each change. */
+    /** Trims the logs to seven eighths of the limit, so that the next change does not cause another trim. */
     private synchronized void trim() {
         long before = upperBound.get();
         if (before <= maxBytes) {
             return;
         }
         Shares reserved = divide(maxBytes / 2, history -> history.neededSizes(this));
-        Shares rest = divide(
-                maxBytes - maxBytes / 8 - reserved.totalBytes, history -> history.sizes(this, reserved.eachBytes));
+        long targetBytes = maxBytes - maxBytes / 8;
+        Shares rest = divide(targetBytes - reserved.totalBytes, history -> history.sizes(this, reserved.eachBytes));
         histories.forEach(history -> history.trimEachTo(this, reserved.eachBytes, rest.eachBytes));
         upperBound.addAndGet(reserved.totalBytes + rest.totalBytes - before);
     }
 
-    /** The most that one log gets, and what all get together. */
+    /**
+     * A division of memory among logs.
+     *
+     * @param eachBytes the most that one log gets
+     * @param totalBytes what all logs get together
+     */
     private record Shares(long eachBytes, long totalBytes) {}
 
-    /** Meets the small demands in full, and divides the rest equally. */
+    /**
+     * Meets the small demands in full, and divides the rest equally.
+     *
+     * @param demands returns the number of bytes that each log of a history asks for
+     */
     private Shares divide(long bytes, Function<MapHistory, long[]> demands) {
         long[] sizes = histories.stream()
                 .map(demands)

@@ -17,10 +17,17 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A recipe's state machine whose size has a replicated quota. The sizes decide results, so they are part of the format.
- * While a quota is set, a snapshot has format 3: the quotas, followed by the content with its own format number.
+ * The base class of the recipes' state machines that have a {@link Quota}. A subclass reports its size, and calls
+ * {@link #requireCapacity} before it grows. Runs on the state machine thread.
+ *
+ * <p>The size decides whether a write is rejected. All members and releases must therefore compute it in the same way.
+ *
+ * <p>A snapshot starts with a format number. Format 3 is a wrapper: the two quotas, followed by the subclass's
+ * <i>content</i> with its own format number. While the wrapper is not needed, the content is written alone, so that
+ * older releases can read it.
  */
 abstract class LimitedMachine<C, R> implements StateMachine<C, R>, Queryable<String, Usage> {
+    /** The query for the size and the quota. Its argument is ignored. */
     static final QueryType<String, Usage> USAGE = new QueryType<>(Codec.strings(), new CompactCodec<>() {
         @Override
         void write(Usage usage, DataOutput out) throws IOException {
@@ -41,7 +48,10 @@ abstract class LimitedMachine<C, R> implements StateMachine<C, R>, Queryable<Str
     private static final int FORMAT_WITH_QUOTA = 3;
 
     private final String noun;
+
+    /** The quota from {@link Quota#set}, which overrides the default quota. */
     private long explicitBytes = QuotaChange.UNSET;
+
     private long defaultBytes = QuotaChange.UNSET;
 
     /** @param noun what error messages call the recipe */
@@ -57,7 +67,9 @@ abstract class LimitedMachine<C, R> implements StateMachine<C, R>, Queryable<Str
 
     abstract void restoreContent(InputStream in) throws IOException;
 
-    /** Returns whether the content alone needs format 3. */
+    /**
+     * Returns whether the snapshot needs format 3 even without a quota, because older releases cannot read the content.
+     */
     boolean needsFormatThree() {
         return false;
     }
@@ -71,7 +83,18 @@ abstract class LimitedMachine<C, R> implements StateMachine<C, R>, Queryable<Str
     }
 
     private long quotaBytes() {
-        return explicitBytes >= 0 ? explicitBytes : defaultBytes >= 0 ? defaultBytes : Usage.UNLIMITED;
+        if (hasExplicitQuota()) {
+            return explicitBytes;
+        }
+        return hasDefaultQuota() ? defaultBytes : Usage.UNLIMITED;
+    }
+
+    private boolean hasExplicitQuota() {
+        return explicitBytes >= 0;
+    }
+
+    private boolean hasDefaultQuota() {
+        return defaultBytes >= 0;
     }
 
     final boolean hasCapacity(long growthBytes) {
@@ -81,7 +104,7 @@ abstract class LimitedMachine<C, R> implements StateMachine<C, R>, Queryable<Str
     final void requireCapacity(long growthBytes) {
         if (!hasCapacity(growthBytes)) {
             throw new QuotaExceededException("The " + noun + " takes " + bytes() + " bytes, and this write needs "
-                    + growthBytes + " more, but its " + (explicitBytes < 0 ? "default " : "") + "quota is "
+                    + growthBytes + " more, but its " + (hasExplicitQuota() ? "" : "default ") + "quota is "
                     + quotaBytes() + " bytes. Nothing has changed. Remove data, or raise the quota.");
         }
     }
@@ -98,7 +121,7 @@ abstract class LimitedMachine<C, R> implements StateMachine<C, R>, Queryable<Str
 
     @Override
     public final Usage read(String unused) {
-        return new Usage(bytes(), quotaBytes(), explicitBytes < 0);
+        return new Usage(bytes(), quotaBytes(), !hasExplicitQuota());
     }
 
     @Override
@@ -109,7 +132,7 @@ abstract class LimitedMachine<C, R> implements StateMachine<C, R>, Queryable<Str
     @Override
     public final Optional<View> view() {
         View content = contentView();
-        if (explicitBytes < 0 && defaultBytes < 0 && !needsFormatThree()) {
+        if (!hasExplicitQuota() && !hasDefaultQuota() && !needsFormatThree()) {
             return Optional.of(content);
         }
         byte[] quotas = ByteBuffer.allocate(2 * Long.BYTES)

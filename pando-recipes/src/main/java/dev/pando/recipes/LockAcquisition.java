@@ -95,7 +95,7 @@ final class LockAcquisition extends LockWait<LockHandle> {
                 hold(token, sentNanos + usableNanos, LeaseRenewer.intervalNanos(leaseNanos) - elapsedNanos);
             } else {
                 attempt.claim().release();
-                rejoin(0);
+                rejoin(NO_FORMER_PLACE);
             }
         });
     }

@@ -27,7 +27,10 @@ public record LockStatus(String name, LockHolder holder, int waiting, List<Strin
     }
 
     static LockStatus read(DataInput in) throws IOException {
-        return new LockStatus(
-                Wire.readText(in), LockHolder.FORMAT.read(in), in.readInt(), Wire.readList(in, Wire::readText));
+        String name = Wire.readText(in);
+        LockHolder holder = LockHolder.FORMAT.read(in);
+        int waiting = in.readInt();
+        List<String> waiters = Wire.readList(in, Wire::readText);
+        return new LockStatus(name, holder, waiting, waiters);
     }
 }

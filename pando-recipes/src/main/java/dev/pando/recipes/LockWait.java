@@ -13,14 +13,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call that waits for a lock. It joins the lock's queue with one command and waits for its turn with a
- * query. The command that frees the lock also grants it to the next waiter, so that waiter usually needs no further
- * commit. However the call ends without a result, its place or lock is released.
+ * One call that waits for a lock. A subclass decides what the caller receives once the lock is granted.
  *
- * <p>Each step runs on the thread that completes the previous one.
+ * <p>The call joins the lock's queue with a command. That gives it a <i>place</i>, which is identified by its future
+ * fencing token. It then waits for its turn with a query. The command that frees the lock also grants it to the next
+ * waiter, so that waiter usually needs no further commit. A call that loses its place joins again.
+ *
+ * <p>If the call times out, fails or is cancelled, {@link LockRelease} gives up whatever place or lock it has obtained.
+ * Each step runs on the thread that completes the previous one.
+ *
+ * @param <T> what the caller receives with the lock
  */
 abstract class LockWait<T> {
     private static final Logger LOG = LoggerFactory.getLogger(LockWait.class);
+
+    /** Passed instead of the token of a former place, to join at the end of the queue. */
+    static final long NO_FORMER_PLACE = 0;
 
     final ReplicatedLock locks;
     private final Machine<LockCommand, LockCommand.Result> machine;
@@ -29,16 +37,22 @@ abstract class LockWait<T> {
     private final LockClaims claims;
     final LockRelease release;
     private final long deadlineNanos;
+
+    /** The outcome of the call, which is empty if the timeout ends first. */
     private final CompletableFuture<Optional<T>> result;
 
     /**
      * A command that was sent to join the queue.
      *
+     * @param claim tracks the place or lock that the command obtains, so that it can be released
      * @param sentNanos a time before the command was sent, on the timer's clock
      */
     record Attempt(LockClaims.Claim claim, long sentNanos, CompletableFuture<LockCommand.Result> response) {}
 
-    /** Starts the call, which may reach {@link #onGranted} at once. A subclass must therefore have no fields. */
+    /**
+     * Starts the call. It may reach {@link #onGranted} before the subclass is initialized, so a subclass must have no
+     * fields.
+     */
     LockWait(ReplicatedLock locks, LockCommand.Acquire request, LeaseTimer timer) {
         timer.begin();
         this.locks = locks;
@@ -48,18 +62,11 @@ abstract class LockWait<T> {
         String name = request.name();
         Consumer<Throwable> onFailure = e -> LOG.debug("Could not release the lock '{}'.", name, e);
         claims = new LockClaims(locks, name, Durations.toNanos(request.leaseMs()), timer, onFailure);
-        release = new LockRelease(
-                new LockRelease.Wording(
-                        "the release of lock '" + name + "'",
-                        "holder",
-                        "LockHandle.close() cannot wait on one of Pando's own threads. The lock '" + name
-                                + "' is being released. Use closeAsync() here."),
-                claims,
-                timer,
-                onFailure);
+        release = new LockRelease(releaseWording(name), claims, timer, onFailure);
         deadlineNanos = timer.nanoTime() + Durations.toNanos(request.timeoutMs());
 
-        Attempt first = send(Objects.requireNonNull(claims.open()), request.timeoutMs(), 0);
+        LockClaims.Claim claim = Objects.requireNonNull(claims.open());
+        Attempt first = send(claim, request.timeoutMs(), NO_FORMER_PLACE);
         result = first.response.newIncompleteFuture();
         CompletableFuture<?> unused = result.whenComplete((handle, failure) -> {
             if (failure != null || handle.isEmpty()) {
@@ -67,7 +74,15 @@ abstract class LockWait<T> {
             }
         });
         timer.after(remainingNanos() + TimeUnit.SECONDS.toNanos(Calls.GRACE_SECONDS), this::onNoResponse);
-        follow(first);
+        awaitJoinResponse(first);
+    }
+
+    private static LockRelease.Wording releaseWording(String name) {
+        return new LockRelease.Wording(
+                "the release of lock '" + name + "'",
+                "holder",
+                "LockHandle.close() cannot wait on one of Pando's own threads. The lock '" + name
+                        + "' is being released. Use closeAsync() here.");
     }
 
     CompletableFuture<Optional<T>> result() {
@@ -93,7 +108,10 @@ abstract class LockWait<T> {
         return deadlineNanos - timer.nanoTime();
     }
 
-    /** Falls back on a place without a session, for a cluster that cannot reach protocol level 3. */
+    /**
+     * Sends the command that joins the queue. The place belongs to the caller's session, so that all places of a lost
+     * process can be removed together. A cluster that cannot reach protocol level 3 gets a command without a session.
+     */
     private Attempt send(LockClaims.Claim claim, long timeoutMs, long formerToken) {
         LockCommand.Acquire command =
                 new LockCommand.Acquire(request.name(), request.owner(), firstLeaseMs(), timeoutMs);
@@ -112,53 +130,77 @@ abstract class LockWait<T> {
 
     /** Submits a command of protocol level 3, and the fallback if the cluster rejects it. */
     CompletableFuture<LockCommand.Result> submitOrElse(LockCommand command, LockCommand fallback) {
-        return submit(command)
-                .exceptionallyCompose(failure ->
-                        Calls.allowsFallback(failure) ? submit(fallback) : CompletableFuture.failedFuture(failure));
+        return submit(command).exceptionallyCompose(failure -> {
+            if (Calls.allowsFallback(failure)) {
+                return submit(fallback);
+            }
+            return CompletableFuture.failedFuture(failure);
+        });
     }
 
-    private void follow(Attempt attempt) {
-        Calls.then(attempt.response, result, joined -> {
-            LockHolder place = joined.holder();
-            if (place != null && joined.done()) {
-                onGranted(attempt, place, place);
-            } else if (place != null && remainingNanos() > 0) {
-                awaitTurn(attempt, place);
-            } else {
-                result.complete(Optional.empty());
-            }
-        });
+    private void awaitJoinResponse(Attempt attempt) {
+        Calls.then(attempt.response, result, joined -> onJoinResponse(attempt, joined));
+    }
+
+    private void onJoinResponse(Attempt attempt, LockCommand.Result joined) {
+        LockHolder place = joined.holder();
+        if (place == null) { // the caller did not join the queue
+            result.complete(Optional.empty());
+        } else if (joined.done()) { // the lock was free
+            onGranted(attempt, place, place);
+        } else if (remainingNanos() > 0) {
+            awaitTurn(attempt, place);
+        } else {
+            result.complete(Optional.empty());
+        }
     }
 
     private void awaitTurn(Attempt attempt, LockHolder place) {
         CompletableFuture<Optional<LockCommand.Result>> wait = machine.awaitAsync(
                 new LockCommand.Turn(request.name(), place.token()), Duration.ofNanos(Math.max(1, remainingNanos())));
         CompletableFuture<?> unused = result.whenComplete((handle, failure) -> wait.cancel(false));
-        Calls.then(wait, result, turn -> {
-            LockHolder granted = turn.map(LockCommand.Result::holder).orElse(null);
-            if (granted != null) {
-                onGranted(attempt, place, granted);
-            } else if (turn.isPresent()) {
-                attempt.claim.lapse();
-                rejoin(place.token());
-            } else {
-                result.complete(Optional.empty());
-            }
-        });
+        Calls.then(wait, result, turn -> onWaitEnded(attempt, place, turn));
     }
 
-    /** @param place the holder that the caller would have been had the lock been free when it joined */
+    private void onWaitEnded(Attempt attempt, LockHolder place, Optional<LockCommand.Result> turn) {
+        if (turn.isEmpty()) { // timed out
+            result.complete(Optional.empty());
+            return;
+        }
+        LockHolder granted = turn.get().holder();
+        if (granted == null) { // the caller is neither queued nor the holder
+            attempt.claim.lapse();
+            rejoin(place.token());
+        } else {
+            onGranted(attempt, place, granted);
+        }
+    }
+
+    /**
+     * Called when the caller has become the holder. The subclass completes {@link #result()}, or calls {@link #rejoin}.
+     *
+     * @param place the holder that the caller would have been had the lock been free when it joined
+     */
     abstract void onGranted(Attempt attempt, LockHolder place, LockHolder granted);
 
-    /** Joins the queue again after losing a place or missing a turn, for example during a pause. */
+    /**
+     * Joins the queue again after losing a place or missing a turn, for example during a pause.
+     *
+     * @param formerToken the place to take again if no later one has been served, or {@link #NO_FORMER_PLACE}
+     */
     void rejoin(long formerToken) {
         long remainingMs = TimeUnit.NANOSECONDS.toMillis(remainingNanos());
-        LockClaims.Claim claim = remainingMs > 0 ? claims.open() : null;
-        if (claim == null) {
+        if (remainingMs <= 0) {
             result.complete(Optional.empty());
-        } else {
-            follow(send(claim, remainingMs, formerToken));
+            return;
         }
+        LockClaims.Claim claim = claims.open();
+        if (claim == null) { // the release has already begun
+            result.complete(Optional.empty());
+            return;
+        }
+        Attempt attempt = send(claim, remainingMs, formerToken);
+        awaitJoinResponse(attempt);
     }
 
     private void onNoResponse() {

@@ -12,8 +12,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The callers that wait for each lock, in the order of their tokens. Part of {@link LockMachine}; not thread-safe. */
+/**
+ * The callers that wait for each lock, in order of arrival. They are also indexed by client session, so that all
+ * waiters of a lost process can be removed together. Part of the replicated state of {@link LockMachine}; not
+ * thread-safe.
+ */
 final class LockWaiters {
+    /** The session of a waiter that joined without one, as all do below protocol level 3. */
     static final long NO_SESSION = 0;
 
     /** The waiters by lock and token. No queue is empty. */
@@ -43,17 +48,23 @@ final class LockWaiters {
         }
 
         static Waiter read(DataInput in, boolean withSession) throws IOException {
-            return new Waiter(
-                    Wire.readText(in),
-                    Wire.readText(in),
-                    Wire.readNumber(in),
-                    Wire.readNumber(in),
-                    Wire.readNumber(in),
-                    withSession ? in.readLong() : NO_SESSION);
+            String lock = Wire.readText(in);
+            String owner = Wire.readText(in);
+            long token = Wire.readNumber(in);
+            long grantMs = Wire.readNumber(in);
+            long givesUpAtMs = Wire.readNumber(in);
+            long session = NO_SESSION;
+            if (withSession) {
+                session = in.readLong();
+            }
+            return new Waiter(lock, owner, token, grantMs, givesUpAtMs, session);
         }
     }
 
-    /** Returns the heap charged for a waiter or a holder. They count the same, so that a grant needs no capacity. */
+    /**
+     * Returns the size that a waiter or a holder counts against the quota. Both count the same, so that granting a lock
+     * to a waiter cannot exceed the quota.
+     */
     static long sizeOf(String lock, String owner) {
         return 2L * (LimitedMachine.ENTRY_BYTES + lock.length() + owner.length());
     }
@@ -88,6 +99,7 @@ final class LockWaiters {
         return queue == null ? List.of() : queue.values();
     }
 
+    /** Returns a copy of a session's waiters. */
     List<Waiter> of(long session) {
         return List.copyOf(bySession.getOrDefault(session, Set.of()));
     }
@@ -104,9 +116,20 @@ final class LockWaiters {
     /** Removes a waiter that is queued. */
     void remove(Waiter waiter) {
         bytes -= sizeOf(waiter.lock, waiter.owner);
-        queues.computeIfPresent(
-                waiter.lock, (lock, queue) -> queue.remove(waiter.token, waiter) && queue.isEmpty() ? null : queue);
-        bySession.computeIfPresent(waiter.session, (session, own) -> own.remove(waiter) && own.isEmpty() ? null : own);
+        NavigableMap<Long, Waiter> queue = queues.get(waiter.lock);
+        if (queue != null) {
+            queue.remove(waiter.token, waiter);
+            if (queue.isEmpty()) {
+                queues.remove(waiter.lock);
+            }
+        }
+        Set<Waiter> sessionWaiters = bySession.get(waiter.session);
+        if (sessionWaiters != null) {
+            sessionWaiters.remove(waiter);
+            if (sessionWaiters.isEmpty()) {
+                bySession.remove(waiter.session);
+            }
+        }
     }
 
     /** Returns a copy of all waiters, ordered by lock and token. */

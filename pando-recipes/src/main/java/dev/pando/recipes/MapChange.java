@@ -6,9 +6,12 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a key. A null value means that the key is absent.
+ * A change of one key of a map, as a {@link ChangeLog} keeps it for watches and listings.
  *
- * @param ordinal how many changes of any key precede it in its version
+ * @param version the log index of the command or expiry that made the change
+ * @param ordinal how many changes of any key precede this one in its version
+ * @param before the old value; null if the key was absent, or after {@link #withoutOldValue}
+ * @param after the new value; null if the key was removed
  */
 record MapChange(
         long version,
@@ -27,6 +30,7 @@ record MapChange(
                 + (after == null ? 0 : after.length());
     }
 
+    /** Returns the change as a watch needs it, which saves the memory of the old value. */
     MapChange withoutOldValue() {
         return before == null ? this : new MapChange(version, ordinal, key, null, after, isExpiry);
     }
@@ -39,15 +43,16 @@ record MapChange(
         out.writeBoolean(isExpiry);
     }
 
+    /**
+     * Reads one change of a sequence. The ordinal is not stored, but follows from the previous change, if there is one.
+     */
     static MapChange read(DataInput in, @Nullable MapChange previous) throws IOException {
         long version = Wire.readNumber(in);
         int ordinal = previous != null && previous.version == version ? previous.ordinal + 1 : 0;
-        return new MapChange(
-                version,
-                ordinal,
-                Wire.readText(in),
-                MapValue.readNullable(in),
-                MapValue.readNullable(in),
-                in.readBoolean());
+        String key = Wire.readText(in);
+        MapValue before = MapValue.readNullable(in);
+        MapValue after = MapValue.readNullable(in);
+        boolean isExpiry = in.readBoolean();
+        return new MapChange(version, ordinal, key, before, after, isExpiry);
     }
 }

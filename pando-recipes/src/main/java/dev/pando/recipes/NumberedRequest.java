@@ -16,17 +16,25 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One request of an external caller, under a sequence number of a {@link ClientSession}. Each handle that it returns is
- * for one write that does not wait for a lock or an item. A retry of that write, through any member, takes effect once
- * and gets the same result. The retry is compared with the log, so it fails with
- * {@link dev.pando.OutcomeUnknownException} once the entry is compacted. {@link MapWrite} does the same for a map.
+ * One write of an external caller, such as an HTTP client, that may retry it through any member. The caller identifies
+ * the write by a {@link ClientSession} and a sequence number. The write then takes effect once, and each retry gets the
+ * same result. {@link MapWrite} does the same for a map.
+ *
+ * <p>Use a handle from {@link #locks}, {@link #queue} or {@link #counter} for exactly one write that does not wait. For a
+ * request that waits for a lock or an item, see {@link #confirmLockAsync} and {@link #confirmTakeAsync}.
+ *
+ * <p>A caller may <i>reuse</i> a number for a different write by mistake. To detect that, a retry is compared with the
+ * number's log entry. Once that entry is compacted, a retry fails with {@link dev.pando.OutcomeUnknownException}.
  *
  * @apiNote Application API.
  * @since 0.3
  */
 public final class NumberedRequest {
+    private static final long NO_TOKEN = 0;
+
     private final ClientSession session;
     private final long number;
     private final Supplier<? extends RuntimeException> ifReused;
@@ -39,24 +47,28 @@ public final class NumberedRequest {
     }
 
     public ReplicatedLock locks(String name) {
-        return new ReplicatedLock(new Checked<>(ReplicatedLock.type(name)));
+        return new ReplicatedLock(new NumberedHandle<>(ReplicatedLock.type(name)));
     }
 
     public ReplicatedQueue queue(String name) {
-        return new ReplicatedQueue(new Checked<>(ReplicatedQueue.type(name)));
+        return new ReplicatedQueue(new NumberedHandle<>(ReplicatedQueue.type(name)));
     }
 
     public ReplicatedCounter counter(String name) {
-        return new ReplicatedCounter(new Checked<>(ReplicatedCounter.type(name)));
+        return new ReplicatedCounter(new NumberedHandle<>(ReplicatedCounter.type(name)));
     }
 
     /**
-     * Ends a wait for a lock under this request's number. First wait with {@link ReplicatedLock#acquireUnmanagedAsync},
-     * for a short lease. This call then starts the whole lease or, without a token, makes a last attempt to lock. If the
-     * number is already used, it only returns the first result. Needs protocol level 4.
+     * Records the outcome of a wait for a lock under this request's number. A wait takes several commands, but a number
+     * covers only one. So first wait without a number, with {@link ReplicatedLock#acquireUnmanagedAsync} and a short
+     * lease, and then call this method.
      *
-     * @param token the token that the wait obtained, if any. Unlock it if the result has another, but not if the outcome
-     *     is unknown
+     * <p>If the wait obtained the lock, this call starts the whole lease. Otherwise it makes a last attempt to lock.
+     * If an earlier attempt of the request has used the number, this call only returns that attempt's result. Needs
+     * protocol level 4.
+     *
+     * @param token the token that the wait obtained, if any. If the result has another token, unlock this one. Do not
+     *     unlock it if the outcome is unknown
      * @return a future of the holder, which is empty if the request did not acquire the lock
      * @since 0.4
      */
@@ -67,16 +79,16 @@ public final class NumberedRequest {
         Arguments.text(owner, "owner");
         required(token, "token");
         long leaseMs = Durations.leaseMs(lease);
-        return confirm(
-                        ReplicatedLock.type(table),
-                        token,
-                        held -> held.isPresent()
-                                ? new LockCommand.Confirm(new LockCommand.Renew(name, held.getAsLong(), leaseMs), owner)
-                                : new LockCommand.TryLock(name, owner, leaseMs),
-                        result -> Optional.ofNullable(result.holder())
-                                .map(LockHolder::token)
-                                .orElse(0L))
+        Function<OptionalLong, LockCommand> commandFor = held -> held.isPresent()
+                ? new LockCommand.Confirm(new LockCommand.Renew(name, held.getAsLong(), leaseMs), owner)
+                : new LockCommand.TryLock(name, owner, leaseMs);
+        return confirm(ReplicatedLock.type(table), token, commandFor, NumberedRequest::holderToken)
                 .thenApply(result -> Optional.ofNullable(result.done() ? result.holder() : null));
+    }
+
+    private static long holderToken(LockCommand.Result result) {
+        LockHolder holder = result.holder();
+        return holder == null ? NO_TOKEN : holder.token();
     }
 
     /**
@@ -89,42 +101,79 @@ public final class NumberedRequest {
         required(queue, "queue");
         required(token, "token");
         long leaseMs = Durations.leaseMs(lease);
-        return confirm(
-                        ReplicatedQueue.type(queue),
-                        token,
-                        held -> held.isPresent()
-                                ? new QueueCommand.ConfirmTake(held.getAsLong(), leaseMs)
-                                : new QueueCommand.Take(leaseMs),
-                        QueueCommand.Result::number)
+        Function<OptionalLong, QueueCommand> commandFor = held -> held.isPresent()
+                ? new QueueCommand.ConfirmTake(held.getAsLong(), leaseMs)
+                : new QueueCommand.Take(leaseMs);
+        return confirm(ReplicatedQueue.type(queue), token, commandFor, QueueCommand.Result::number)
                 .thenApply(result -> Optional.ofNullable(result.item()));
     }
 
     /**
-     * Submits the command that ends a wait. Another attempt of the same request may have used the number, with the token
-     * in the result or with none. Only a command other than those means that the number was reused.
+     * Submits the command that ends a wait, and checks that the number was not reused.
+     *
+     * <p>Each attempt of a request waits separately, so the attempts' commands may differ in their token. The number's
+     * log entry belongs to this request if it has this attempt's token, the token in the result, or no token.
      */
     private <C, R> CompletableFuture<R> confirm(
-            MachineType<C, R> type, OptionalLong token, Function<OptionalLong, C> command, ToLongFunction<R> tokenOf) {
-        CompletableFuture<R> call = session.machine(type, number).submitAsync(command.apply(token));
-        return call.handle((result, failure) -> {
-                    if (failure != null && !Checked.isOutcome(Calls.cause(failure))) {
-                        return CompletableFuture.completedFuture(false);
-                    }
-                    OptionalLong recorded = failure == null ? OptionalLong.of(tokenOf.applyAsLong(result)) : token;
-                    Stream<OptionalLong> tokens = Stream.of(token, recorded, OptionalLong.empty());
-                    return isUsedForNoneOf(type, tokens.distinct().map(command).toList());
-                })
-                .thenCompose(Function.identity())
-                .thenCompose(isReused -> isReused ? CompletableFuture.failedFuture(ifReused.get()) : call);
+            MachineType<C, R> type,
+            OptionalLong token,
+            Function<OptionalLong, C> commandFor,
+            ToLongFunction<R> tokenOf) {
+        CompletableFuture<R> call = session.machine(type, number).submitAsync(commandFor.apply(token));
+        CompletableFuture<CompletableFuture<Boolean>> reuseCheck = call.handle((result, failure) -> {
+            if (!hasOutcome(failure)) {
+                return CompletableFuture.completedFuture(false);
+            }
+            OptionalLong resultToken = failure == null ? OptionalLong.of(tokenOf.applyAsLong(result)) : token;
+            List<C> ownCommands = Stream.of(token, resultToken, OptionalLong.empty())
+                    .distinct()
+                    .map(commandFor)
+                    .toList();
+            return entryDiffersFromAll(type, ownCommands);
+        });
+        CompletableFuture<Boolean> isReused = reuseCheck.thenCompose(Function.identity());
+        return failIfReused(call, isReused);
     }
 
-    private <C> CompletableFuture<Boolean> isUsedForNoneOf(MachineType<C, ?> type, List<C> commands) {
+    /** Compares the number's log entry with one command after another, until one matches. */
+    private <C> CompletableFuture<Boolean> entryDiffersFromAll(MachineType<C, ?> type, List<C> commands) {
         CompletableFuture<Boolean> differs = CompletableFuture.completedFuture(true);
         for (C command : commands) {
-            differs = differs.thenCompose(soFar ->
-                    soFar ? session.isReused(number, type, command) : CompletableFuture.completedFuture(false));
+            differs = andEntryDiffers(differs, type, command);
         }
         return differs;
+    }
+
+    /**
+     * Returns whether a condition holds and the number's log entry differs from a command. Like {@code &&}, it compares
+     * only if the condition holds.
+     */
+    private <C> CompletableFuture<Boolean> andEntryDiffers(
+            CompletableFuture<Boolean> condition, MachineType<C, ?> type, C command) {
+        return condition.thenCompose(holds -> {
+            if (!holds) {
+                return CompletableFuture.completedFuture(false);
+            }
+            return session.isReused(number, type, command);
+        });
+    }
+
+    private <R> CompletableFuture<R> failIfReused(CompletableFuture<R> call, CompletableFuture<Boolean> reuseCheck) {
+        return reuseCheck.thenCompose(isReused -> isReused ? CompletableFuture.failedFuture(ifReused.get()) : call);
+    }
+
+    /**
+     * Returns whether a call ended with the outcome of an applied command: a result, a rejection, or a result that
+     * cannot be decoded. If the number was reused, that outcome is another command's.
+     *
+     * @param failure null if the call succeeded
+     */
+    private static boolean hasOutcome(@Nullable Throwable failure) {
+        if (failure == null) {
+            return true;
+        }
+        Throwable cause = Calls.cause(failure);
+        return cause instanceof CommandRejectedException || Calls.isForeignResult(cause);
     }
 
     @Override
@@ -133,10 +182,10 @@ public final class NumberedRequest {
     }
 
     /** Submits each command under the request's number, and checks that the result belongs to that command. */
-    private final class Checked<C, R> implements Machine<C, R> {
+    private final class NumberedHandle<C, R> implements Machine<C, R> {
         private final MachineType<C, R> type;
 
-        Checked(MachineType<C, R> type) {
+        NumberedHandle(MachineType<C, R> type) {
             this.type = type;
         }
 
@@ -156,29 +205,23 @@ public final class NumberedRequest {
 
         @Override
         public R submit(C command) {
-            return checkedNow(command, () -> numbered().submit(command));
+            return checkedBlocking(command, () -> numbered().submit(command));
         }
 
         @Override
         public R submit(C command, Duration timeout) {
-            return checkedNow(command, () -> numbered().submit(command, timeout));
+            return checkedBlocking(command, () -> numbered().submit(command, timeout));
         }
 
-        private R checkedNow(C command, Supplier<R> call) {
-            return Calls.result(checked(command, Calls.start(() -> CompletableFuture.completedFuture(call.get()))));
+        private R checkedBlocking(C command, Supplier<R> call) {
+            CompletableFuture<R> outcome = Calls.start(() -> CompletableFuture.completedFuture(call.get()));
+            return Calls.result(checked(command, outcome));
         }
 
         private CompletableFuture<R> checked(C command, CompletableFuture<R> call) {
-            return call.handle((result, failure) -> failure == null || isOutcome(Calls.cause(failure)))
-                    .thenCompose(hasOutcome -> hasOutcome
-                            ? session.isReused(number, type, command)
-                            : CompletableFuture.completedFuture(false))
-                    .thenCompose(isReused -> isReused ? CompletableFuture.failedFuture(ifReused.get()) : call);
-        }
-
-        /** Returns whether a failure may stem from another command: its rejection, or a result that cannot be decoded. */
-        private static boolean isOutcome(Throwable failure) {
-            return failure instanceof CommandRejectedException || Calls.isForeignResult(failure);
+            CompletableFuture<Boolean> isApplied = call.handle((result, failure) -> hasOutcome(failure));
+            CompletableFuture<Boolean> isReused = andEntryDiffers(isApplied, type, command);
+            return failIfReused(call, isReused);
         }
 
         @Override

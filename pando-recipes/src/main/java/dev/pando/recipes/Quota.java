@@ -23,6 +23,7 @@ public final class Quota {
     private final Function<QuotaChange, ?> submit;
     private final Function<QuotaChange, CompletableFuture<?>> submitAsync;
 
+    /** @param commands wraps a change in the recipe's own command type */
     <C> Quota(Machine<C, ?> machine, Function<QuotaChange, C> commands) {
         this.machine = machine;
         this.submit = commands.andThen(machine::submit);
@@ -46,27 +47,30 @@ public final class Quota {
      * @param bytes at least 0, or {@link Usage#UNLIMITED}
      */
     public Usage set(long bytes) {
-        return change(new QuotaChange(false, checked(bytes)));
+        return change(new QuotaChange(/* isDefault= */ false, checked(bytes)));
     }
 
     /** Asynchronous form of {@link #set}. */
     public CompletableFuture<Usage> setAsync(long bytes) {
-        return changeAsync(new QuotaChange(false, checked(bytes)));
+        return changeAsync(new QuotaChange(/* isDefault= */ false, checked(bytes)));
     }
 
     /** Undoes {@link #set}, so that the default applies. */
     public Usage reset() {
-        return change(new QuotaChange(false, QuotaChange.UNSET));
+        return change(new QuotaChange(/* isDefault= */ false, QuotaChange.UNSET));
     }
 
     /** Asynchronous form of {@link #reset}. */
     public CompletableFuture<Usage> resetAsync() {
-        return changeAsync(new QuotaChange(false, QuotaChange.UNSET));
+        return changeAsync(new QuotaChange(/* isDefault= */ false, QuotaChange.UNSET));
     }
 
-    /** Sets the quota that applies unless {@link #set} overrides it, as an application may at each start. At first there is none. */
+    /**
+     * Sets the default quota, which applies unless {@link #set} overrides it. An application can therefore call this
+     * method at each start without undoing an operator's setting. Initially there is no default quota.
+     */
     public CompletableFuture<Usage> setDefaultAsync(long bytes) {
-        return changeAsync(new QuotaChange(true, checked(bytes)));
+        return changeAsync(new QuotaChange(/* isDefault= */ true, checked(bytes)));
     }
 
     private Usage change(QuotaChange change) {

@@ -14,8 +14,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change log for each range of a map that this member has recently served, so that other keys' changes cannot evict
- * what its readers need. Guarded by its {@link MapHistory}.
+ * A map keeps only a limited log of recent changes, so heavy writes to some keys could evict changes that a reader of
+ * other keys still needs. This class therefore keeps a separate {@link ChangeLog} for each {@link KeyRange} that was
+ * recently watched or listed on this member.
+ *
+ * <p>{@link MapHistory} adds each change, and serves readers from these logs. A log is dropped when it has no more
+ * readers, or when the {@link HistoryBudget} is too small for it. The logs are not replicated. Guarded by the monitor
+ * of the history.
  */
 final class RangeLogs {
     /** The size of the changes kept for one range, besides those of the latest version. */
@@ -24,6 +29,7 @@ final class RangeLogs {
     /** A log is dropped after a whole period of this length in replicated time without a read. */
     static final long EXPIRY_MS = 300_000;
 
+    /** The memory charged for an empty log, apart from its key. */
     private static final int OVERHEAD_BYTES = 256;
 
     private final Map<String, Entry> keyWatches = new LinkedHashMap<>();
@@ -32,15 +38,18 @@ final class RangeLogs {
 
     private long periodStartMs;
 
-    /** Whether a log was dropped, so that its waiting watches must run to create another. */
-    private boolean hasDropped;
+    /**
+     * Whether a watch's log was dropped since the last change. A change wakes only watches that have a log, so all
+     * waiting watches must then run once to create theirs again.
+     */
+    private boolean hasDroppedWatchLog;
 
     private static final class Entry {
         final KeyRange range;
         final ChangeLog log;
-        boolean wasRead = true;
+        boolean wasReadInPeriod = true;
 
-        /** The version after which the latest reader asked for changes. */
+        /** The version after shouldDrop the latest reader asked for changes. */
         long readAfter;
 
         Entry(KeyRange range, long after) {
@@ -56,17 +65,16 @@ final class RangeLogs {
             return overheadBytes() + log.bytes();
         }
 
-        /** Returns the size without the changes that the watch has received, up to a limit; 0 for a listing. */
+        /**
+         * Returns the memory needed for the changes that the watch has yet to receive, up to a limit; 0 for a listing.
+         */
         long neededBytes(long limit) {
             if (range.kind() == KeyRange.Kind.LISTING) {
                 return 0;
             }
-            return Math.min(
-                    limit,
-                    overheadBytes()
-                            + log.after(readAfter).stream()
-                                    .mapToLong(MapChange::bytes)
-                                    .sum());
+            long undeliveredBytes =
+                    log.after(readAfter).stream().mapToLong(MapChange::bytes).sum();
+            return Math.min(limit, overheadBytes() + undeliveredBytes);
         }
 
         /** Returns the bytes added. */
@@ -85,13 +93,16 @@ final class RangeLogs {
         };
     }
 
-    /** Returns a range's own log, and notes that it was read. */
+    /**
+     * Returns a range's own log, or null if it has none. Records that a reader has asked for the changes after a
+     * version.
+     */
     @Nullable ChangeLog read(KeyRange range, long after) {
         Entry entry = indexOf(range).get(range.key());
         if (entry == null) {
             return null;
         }
-        entry.wasRead = true;
+        entry.wasReadInPeriod = true;
         entry.readAfter = after;
         return entry.log;
     }
@@ -104,7 +115,7 @@ final class RangeLogs {
                 .findFirst();
     }
 
-    /** Starts or replaces a range's log with its changes from another. Returns its size. */
+    /** Creates or replaces a range's log, by copying its changes after a version from another log. Returns its size. */
     long start(KeyRange range, long after, ChangeLog source) {
         Entry entry = new Entry(range, after);
         source.after(after).stream()
@@ -116,8 +127,8 @@ final class RangeLogs {
 
     /** Adds a change to the logs that it concerns, and wakes their watches. Returns the bytes added. */
     long add(CommandContext context, MapChange change) {
-        if (hasDropped) {
-            hasDropped = false;
+        if (hasDroppedWatchLog) {
+            hasDroppedWatchLog = false;
             context.wakeAll();
         }
         long bytes = 0;
@@ -139,9 +150,15 @@ final class RangeLogs {
         return found;
     }
 
-    /** Any further prefix of the key is also a prefix of what the key shares with its predecessor in the index. */
+    /**
+     * Finds the entries of an index that are prefixes of a key, by walking down from the key in sorted order.
+     *
+     * <p>At an entry that is not a prefix, the walk jumps to what that entry and the key have in common. For the key
+     * "abz" and the entry "abc", it jumps to "ab", because no prefix of the key lies between "ab" and "abc".
+     */
     private static void addPrefixes(NavigableMap<String, Entry> index, String key, List<Entry> found) {
-        for (Map.Entry<String, Entry> next = index.floorEntry(key); next != null; ) {
+        Map.Entry<String, Entry> next = index.floorEntry(key);
+        while (next != null) {
             String candidate = next.getKey();
             if (key.startsWith(candidate)) {
                 found.add(next.getValue());
@@ -156,37 +173,47 @@ final class RangeLogs {
         }
     }
 
+    /** If a period has ended, drops the logs that were not read in it. */
     void expire(long nowMs) {
         if (nowMs - periodStartMs >= EXPIRY_MS) {
             periodStartMs = nowMs;
-            drop(entry -> !entry.wasRead);
-            entries().forEach(entry -> entry.wasRead = false);
+            drop(entry -> !entry.wasReadInPeriod);
+            entries().forEach(entry -> entry.wasReadInPeriod = false);
         }
     }
 
+    /** Returns, for each log, the memory needed for the changes that its watch has yet to receive. */
     LongStream neededSizes() {
         return entries().mapToLong(entry -> entry.neededBytes(Long.MAX_VALUE));
     }
 
+    /** Returns the size of each log, without up to {@code reservedBytes} that its watch still needs. */
     LongStream sizes(long reservedBytes) {
         return entries().mapToLong(entry -> entry.bytes() - entry.neededBytes(reservedBytes));
     }
 
-    /** @param reservedBytes how much more a log may keep if its watch needs that */
+    /**
+     * Trims each log to {@code maxBytes}, plus up to {@code reservedBytes} that its watch still needs. Drops a log that
+     * would be too large even if it were empty.
+     */
     void trimEachTo(long reservedBytes, long maxBytes) {
         drop(entry -> entry.overheadBytes() > maxBytes + entry.neededBytes(reservedBytes));
-        entries()
-                .forEach(
-                        entry -> entry.log.trimTo(maxBytes + entry.neededBytes(reservedBytes) - entry.overheadBytes()));
+        entries().forEach(entry -> {
+            long allowedBytes = maxBytes + entry.neededBytes(reservedBytes);
+            entry.log.trimTo(allowedBytes - entry.overheadBytes());
+        });
     }
 
     private Stream<Entry> entries() {
         return Stream.of(keyWatches, prefixWatches, listings).flatMap(index -> index.values().stream());
     }
 
-    private void drop(Predicate<Entry> which) {
-        hasDropped |= keyWatches.values().removeIf(which);
-        hasDropped |= prefixWatches.values().removeIf(which);
-        listings.values().removeIf(which);
+    private void drop(Predicate<Entry> shouldDrop) {
+        boolean droppedKeyWatch = keyWatches.values().removeIf(shouldDrop);
+        boolean droppedPrefixWatch = prefixWatches.values().removeIf(shouldDrop);
+        if (droppedKeyWatch || droppedPrefixWatch) {
+            hasDroppedWatchLog = true;
+        }
+        listings.values().removeIf(shouldDrop);
     }
 }

@@ -18,11 +18,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The daemon threads that all locks, elections and queues of a process share. One scheduler thread renews leases and
- * detects losses, and never calls the application. Two workers run the tasks that may call it.
+ * detects their loss. It never calls the application, so no callback can delay a renewal. Two workers run the tasks
+ * that may call the application.
  *
- * <p>These three threads start before a recipe requests anything, and stay until its last timer has ended. Reporting a
- * loss therefore needs no new thread. More workers start only while the application blocks all existing ones.
- * Thread-safe.
+ * <p>The loss of a lock must be reported even if the process cannot start another thread. A recipe therefore calls
+ * {@link #retain} before it requests anything. That starts these three <i>resident</i> threads, which stay until the
+ * last {@link #release}. More workers start only while the application blocks all existing ones. Thread-safe.
  */
 final class RecipeThreads {
     private static final Logger LOG = LoggerFactory.getLogger(RecipeThreads.class);
@@ -39,7 +40,11 @@ final class RecipeThreads {
     /** The most workers that one check starts, so that the scheduler stays free for renewals. */
     private static final int MAX_GROWTH = 64;
 
-    static final RecipeThreads OF_PROCESS = new RecipeThreads(task -> new Thread(null, task, "", 0, false));
+    /** While all workers stay blocked, each check starts up to this many times as many workers as the last one. */
+    private static final int GROWTH_FACTOR = 4;
+
+    static final RecipeThreads OF_PROCESS =
+            new RecipeThreads(task -> new Thread(null, task, "", /* stackSize */ 0, /* inheritThreadLocals */ false));
 
     private final ThreadFactory factory;
     private final ScheduledThreadPoolExecutor scheduler;
@@ -49,9 +54,9 @@ final class RecipeThreads {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Set<Worker> workers = new LinkedHashSet<>();
     private int idleWorkers;
-    private int users;
-    private boolean isChecking;
-    private boolean isAnchored;
+    private int users; // the calls of retain() without a release() so far
+    private boolean isCheckScheduled;
+    private boolean isKeepAliveScheduled;
     private boolean hasStartFailed;
 
     RecipeThreads(ThreadFactory factory) {
@@ -75,10 +80,10 @@ final class RecipeThreads {
             while (workers.size() < RESIDENT_WORKERS) {
                 startWorker();
             }
-            if (!isAnchored) {
+            if (!isKeepAliveScheduled) {
                 scheduler.prestartCoreThread();
-                Future<?> unused = schedule(IDLE_NANOS, this::anchor);
-                isAnchored = true;
+                Future<?> unused = schedule(IDLE_NANOS, this::keepSchedulerAlive);
+                isKeepAliveScheduled = true;
             }
         } catch (OutOfMemoryError e) {
             throw new NotDoneException(
@@ -94,23 +99,23 @@ final class RecipeThreads {
     }
 
     /** Keeps a task scheduled while there are users, so that the scheduler's thread does not end. */
-    private synchronized void anchor() {
-        isAnchored = users > 0;
-        if (isAnchored) {
-            Future<?> unused = schedule(IDLE_NANOS, this::anchor);
+    private synchronized void keepSchedulerAlive() {
+        isKeepAliveScheduled = users > 0;
+        if (isKeepAliveScheduled) {
+            Future<?> unused = schedule(IDLE_NANOS, this::keepSchedulerAlive);
         }
     }
 
-    /** Runs a task that never blocks on the scheduler's thread. */
+    /** Runs a task on the scheduler's thread after a delay. The task must not block. */
     Future<?> schedule(long delayNanos, Runnable task) {
         return scheduler.schedule(() -> runLogged(task), delayNanos, NANOSECONDS);
     }
 
-    /** Runs a task that may block on a worker. */
+    /** Runs a task on a worker. The task may block. */
     synchronized void execute(Runnable task) {
         tasks.add(task);
         notifyAll();
-        if (!isChecking) {
+        if (!isCheckScheduled) {
             checkAfter(CHECK_NANOS, 1);
         }
     }
@@ -122,12 +127,16 @@ final class RecipeThreads {
 
     private void checkAfter(long delayNanos, int growth) {
         Future<?> unused = schedule(delayNanos, () -> check(growth));
-        isChecking = true;
+        isCheckScheduled = true;
     }
 
-    /** Adds workers if all are blocked. The growth rises while that lasts, because many callbacks may block at once. */
+    /**
+     * Adds workers if tasks wait and all workers are blocked. Schedules itself again until no task waits.
+     *
+     * @param growth the most workers to add. It rises while all stay blocked, because many callbacks may block at once
+     */
     private synchronized void check(int growth) {
-        isChecking = false;
+        isCheckScheduled = false;
         if (tasks.isEmpty()) {
             return;
         }
@@ -135,13 +144,16 @@ final class RecipeThreads {
             checkAfter(CHECK_NANOS, Math.max(1, growth / 2));
             return;
         }
-        int added = Math.min(growth, tasks.size());
+        addWorkersAndCheckAgain(Math.min(growth, tasks.size()));
+    }
+
+    private void addWorkersAndCheckAgain(int added) {
         try {
             for (int i = 0; i < added; i++) {
                 startWorker();
             }
             hasStartFailed = false;
-            checkAfter(CHECK_NANOS, Math.min(4 * added, MAX_GROWTH));
+            checkAfter(CHECK_NANOS, Math.min(GROWTH_FACTOR * added, MAX_GROWTH));
         } catch (OutOfMemoryError e) {
             checkAfter(START_RETRY_NANOS, 1);
             if (!hasStartFailed) {

@@ -13,20 +13,28 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Groups the renewals of one lock table into rounds, which a {@link RenewalSender} sends together. A renewal joins an
- * existing round if that shortens its delay by at most half, and otherwise starts a round. No renewal is ever postponed.
+ * A process that holds many locks would need a command for each renewal of each lease. This class groups the renewals
+ * of one lock table into <i>rounds</i>, which a {@link RenewalSender} sends together.
  *
- * <p>A round has no timer. Each participant sets its own, and the first one to fire sends the round. Thread-safe.
+ * <p>Each lock's {@link LeaseRenewer} calls {@link #join} with the delay until its next renewal. It joins an existing
+ * round that is due in the second half of that delay, and otherwise starts a round. No renewal is ever postponed.
+ *
+ * <p>A round has no timer. Each renewer sets its own, and the first timer to fire sends the round. Thread-safe.
  */
 final class RenewalRounds {
-    /** By member or client, and by table. The values are weak because they refer to their keys. Guarded by itself. */
+    /**
+     * The instances by member or client, and then by table. An instance refers to its member or client, so a strong
+     * value would keep the weak key alive. Guarded by itself.
+     */
     private static final Map<Object, Map<String, WeakReference<RenewalRounds>>> SHARED = new WeakHashMap<>();
 
     private final RenewalSender sender;
 
     // Guarded by this.
 
-    /** By due time, on the timers' clock. No round is empty. */
+    /**
+     * The rounds by due time. Times are compared by their difference, as nanosecond clocks require. No round is empty.
+     */
     private final NavigableMap<Long, Set<LeaseRenewer>> rounds = new TreeMap<>((a, b) -> Long.signum(a - b));
 
     private final Map<LeaseRenewer, Long> dueTimes = new LinkedHashMap<>();
@@ -41,8 +49,8 @@ final class RenewalRounds {
         synchronized (SHARED) {
             Map<String, WeakReference<RenewalRounds>> tables =
                     SHARED.computeIfAbsent(memberOrClient, key -> new TreeMap<>());
-            WeakReference<RenewalRounds> known = tables.get(table);
-            RenewalRounds shared = known == null ? null : known.get();
+            WeakReference<RenewalRounds> reference = tables.get(table);
+            RenewalRounds shared = reference == null ? null : reference.get();
             if (shared == null) {
                 shared = new RenewalRounds(machine);
                 tables.put(table, new WeakReference<>(shared));
@@ -54,12 +62,20 @@ final class RenewalRounds {
     /** Schedules a renewer's next renewal, after this delay at the latest. */
     synchronized void join(LeaseRenewer renewer, long delayNanos, LeaseTimer timer) {
         long nowNanos = timer.nanoTime();
-        long latestNanos = nowNanos + delayNanos;
-        Long existing = rounds.ceilingKey(nowNanos + delayNanos / 2);
-        long dueNanos = existing != null && existing - latestNanos <= 0 ? existing : latestNanos;
+        long dueNanos = chooseDueTime(nowNanos, delayNanos);
         rounds.computeIfAbsent(dueNanos, key -> new LinkedHashSet<>()).add(renewer);
         dueTimes.put(renewer, dueNanos);
         timer.promptlyAfter(dueNanos - nowNanos, () -> send(dueNanos, timer.nanoTime()));
+    }
+
+    private long chooseDueTime(long nowNanos, long delayNanos) {
+        long earliestNanos = nowNanos + delayNanos / 2;
+        long latestNanos = nowNanos + delayNanos;
+        Long nextRoundNanos = rounds.ceilingKey(earliestNanos);
+        if (nextRoundNanos != null && nextRoundNanos - latestNanos <= 0) {
+            return nextRoundNanos;
+        }
+        return latestNanos;
     }
 
     synchronized void leave(LeaseRenewer renewer) {
@@ -74,6 +90,7 @@ final class RenewalRounds {
         }
     }
 
+    /** Removes a round and returns its renewers. Returns none if another timer has already taken the round. */
     private synchronized List<LeaseRenewer> take(long dueNanos) {
         List<LeaseRenewer> round = List.copyOf(rounds.getOrDefault(dueNanos, Set.of()));
         round.forEach(this::leave);

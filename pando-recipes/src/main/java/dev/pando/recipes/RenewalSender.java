@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends renewals in few commands. A batch that exceeds the cluster's entry size is split. If the cluster cannot reach
- * protocol level 4, each renewal is a command of its own. Thread-safe.
+ * Sends the lease renewals that {@link RenewalRounds} has grouped, in as few commands as possible. A batch that exceeds
+ * the cluster's entry size is split. Batches need protocol level 4: if the cluster rejects one, each renewal is sent as
+ * a command of its own. Thread-safe.
  */
 final class RenewalSender {
     private static final int MAX_BATCH_BYTES = 64 << 10;
@@ -35,7 +36,7 @@ final class RenewalSender {
     /** Returns, for each renewal, a future of whether the lock is still held. */
     List<CompletableFuture<Boolean>> send(List<LockCommand.Renew> renewals, long nowNanos) {
         Long rejected = rejectedNanos;
-        int maxBytes = rejected != null && nowNanos - rejected < BACK_OFF_NANOS ? 0 : MAX_BATCH_BYTES;
+        boolean sendsSingly = rejected != null && nowNanos - rejected < BACK_OFF_NANOS;
         List<CompletableFuture<Boolean>> responses = new ArrayList<>();
         List<Pending> batch = new ArrayList<>();
         int bytes = 0;
@@ -44,7 +45,8 @@ final class RenewalSender {
             responses.add(pending.isHeld);
             batch.add(pending);
             bytes += RENEWAL_BYTES + renewal.name().length();
-            if (bytes >= maxBytes || responses.size() == renewals.size()) {
+            boolean isLast = responses.size() == renewals.size();
+            if (sendsSingly || bytes >= MAX_BATCH_BYTES || isLast) {
                 submit(List.copyOf(batch), nowNanos);
                 batch.clear();
                 bytes = 0;
@@ -58,18 +60,28 @@ final class RenewalSender {
         LockCommand command = isSingle
                 ? batch.get(0).renewal
                 : new LockCommand.RenewAll(batch.stream().map(Pending::renewal).toList());
-        CompletableFuture<?> unused = Calls.start(() -> machine.withReserve().submitAsync(command))
-                .whenComplete((result, failure) -> {
-                    if (failure != null) {
-                        onFailure(batch, Calls.cause(failure), nowNanos);
-                        return;
-                    }
-                    for (int i = 0; i < batch.size(); i++) {
-                        boolean isHeld =
-                                result.done() || (!isSingle && result.renewed().get(i));
-                        batch.get(i).isHeld.complete(isHeld);
-                    }
-                });
+        // The reserve admits a renewal even when the limit on pending commands is reached.
+        CompletableFuture<LockCommand.Result> response =
+                Calls.start(() -> machine.withReserve().submitAsync(command));
+        CompletableFuture<?> unused = response.whenComplete((result, failure) -> {
+            if (failure == null) {
+                onResult(batch, result);
+            } else {
+                onFailure(batch, Calls.cause(failure), nowNanos);
+            }
+        });
+    }
+
+    private static void onResult(List<Pending> batch, LockCommand.Result result) {
+        if (batch.size() == 1) {
+            batch.get(0).isHeld.complete(result.done());
+            return;
+        }
+        boolean areAllHeld = result.done();
+        for (int i = 0; i < batch.size(); i++) {
+            boolean isHeld = areAllHeld || result.renewed().get(i);
+            batch.get(i).isHeld.complete(isHeld);
+        }
     }
 
     private void onFailure(List<Pending> batch, Throwable failure, long nowNanos) {

@@ -8,6 +8,7 @@ import dev.pando.Member;
 import dev.pando.OverloadedException;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
+import dev.pando.RaftOptions;
 import dev.pando.testsupport.RealClock;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -22,10 +23,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Leases on a client or member whose limit on pending commands is reached. */
+/**
+ * A client or member rejects commands once too many are pending. Commands that keep or release a lease must still get
+ * through, so they may use a <i>reserve</i> beyond that limit. These tests reach the limit by stalling the state
+ * machines and flooding a map with writes.
+ */
 @Tag("real-clock")
 class BackPressureTest {
     private static final Duration LONG = Duration.ofMinutes(1);
+    private static final long ANY_TOKEN = 1;
+
+    /** Ends a flood that is never rejected, so that its test fails. */
+    private static final int MAX_FLOOD_CALLS = 100_000;
 
     /** Until this completes, a write to the map stalls all state machines. */
     private final CompletableFuture<Void> gate = new CompletableFuture<>();
@@ -40,18 +49,16 @@ class BackPressureTest {
         public void replaced() {}
     };
 
-    private final Member member = ReplicatedMap.register(
-                    ReplicatedQueue.register(
-                            ReplicatedLock.register(
-                                    Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT), "locks"),
-                            "queue"),
-                    "map",
-                    stall,
-                    Runnable::run)
-            .ephemeral()
-            .maxPendingBytes(64 << 10)
-            .start("127.0.0.1:0");
+    private final Member member = options().start("127.0.0.1:0");
     private final PandoClient client = PandoClient.connect(member.self().address());
+
+    private RaftOptions options() {
+        RaftOptions options = Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT);
+        options = ReplicatedLock.register(options, "locks");
+        options = ReplicatedQueue.register(options, "queue");
+        options = ReplicatedMap.register(options, "map", stall, Runnable::run);
+        return options.ephemeral().maxPendingBytes(64 << 10);
+    }
 
     @AfterEach
     void stop() {
@@ -68,7 +75,7 @@ class BackPressureTest {
     private static <T> List<CompletableFuture<T>> flood(Supplier<CompletableFuture<T>> call) {
         List<CompletableFuture<T>> admitted = new ArrayList<>();
         CompletableFuture<T> next = call.get();
-        while (!next.isDone() && admitted.size() < 100_000) {
+        while (!next.isDone() && admitted.size() < MAX_FLOOD_CALLS) {
             admitted.add(next);
             next = call.get();
         }
@@ -86,19 +93,19 @@ class BackPressureTest {
     void renewalsReleasesAndAcquisitionsAreAdmitted(Route route) {
         ReplicatedLock locks = new ReplicatedLock(handle(route, ReplicatedLock.type("locks"))).withTimeout(LONG);
         ReplicatedQueue queue = new ReplicatedQueue(handle(route, ReplicatedQueue.type("queue")));
-        long lock = locks.tryLock("a", "owner", LONG).holder().token();
+        long lockToken = locks.tryLock("a", "owner", LONG).holder().token();
         queue.offer(new byte[1]);
         queue.offer(new byte[1]);
-        long first = queue.take(LONG).orElseThrow().token();
-        long second = queue.take(LONG).orElseThrow().token();
+        long firstToken = queue.take(LONG).orElseThrow().token();
+        long secondToken = queue.take(LONG).orElseThrow().token();
         floodMap(route);
 
         List<CompletableFuture<Boolean>> calls = List.of(
-                locks.renewAsync("a", lock, LONG),
-                locks.unlockAsync("a", lock),
-                queue.renewAsync(first, LONG),
-                queue.doneAsync(first),
-                queue.giveBackAsync(second));
+                locks.renewAsync("a", lockToken, LONG),
+                locks.unlockAsync("a", lockToken),
+                queue.renewAsync(firstToken, LONG),
+                queue.doneAsync(firstToken),
+                queue.giveBackAsync(secondToken));
         CompletableFuture<Optional<LockHandle>> acquired = locks.acquireAsync("b", "owner", LONG, LONG);
         gate.complete(null);
 
@@ -114,7 +121,8 @@ class BackPressureTest {
         long token = locks.tryLock("a", "owner", LONG).holder().token();
         floodMap(route);
 
-        assertThat(flood(() -> locks.renewAsync(name, 1, LONG))).hasSizeBetween(10, 170);
+        List<CompletableFuture<Boolean>> admitted = flood(() -> locks.renewAsync(name, ANY_TOKEN, LONG));
+        assertThat(admitted).hasSizeBetween(10, 170); // 1 to 17 MB of names
         CompletableFuture<Boolean> automatic = locks.withReserve().renewAsync("a", token, LONG);
         gate.complete(null);
 
@@ -127,8 +135,9 @@ class BackPressureTest {
                 CompletableFuture.supplyAsync(() -> floodMap(Route.CLIENT)).join();
         CompletableFuture<Long> last = puts.get(puts.size() - 1);
 
-        CompletableFuture<Boolean> wasLast =
-                ReplicatedLock.of(client, "locks").renewAsync("a", 1, LONG).thenApply(isHeld -> last.isDone());
+        CompletableFuture<Boolean> wasLast = ReplicatedLock.of(client, "locks")
+                .renewAsync("a", ANY_TOKEN, LONG)
+                .thenApply(isHeld -> last.isDone());
         gate.complete(null);
 
         assertThat(wasLast.join()).isFalse();
@@ -138,6 +147,7 @@ class BackPressureTest {
     @SuppressWarnings("unchecked") // the proxy delegates to a handle of that type
     void waitingTakeUsesTheReserve() {
         var real = member.machine(ReplicatedQueue.type("queue"));
+        // Rejects ordinary commands. Only withReserve() leads to a handle that accepts them.
         var full = (Machine<QueueCommand, QueueCommand.Result>) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Machine.class},

@@ -10,6 +10,7 @@ import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,24 +54,30 @@ final class FencedLockTest {
 
     private record Caller<T>(Thread thread, Future<T> result) {}
 
+    /** Returns locks whose calls drive {@link #waiters} and {@link #duringRequest}, and obey {@link #responses}. */
     @SuppressWarnings("unchecked")
     private FencedLocks locks(Duration lease) {
         Machine<?, ?> real = member.machine(ReplicatedLock.type("locks")).withReserve();
-        Object observed = Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Machine.class}, (proxy, method, arguments) -> {
-                    Object result = method.invoke(real, arguments);
-                    if (method.getName().equals("submitAsync")) {
-                        duringRequest.getAndSet(() -> {}).run();
-                    }
-                    waiters.release(method.getName().equals("awaitAsync") ? 1 : 0);
-                    return switch (method.getName()) {
-                        case "withReserve" -> proxy;
-                        case "submitAsync" ->
-                            ((CompletableFuture<?>) result).thenCombine(responses, (response, open) -> response);
-                        default -> result;
-                    };
-                });
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            Object result = method.invoke(real, arguments);
+            return switch (method.getName()) {
+                case "withReserve" -> proxy;
+                case "submitAsync" -> onSubmitted((CompletableFuture<?>) result);
+                case "awaitAsync" -> {
+                    waiters.release();
+                    yield result;
+                }
+                default -> result;
+            };
+        };
+        Object observed = Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Machine.class}, handler);
         return FencedLocks.of(new ReplicatedLock((Machine<LockCommand, LockCommand.Result>) observed), "me", lease);
+    }
+
+    private CompletableFuture<?> onSubmitted(CompletableFuture<?> call) {
+        Runnable action = duringRequest.getAndSet(() -> {});
+        action.run();
+        return call.thenCombine(responses, (response, open) -> response);
     }
 
     private static <T> Caller<T> start(Callable<T> call) {
@@ -80,13 +87,17 @@ final class FencedLockTest {
         return new Caller<>(thread, result);
     }
 
+    /** Starts a call on a new thread, and returns once it has joined a lock's queue. */
     private <T> Caller<T> startWaiter(Callable<T> call) throws InterruptedException {
         Caller<T> caller = start(call);
         waiters.acquire();
         return caller;
     }
 
-    /** An attempt waits three seconds for the member. Only if a stall has used those up may it fail. */
+    /**
+     * Asserts that an attempt acquires the free lock. On a stalled host, the attempt may instead reach its timeout of
+     * three seconds. This method then acquires the lock, so that the test can continue.
+     */
     private void assertAcquires(Callable<Boolean> attempt) throws Exception {
         long startNanos = System.nanoTime();
         boolean isAcquired = attempt.call();
@@ -109,7 +120,7 @@ final class FencedLockTest {
         long token = table.holder("l").orElseThrow().token();
         locks.get("l").lockInterruptibly();
         assertThat(lock.tryLock()).isTrue();
-        for (int i = 0; i < 3; i++) {
+        for (int owedUnlocks = 3; owedUnlocks > 0; owedUnlocks--) {
             assertThat(lock.token()).isEqualTo(token);
             lock.unlock();
         }
@@ -151,7 +162,8 @@ final class FencedLockTest {
         });
         Caller<Boolean> stays = startWaiter(() -> {
             lock.lock();
-            return Thread.interrupted() && lock.isHeldByCurrentThread();
+            boolean wasInterrupted = Thread.interrupted();
+            return wasInterrupted && lock.isHeldByCurrentThread();
         });
         Caller<Boolean> last = startWaiter(() -> lock.tryLock(Long.MAX_VALUE, TimeUnit.DAYS));
         stays.thread.interrupt();
@@ -164,16 +176,18 @@ final class FencedLockTest {
 
     @Test
     void holdersOnAMemberAndAClientSeeEachOthersWrites() throws Exception {
-        List<Long> tokens = new ArrayList<>();
+        int threads = 4;
+        int locksPerThread = 10;
+        List<Long> tokens = new ArrayList<>(); // guarded only by the lock under test
         try (PandoClient client = PandoClient.connect(List.of(member.self().address()));
                 FencedLocks remote = FencedLocks.of(ReplicatedLock.of(client, "locks"), "client", LONG)) {
             List<Caller<?>> callers = new ArrayList<>();
-            for (FencedLock each : List.of(lock, lock, remote.get("l"), remote.get("l"))) {
+            for (FencedLock view : List.of(lock, lock, remote.get("l"), remote.get("l"))) {
                 callers.add(start(() -> {
-                    for (int i = 0; i < 10; i++) {
-                        each.lock();
-                        tokens.add(each.token());
-                        each.unlock();
+                    for (int i = 0; i < locksPerThread; i++) {
+                        view.lock();
+                        tokens.add(view.token());
+                        view.unlock();
                     }
                     return null;
                 }));
@@ -182,7 +196,7 @@ final class FencedLockTest {
                 caller.result.get();
             }
         }
-        assertThat(tokens).hasSize(40).isSorted().doesNotHaveDuplicates();
+        assertThat(tokens).hasSize(threads * locksPerThread).isSorted().doesNotHaveDuplicates();
     }
 
     @Test
@@ -272,6 +286,7 @@ final class FencedLockTest {
     void tryLockFailsWhileThereIsNoQuorum(@TempDir Path dir) throws Exception {
         RaftOptions options = ReplicatedLock.register(Raft.options().segmentBytes(64 << 10), "locks");
         try (Member alone = options.dataDir(dir.resolve("1")).start("127.0.0.1:0")) {
+            // The second voter joins and stops, which leaves the first without a quorum.
             options.dataDir(dir.resolve("2"))
                     .join("127.0.0.1:0", alone.self().address())
                     .close();

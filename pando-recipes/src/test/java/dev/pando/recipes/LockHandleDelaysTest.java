@@ -17,13 +17,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** When a lock's handle reports a loss, and when it releases the rest of the lease. Time is virtual. */
 final class LockHandleDelaysTest {
     private static final long LEASE_MS = 3_000;
+
+    /** The part of a lease that a handle relies on. The rest is its safety margin. */
     private static final long USABLE_MS = LEASE_MS * 8 / 10;
 
     /** How long a response is held back, so that counting from the response differs from counting from the request. */
     private static final long RESPONSE_DELAY_MS = 500;
 
+    private static final long SEED = 1;
+    private static final int HOLDING_MEMBER = 2;
+
     private final ThreeMembers<LockCommand, LockCommand.Result> members =
-            new ThreeMembers<>(1, ReplicatedLock.type("l"), number -> new LockMachine());
+            new ThreeMembers<>(SEED, ReplicatedLock.type("l"), number -> new LockMachine());
 
     private final List<Sent> sent = new ArrayList<>();
 
@@ -37,7 +42,7 @@ final class LockHandleDelaysTest {
         long lastSentNanos = sent.get(sent.size() - 1).atNanos();
         members.runFor(100); // the renewal commits
 
-        members.isolate(2);
+        members.isolate(HOLDING_MEMBER);
         members.await(handle.lost());
 
         assertThat(NANOSECONDS.toMillis(members.nowNanos() - lastSentNanos)).isBetween(USABLE_MS - 1, USABLE_MS + 1);
@@ -49,7 +54,7 @@ final class LockHandleDelaysTest {
         CompletableFuture<List<Sent>> releasesAtTheLoss =
                 handle.lost().thenApply(lost -> sent(LockCommand.Unlock.class));
 
-        members.isolate(2);
+        members.isolate(HOLDING_MEMBER);
 
         assertThat(members.await(releasesAtTheLoss)).isEmpty();
         members.runFor(1);
@@ -69,15 +74,16 @@ final class LockHandleDelaysTest {
     }
 
     private LockHandle acquire() {
-        ReplicatedLock locks = new ReplicatedLock(observed(members.handle(Route.MEMBER, 2)));
-        return members.await(
-                        locks.acquisition("lock", "me", Duration.ofMillis(LEASE_MS), Duration.ZERO, members.newTimer())
-                                .result())
-                .orElseThrow();
+        ReplicatedLock locks = new ReplicatedLock(observed(members.handle(Route.MEMBER, HOLDING_MEMBER)));
+        LockAcquisition acquisition =
+                locks.acquisition("lock", "me", Duration.ofMillis(LEASE_MS), Duration.ZERO, members.newTimer());
+        return members.await(acquisition.result()).orElseThrow();
     }
 
     private List<Sent> sent(Class<? extends LockCommand> type) {
-        return sent.stream().filter(each -> type.isInstance(each.command())).toList();
+        return sent.stream()
+                .filter(request -> type.isInstance(request.command()))
+                .toList();
     }
 
     /** Returns a handle that records each command, and delays its response. */

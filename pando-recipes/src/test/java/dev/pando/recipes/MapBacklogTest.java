@@ -11,10 +11,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Watches whose backlog spans several responses, which end between transactions or within them. */
+/**
+ * A watch that is far behind receives its changes in several responses, because a response has a size limit. That limit
+ * may fall between two transactions or within one. Either way, the watch must return each transaction as one event.
+ */
 final class MapBacklogTest {
-    /** Four of these fit in a response. */
-    private static final byte[] VALUE = new byte[MapQueries.MAX_BATCH_BYTES / 5];
+    private static final int VALUES_PER_RESPONSE = 4;
+
+    /** One more value would fit in a response only if keys took no space. */
+    private static final byte[] VALUE = new byte[MapQueries.MAX_BATCH_BYTES / (VALUES_PER_RESPONSE + 1)];
 
     private static final int KEYS = 18;
 
@@ -29,10 +34,12 @@ final class MapBacklogTest {
         List<Event> written = writeBacklog(keysPerTransaction);
 
         try (MapSubscription<MapValue> watch = map.watchPrefix("watched/", 0)) {
-            assertThat(Stream.generate(() -> next(watch))
-                            .limit(written.size() + 1)
-                            .flatMap(Optional::stream))
-                    .containsExactlyElementsOf(written);
+            List<Event> received = Stream.generate(() -> next(watch))
+                    .limit(written.size() + 1) // one more, to detect a surplus event
+                    .flatMap(Optional::stream)
+                    .toList();
+
+            assertThat(received).containsExactlyElementsOf(written);
         }
     }
 
@@ -53,13 +60,14 @@ final class MapBacklogTest {
         List<String> keys = writeBacklog(KEYS).get(0).keys();
 
         MapBatch first = changes(direct, 0, 0);
+        // The watch fails over to a member that has applied nothing, and then returns.
         MapBatch lagging = changes(new DirectMap(), first.version(), first.more());
         MapBatch second = changes(direct, lagging.version(), lagging.more());
 
         assertThat(Stream.of(first, lagging, second)
                         .flatMap(batch -> batch.items().stream())
                         .map(MapBatch.Item::key))
-                .containsExactlyElementsOf(keys.subList(0, 8));
+                .containsExactlyElementsOf(keys.subList(0, 2 * VALUES_PER_RESPONSE));
     }
 
     /** Writes watched keys between other keys, and returns the events that a watch must return. */
@@ -72,7 +80,8 @@ final class MapBacklogTest {
                 transaction.put("other/" + i, new byte[1]).put("watched/" + i, VALUE);
                 keys.add("watched/" + i);
             }
-            events.add(new Event(transaction.commit().version(), keys));
+            long version = transaction.commit().version();
+            events.add(new Event(version, keys));
         }
         return events;
     }
@@ -84,8 +93,10 @@ final class MapBacklogTest {
                         event.changes().stream().map(MapEvent.Change::key).toList()));
     }
 
+    /** Reads one response. Its position is a version, and how many changes after that version were already covered. */
     private static MapBatch changes(DirectMap member, long after, long skip) {
-        return member.read(new MapCommand.Changes("watched/", true, after, skip, false))
+        return member.read(
+                        new MapCommand.Changes("watched/", /* isPrefix= */ true, after, skip, /* isWaiting= */ false))
                 .batch();
     }
 }

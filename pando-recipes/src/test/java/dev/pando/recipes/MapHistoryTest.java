@@ -20,12 +20,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Watches and listings of a map whose history has 64 KiB. */
+/**
+ * Watches and listings of a map that may keep only 64 KiB of changes. A reader must get the exact result, or {@link
+ * CompactedException} if changes that it needs were evicted. Each command takes the next version, from 1.
+ */
 final class MapHistoryTest {
+    /** A page size that no listing here reaches. */
+    private static final int ALL_KEYS = 999;
+
+    /** So many ranges that even their empty logs exceed the budget. */
+    private static final int TOO_MANY_RANGES = 300;
+
     private final HistoryBudget budget = new HistoryBudget(64 << 10);
     private final DirectMap direct = new DirectMap(budget);
     private final ReplicatedMap map = direct.map;
 
+    /** Changes keys under {@code cache/} by several times the budget, which evicts the older changes of all keys. */
     private static void churn(ReplicatedMap target) {
         for (int i = 0; i < 200; i++) {
             target.put("cache/" + i, new byte[1000]);
@@ -33,6 +43,7 @@ final class MapHistoryTest {
         }
     }
 
+    /** Returns the changes that a watch has ready, each as its version and key: {@code "3 user/b"}. */
     private static List<String> drain(MapSubscription<MapValue> watch) {
         return Stream.generate(() -> watch.next(Duration.ZERO))
                 .takeWhile(Optional::isPresent)
@@ -49,7 +60,8 @@ final class MapHistoryTest {
         map.remove("user/b");
         churn(map);
 
-        assertThat(map.list("user/", 9, first.cursor().orElseThrow()).entries()).containsOnlyKeys("user/b");
+        assertThat(map.list("user/", ALL_KEYS, first.cursor().orElseThrow()).entries())
+                .containsOnlyKeys("user/b");
         assertThat(drain(map.watchPrefix("user/", first.version()))).containsExactly("3 user/b");
     }
 
@@ -84,7 +96,7 @@ final class MapHistoryTest {
         map.list("user/", 1);
         long version = direct.put("user/a", "1");
 
-        passUntil(readAtSecond + 299);
+        passUntil(readAtSecond + 299); // one second short of five minutes
         churn(map);
 
         assertThat(drain(map.watchPrefix("user/", version - 1))).containsExactly(version + " user/a");
@@ -113,7 +125,8 @@ final class MapHistoryTest {
     @Test
     void waitingWatchWhoseLogWasDroppedStillGetsItsChange() {
         CompletableFuture<MapEvent<MapValue>> next = map.watch("a", 0).nextAsync();
-        IntStream.range(0, 300).forEach(i -> direct.read(new MapCommand.Changes("other " + i, false, 0, 0, false)));
+        IntStream.range(0, TOO_MANY_RANGES)
+                .forEach(i -> direct.read(changesQuery(new KeyRange(KeyRange.Kind.KEY_WATCH, "other " + i), 0)));
 
         long version = direct.put("a", "x");
 
@@ -122,15 +135,17 @@ final class MapHistoryTest {
 
     @Test
     void currentWatchesGetChangesLargerThanAnEqualShareOfTheBudget() {
+        int keys = 40;
+        int valueBytes = 4_000; // an equal share is about 1,600 bytes
         List<MapSubscription<MapValue>> watches =
-                IntStream.range(0, 40).mapToObj(i -> map.watch("key " + i, 0)).toList();
+                IntStream.range(0, keys).mapToObj(i -> map.watch("key " + i, 0)).toList();
         watches.forEach(MapHistoryTest::drain);
 
-        for (int i = 0; i < 400; i++) {
-            String key = "key " + i % 40;
-            long version = map.put(key, new byte[4_000]);
+        for (int i = 0; i < 10 * keys; i++) {
+            String key = "key " + i % keys;
+            long version = map.put(key, new byte[valueBytes]);
 
-            assertThat(drain(watches.get(i % 40))).containsExactly(version + " " + key);
+            assertThat(drain(watches.get(i % keys))).containsExactly(version + " " + key);
         }
     }
 
@@ -141,7 +156,7 @@ final class MapHistoryTest {
         long first = direct.put("a", "x");
         long second = map.put("a", new byte[1_000]);
 
-        IntStream.range(0, 300).forEach(i -> map.list("other " + i, 1));
+        IntStream.range(0, TOO_MANY_RANGES).forEach(i -> map.list("other " + i, 1));
 
         assertThat(drain(watch)).containsExactly(first + " a", second + " a");
     }
@@ -149,71 +164,120 @@ final class MapHistoryTest {
     @Test
     void readerFromAnyVersionGetsTheExactResultOrFails() {
         SplittableRandom random = new SplittableRandom(1);
-        NavigableMap<Long, String> changes = new TreeMap<>();
-        NavigableMap<Long, Map<String, MapValue>> states = new TreeMap<>(Map.of(0L, Map.of()));
-        int[] outcomes = new int[2];
+        Model model = new Model();
+        int steps = 3_000;
+        int exactReads = 0;
+        int failedReads = 0;
         direct.submit(new MapCommand.PersistHistory());
-        for (int step = 0; step < 3_000; step++) {
-            String key = Integer.toString(random.nextInt(1 + random.nextInt(200)), 4);
-            if (random.nextBoolean() ? map.remove(key) : map.put(key, new byte[random.nextInt(500)]) > 0) {
-                changes.put(direct.index, key);
-                Map<String, MapValue> state = new TreeMap<>(states.lastEntry().getValue());
-                state.compute(key, (same, old) -> map.get(key).orElse(null));
-                states.put(direct.index, state);
-            }
-            if (random.nextInt(100) == 0) {
+
+        for (int step = 0; step < steps; step++) {
+            writeRandomKey(random, model);
+            boolean restarts = random.nextInt(100) == 0;
+            if (restarts) {
                 direct.restore(direct.snapshot());
             }
-            KeyRange range = new KeyRange(
-                    List.of(KeyRange.Kind.values()).get(random.nextInt(3)), Integer.toString(random.nextInt(80), 4));
-            long after = Math.max(0, direct.index - random.nextInt(150));
+            List<KeyRange.Kind> kinds = List.of(KeyRange.Kind.values());
+            KeyRange.Kind kind = kinds.get(random.nextInt(kinds.size()));
+            KeyRange range = new KeyRange(kind, keyOf(random.nextInt(80)));
+            int versionsBehind = random.nextInt(150);
+            long version = Math.max(0, direct.index - versionsBehind);
             try {
-                if (range.kind() == KeyRange.Kind.LISTING) {
-                    Map<String, MapValue> expected =
-                            new TreeMap<>(states.floorEntry(after).getValue());
-                    expected.keySet().removeIf(each -> !range.contains(each));
-                    assertThat(map.reader()
-                                    .page(new MapCommand.Page(range.key(), range.key(), 999, after))
-                                    .entries())
-                            .isEqualTo(expected);
-                } else {
-                    MapCommand query = new MapCommand.Changes(
-                            range.key(), range.kind() == KeyRange.Kind.PREFIX_WATCH, after, 0, false);
-                    assertThat(direct.read(query).batch().items().stream()
-                                    .map(MapBatch.Item::version)
-                                    .toList())
-                            .isEqualTo(changes.tailMap(after, false).keySet().stream()
-                                    .filter(version -> range.contains(changes.get(version)))
-                                    .toList());
-                }
-                outcomes[0]++;
+                assertReadMatches(model, range, version);
+                exactReads++;
             } catch (CompactedException e) {
-                outcomes[1]++;
+                failedReads++;
             }
         }
-        assertThat(Math.min(outcomes[0], outcomes[1])).isGreaterThan(300);
+
+        assertThat(exactReads).isGreaterThan(steps / 10);
+        assertThat(failedReads).isGreaterThan(steps / 10);
+    }
+
+    /** Writes a number in base 4, so that many keys are prefixes of others. */
+    private static String keyOf(int number) {
+        return Integer.toString(number, 4);
+    }
+
+    private void writeRandomKey(SplittableRandom random, Model model) {
+        int bound = 1 + random.nextInt(200); // a random bound makes low keys busy, and leaves high keys quiet
+        String key = keyOf(random.nextInt(bound));
+        boolean isRemoval = random.nextBoolean();
+        boolean hasChanged = true;
+        if (isRemoval) {
+            hasChanged = map.remove(key);
+        } else {
+            map.put(key, new byte[random.nextInt(500)]);
+        }
+        if (hasChanged) {
+            model.add(direct.index, key, map.get(key));
+        }
+    }
+
+    private void assertReadMatches(Model model, KeyRange range, long version) {
+        if (range.kind() == KeyRange.Kind.LISTING) {
+            MapCommand.Page query = new MapCommand.Page(range.key(), range.key(), ALL_KEYS, version);
+            assertThat(map.reader().page(query).entries()).isEqualTo(model.entriesAt(range, version));
+        } else {
+            MapBatch batch = direct.read(changesQuery(range, version)).batch();
+            List<Long> versions =
+                    batch.items().stream().map(MapBatch.Item::version).toList();
+            assertThat(versions).isEqualTo(model.versionsAfter(range, version));
+        }
+    }
+
+    private static MapCommand changesQuery(KeyRange range, long after) {
+        boolean isPrefix = range.kind() == KeyRange.Kind.PREFIX_WATCH;
+        return new MapCommand.Changes(range.key(), isPrefix, after, /* skip= */ 0, /* isWaiting= */ false);
+    }
+
+    /** The complete history of a map: for each version, the key that changed and the resulting state. */
+    private static final class Model {
+        private final NavigableMap<Long, String> changedKeys = new TreeMap<>();
+        private final NavigableMap<Long, Map<String, MapValue>> states = new TreeMap<>(Map.of(0L, Map.of()));
+
+        void add(long version, String key, Optional<MapValue> value) {
+            changedKeys.put(version, key);
+            Map<String, MapValue> state = new TreeMap<>(states.lastEntry().getValue());
+            if (value.isPresent()) {
+                state.put(key, value.get());
+            } else {
+                state.remove(key);
+            }
+            states.put(version, state);
+        }
+
+        Map<String, MapValue> entriesAt(KeyRange range, long version) {
+            Map<String, MapValue> entries =
+                    new TreeMap<>(states.floorEntry(version).getValue());
+            entries.keySet().removeIf(key -> !range.contains(key));
+            return entries;
+        }
+
+        List<Long> versionsAfter(KeyRange range, long after) {
+            return changedKeys.tailMap(after + 1).keySet().stream()
+                    .filter(version -> range.contains(changedKeys.get(version)))
+                    .toList();
+        }
     }
 
     @Test
     void slowLocalWatchGetsOneReplacementInsteadOfABacklog() {
         List<String> calls = new ArrayList<>();
         List<Runnable> tasks = new ArrayList<>();
-        AtomicLong freeBytes = new AtomicLong(1_000);
-        MapWatch watch = new WatchOnExecutor(
-                "m",
-                new MapWatch() {
-                    @Override
-                    public void changed(String key, Optional<MapValue> value) {
-                        calls.add(key);
-                    }
+        long budgetBytes = 1_000; // too small for four queued calls, of about 320 bytes each
+        AtomicLong freeBytes = new AtomicLong(budgetBytes);
+        MapWatch recorder = new MapWatch() {
+            @Override
+            public void changed(String key, Optional<MapValue> value) {
+                calls.add(key);
+            }
 
-                    @Override
-                    public void replaced() {
-                        calls.add("replaced");
-                    }
-                },
-                tasks::add,
-                freeBytes);
+            @Override
+            public void replaced() {
+                calls.add("replaced");
+            }
+        };
+        MapWatch watch = new WatchOnExecutor("m", recorder, tasks::add, freeBytes);
 
         List.of("a", "b", "c", "d").forEach(key -> watch.changed(key, Optional.empty()));
         tasks.forEach(Runnable::run);
@@ -221,6 +285,6 @@ final class MapHistoryTest {
         tasks.get(tasks.size() - 1).run();
 
         assertThat(calls).containsExactly("a", "b", "replaced", "e");
-        assertThat(freeBytes).hasValue(1_000);
+        assertThat(freeBytes).hasValue(budgetBytes);
     }
 }

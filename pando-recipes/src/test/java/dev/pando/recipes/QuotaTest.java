@@ -17,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** What counts against the {@link Quota} of a map, queue or lock table, and which calls a full one rejects. */
 @Tag("real-clock")
 final class QuotaTest {
     private static final byte[] VALUE = new byte[38];
@@ -30,7 +31,12 @@ final class QuotaTest {
     private final ReplicatedMap map = direct.map;
 
     private void limit(long bytes) {
-        direct.submit(new MapCommand.SetQuota(new QuotaChange(false, bytes)));
+        direct.submit(new MapCommand.SetQuota(new QuotaChange(/* isDefault= */ false, bytes)));
+    }
+
+    /** Returns the usage under a quota that is not the default. */
+    private static Usage explicitUsage(long bytes, long quotaBytes) {
+        return new Usage(bytes, quotaBytes, /* isDefaultQuota= */ false);
     }
 
     private static void assertRejected(Runnable write) {
@@ -43,12 +49,12 @@ final class QuotaTest {
         map.put("a", VALUE);
         map.put("b", VALUE);
 
-        assertThatThrownBy(() -> map.put("a", new byte[39]))
+        assertThatThrownBy(() -> map.put("a", new byte[VALUE.length + 1]))
                 .hasMessage(
                         "Quota exceeded. The map takes 400 bytes, and this write needs 1 more, but its quota is 400 bytes."
                                 + " Nothing has changed. Remove data, or raise the quota.");
         assertThat(map.putIfAbsent("a", new byte[99]).done()).isFalse();
-        assertThat(direct.usage()).isEqualTo(new Usage(400, 400, false));
+        assertThat(direct.usage()).isEqualTo(explicitUsage(2 * KEY_BYTES, 2 * KEY_BYTES));
     }
 
     @Test
@@ -56,11 +62,13 @@ final class QuotaTest {
         List.of("a", "b", "c").forEach(key -> map.put(key, VALUE));
         limit(0);
 
-        map.put("a", VALUE, 10);
+        long ttlMs = 10;
+        map.put("a", VALUE, ttlMs);
         map.put("b", new byte[0]);
         map.remove("c");
-        direct.advanceTo(10);
+        direct.advanceTo(ttlMs);
 
+        // Only "b" is left, with an empty value.
         assertThat(direct.usage().bytes()).isEqualTo(KEY_BYTES - VALUE.length);
     }
 
@@ -79,43 +87,48 @@ final class QuotaTest {
     @Test
     void snapshotHasFormatThreeOnlyWhileAQuotaIsSet() {
         limit(7);
-        byte[] golden = HexFormat.of().parseHex("030000000000000007ffffffffffffffff0100");
+        byte[] golden = HexFormat.of()
+                .parseHex(
+                        "03" // format
+                                + "0000000000000007" // explicit quota
+                                + "ffffffffffffffff" // no default quota
+                                + "0100"); // the content: format 1, no keys
         assertThat(direct.snapshot()).isEqualTo(golden);
         direct.restore(golden);
-        assertThat(direct.usage()).isEqualTo(new Usage(0, 7, false));
+        assertThat(direct.usage()).isEqualTo(explicitUsage(0, 7));
 
         limit(QuotaChange.UNSET);
         assertThat(direct.snapshot()).containsExactly(1, 0);
     }
 
     private static RaftOptions options() {
-        return ReplicatedLock.register(
-                ReplicatedQueue.register(
-                        Raft.options()
-                                .electionTimeout(RealClock.ELECTION_TIMEOUT)
-                                .ephemeral(),
-                        "q"),
-                "l");
+        RaftOptions options =
+                Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).ephemeral();
+        options = ReplicatedQueue.register(options, "q");
+        return ReplicatedLock.register(options, "l");
     }
 
     @Test
     void queueCountsItemsUntilTheyAreDoneOrDiscarded() {
+        byte[] item = new byte[40];
+        long twoItemsBytes = 400; // each item counts 160 bytes more than its length
         try (Member member = options().start("127.0.0.1:0");
                 PandoClient client = PandoClient.connect(member.self().address())) {
             ReplicatedQueue queue = ReplicatedQueue.of(client, "q").withTimeout(MINUTE);
             queue.limitDeliveries(1);
             assertThat(member.committedProtocolLevel()).isEqualTo(2);
-            assertThat(queue.quota().set(400)).isEqualTo(new Usage(0, 400, false));
+            assertThat(queue.quota().set(twoItemsBytes)).isEqualTo(explicitUsage(0, twoItemsBytes));
             assertThat(member.committedProtocolLevel()).isEqualTo(3);
-            long dead = queue.offer(new byte[40]);
-            queue.offer(new byte[40]);
-            queue.giveBack(queue.take(MINUTE).orElseThrow().token());
+            long dead = queue.offer(item);
+            queue.offer(item);
+            QueueItem first = queue.take(MINUTE).orElseThrow();
+            queue.giveBack(first.token()); // it has reached the delivery limit, and becomes a dead letter
             QueueItem taken = queue.take(MINUTE).orElseThrow();
 
             assertRejected(() -> queue.offer(new byte[0]));
             queue.done(taken.token());
             queue.discard(dead);
-            assertThat(member.usage()).containsEntry("q", new Usage(0, 400, false));
+            assertThat(member.usage()).containsEntry("q", explicitUsage(0, twoItemsBytes));
         }
     }
 
@@ -126,7 +139,8 @@ final class QuotaTest {
             locks.quota().set(Usage.UNLIMITED);
             locks.quota().setDefaultAsync(1).join();
             long token = locks.tryLock("a", "o", MINUTE).holder().token();
-            assertThat(locks.quota().reset()).isEqualTo(new Usage(324, 1, true));
+            long holderBytes = 324; // see LockWaiters.sizeOf
+            assertThat(locks.quota().reset()).isEqualTo(new Usage(holderBytes, 1, /* isDefaultQuota= */ true));
 
             assertRejected(() -> locks.tryLock("b", "o", MINUTE));
             assertRejected(() -> locks.acquire("a", "o", MINUTE, MINUTE));
@@ -154,12 +168,13 @@ final class QuotaTest {
     @Test
     void firstQuotaCanBeSetWhileTheFormerLeaderIsDown() {
         ThreeMembers<MapCommand, MapCommand.Result> members =
-                new ThreeMembers<>(1, ReplicatedMap.type("m"), number -> DirectMap.newMachine());
+                new ThreeMembers<>(/* seed= */ 1, ReplicatedMap.type("m"), number -> DirectMap.newMachine());
         members.runFor(1_000);
-        members.crash(0);
+        members.crash(0); // the leader
 
-        assertThat(members.await(
-                        ReplicatedMap.of(members.member(1), "m").quota().setAsync(5)))
-                .isEqualTo(new Usage(0, 5, false));
+        Quota quota = ReplicatedMap.of(members.member(1), "m").quota();
+        Usage usage = members.await(quota.setAsync(5));
+
+        assertThat(usage).isEqualTo(explicitUsage(0, 5));
     }
 }

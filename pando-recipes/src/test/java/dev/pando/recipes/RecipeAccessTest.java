@@ -22,7 +22,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The roles that the recipes need, and the withdrawal of those roles by a change of the access file. */
+/**
+ * The roles that the recipes need, and the withdrawal of those roles by a change of the access file.
+ *
+ * <p>A grant is a role and a resource. The resource is {@code *} for everything, or a group and a state machine with a
+ * slash between them. The client is anonymous, and calls through the member itself are not checked. A test named
+ * "unlike" another system guards against the bug with that number in that system.
+ */
 @Tag("real-clock")
 @Tag("slow")
 final class RecipeAccessTest {
@@ -35,6 +41,7 @@ final class RecipeAccessTest {
     private Member member;
     private PandoClient client;
 
+    /** Replaces the access file with one grant. A running member reloads the file by itself. */
     private Path grant(String roleAndResource) throws IOException {
         return Files.writeString(dir.resolve("access"), "grant anonymous " + roleAndResource);
     }

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Batches of renewals, against a real member. */
 @Tag("real-clock")
 final class RenewalSenderTest {
+    /** Batches need protocol level 4. At lower levels the sender must fall back on single renewals. */
     @ParameterizedTest
     @CsvSource({"4, 65536", "4, 1024", "3, 65536", "1, 65536"})
     void eachRenewalGetsItsOwnOutcomeAtAnyLevelAndEntrySize(int level, int maxEntryBytes) {
@@ -26,16 +27,19 @@ final class RenewalSenderTest {
         try (Member member = ReplicatedLock.register(options, "locks").start("127.0.0.1:0");
                 PandoClient client = PandoClient.connect(List.of(member.self().address()))) {
             ReplicatedLock local = ReplicatedLock.of(member, "locks");
+            int nameLength = 400; // four such names do not fit in the smaller entry size
+            long wrongToken = 1;
+            long leaseMs = 600_000;
             List<LockCommand.Renew> renewals = new ArrayList<>();
             for (String letter : List.of("a", "b", "c", "d")) {
-                String name = letter.repeat(400);
+                String name = letter.repeat(nameLength);
                 long token =
                         local.tryLock(name, "me", Duration.ofHours(1)).holder().token();
-                renewals.add(new LockCommand.Renew(name, letter.equals("c") ? 1 : token, 600_000));
+                renewals.add(new LockCommand.Renew(name, letter.equals("c") ? wrongToken : token, leaseMs));
             }
 
             for (ReplicatedLock locks : List.of(local, ReplicatedLock.of(client, "locks"))) {
-                assertThat(new RenewalSender(locks.machine()).send(renewals, 0))
+                assertThat(new RenewalSender(locks.machine()).send(renewals, /* nowNanos= */ 0))
                         .extracting(CompletableFuture::join)
                         .containsExactly(true, true, false, true);
             }
@@ -47,12 +51,21 @@ final class RenewalSenderTest {
     void goldenFormats() {
         LockCommand batch = new LockCommand.RenewAll(
                 List.of(new LockCommand.Renew("a", 1, 100), new LockCommand.Renew("b", 2, 100)));
-        LockCommand.Result result = new LockCommand.Result(false, null, List.of(), List.of(true, false));
+        List<Boolean> renewed = List.of(true, false);
+        LockCommand.Result result = new LockCommand.Result(/* done= */ false, /* holder= */ null, List.of(), renewed);
 
-        assertThat(HexFormat.of().formatHex(LockCommand.CODEC.encode(batch))).isEqualTo("62020161016401620264");
-        assertThat(HexFormat.of().formatHex(LockCommand.Result.CODEC.encode(result)))
-                .isEqualTo("0003020100");
+        // The type 'b', the count, and the renewals. Each has the length of its name, the name, the token and the
+        // lease.
+        assertThat(hex(LockCommand.CODEC.encode(batch))).isEqualTo("62" + "02" + "01610164" + "01620264");
+        // Not done, the tag for a list of outcomes, the count, and the outcomes.
+        assertThat(hex(LockCommand.Result.CODEC.encode(result))).isEqualTo("00" + "03" + "02" + "0100");
+
+        // The type 'C', the renewal, and the owner.
         LockCommand confirm = new LockCommand.Confirm(new LockCommand.Renew("a", 1, 100), "b");
-        assertThat(HexFormat.of().formatHex(LockCommand.CODEC.encode(confirm))).isEqualTo("43016101640162");
+        assertThat(hex(LockCommand.CODEC.encode(confirm))).isEqualTo("43" + "01610164" + "0162");
+    }
+
+    private static String hex(byte[] bytes) {
+        return HexFormat.of().formatHex(bytes);
     }
 }

@@ -27,7 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The open calls of a client whose real cluster or hosted group is restored from a backup. */
+/**
+ * Restoring a backup creates a new cluster, which may lack writes that a client of the old one has seen. That client's
+ * waiting calls and later calls must fail, instead of silently continuing on the new cluster. The same holds for a
+ * group on a host.
+ */
 @Tag("real-clock")
 final class ReplacedClusterRecipesTest {
     private static final Duration HOUR = Duration.ofHours(1);
@@ -97,12 +101,13 @@ final class ReplacedClusterRecipesTest {
     @Test
     void restoringAShardFailsAllItsCallsAndTheShardedWatch() throws IOException {
         RaftOptions options = withRecipes(ShardedMap.register(Raft.options(), "map"));
-        List<String> groups = ShardedMap.groups("map", 2);
+        int shards = 2;
+        List<String> groups = ShardedMap.groups("map", shards);
         try (Host host = Raft.options().dataDir(dir.resolve("host")).host("127.0.0.1:0", group -> options);
                 PandoClient hosts = PandoClient.connect(host.address())) {
             groups.forEach(host::start);
             PandoClient client = hosts.group(groups.get(0));
-            ShardedMap map = ShardedMap.of(hosts, "map", 2);
+            ShardedMap map = ShardedMap.of(hosts, "map", shards);
             ShardedSubscription watch = map.watchPrefix("");
             assertThat(watch.next(Duration.ZERO)).isEmpty();
             Replay replay = client.listenFromSnapshot();
@@ -110,12 +115,12 @@ final class ReplacedClusterRecipesTest {
             Path backup = backUp(client);
 
             host.delete(groups.get(0));
-            hosts.groups().restore(Map.of(groups.get(0), backup), 1, 0);
+            hosts.groups().restore(Map.of(groups.get(0), backup), /* replicas= */ 1, /* advanceIndexBy= */ 0);
 
             assertAllFail(client, calls, replay, UnknownGroupException.class);
             assertThatThrownBy(() -> watch.next(HOUR)).isInstanceOf(UnknownGroupException.class);
             assertThatThrownBy(map::size).isInstanceOf(UnknownGroupException.class);
-            assertThat(map.shards().get(1).size()).isZero();
+            assertThat(map.shards().get(1).size()).isZero(); // the other shard still works
         }
     }
 }

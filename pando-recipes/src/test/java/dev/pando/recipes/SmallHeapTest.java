@@ -36,6 +36,7 @@ final class SmallHeapTest {
     @RegisterExtension
     private final ReservedPorts ports = new ReservedPorts();
 
+    /** Runs {@link Child} until it exits, and returns its output. */
     private String run(String heapFlag, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -63,29 +64,32 @@ final class SmallHeapTest {
 
     @Test
     void aMemberNamesASufficientHeapBeforeItsLogOrSnapshotExhaustsIt() throws Exception {
+        int keys = 250_000; // about 44 MB of state, which the child's heap cannot hold
+        int keysPerBatch = 10_000;
         String address;
         long stateBytes;
         try (Member member = MAP.dataDir(dir).start(ports.address())) {
             address = member.self().address();
             ReplicatedMap map = ReplicatedMap.of(member, "m");
-            for (int from = 0; from < 250_000; from += 10_000) {
-                IntStream.range(from, from + 10_000)
+            for (int from = 0; from < keys; from += keysPerBatch) {
+                IntStream.range(from, from + keysPerBatch)
                         .mapToObj(i -> map.putAsync("k" + i, new byte[1]))
                         .toList()
                         .forEach(CompletableFuture::join);
             }
             stateBytes = map.quota().usage().bytes();
         }
-        assertWarnsBeforeExit(address, stateBytes);
+        assertWarnsBeforeExit(address, stateBytes); // while it replays the log
 
         resumeAndCompact(dir, address);
-        assertWarnsBeforeExit(address, stateBytes);
+        assertWarnsBeforeExit(address, stateBytes); // while it restores the snapshot
     }
 
     private void assertWarnsBeforeExit(String address, long stateBytes) throws Exception {
         String output = run("-Xmx24m", address);
         assertThat(output).containsSubsequence("is too small", "-Xmx", "OutOfMemoryError");
-        long advisedBytes = Long.parseLong(output.replaceFirst("(?s).*?-Xmx(\\d+)m.*", "$1")) << 20;
+        String advisedMebibytes = output.replaceFirst("(?s).*?-Xmx(\\d+)m.*", "$1");
+        long advisedBytes = Long.parseLong(advisedMebibytes) << 20;
         assertThat(advisedBytes).isBetween(2 * stateBytes, 6 * stateBytes);
     }
 
@@ -98,6 +102,11 @@ final class SmallHeapTest {
 
     /** With an address, resumes a member and takes a snapshot. Otherwise floods a new cluster. */
     static final class Child {
+        // One burst has 180 MB of values, which is more than the heap.
+        private static final int VALUE_BYTES = 600_000;
+        private static final int WRITES_PER_BURST = 300;
+        private static final int MIN_SUCCESSFUL_WRITES = 60;
+
         private Child() {}
 
         public static void main(String[] arguments) {
@@ -119,15 +128,18 @@ final class SmallHeapTest {
                 List<ReplicatedMap> maps = Stream.of(a, b, c)
                         .map(member -> ReplicatedMap.of(member, "m"))
                         .toList();
-                byte[] value = new byte[600_000];
+                byte[] value = new byte[VALUE_BYTES];
                 AtomicInteger written = new AtomicInteger();
-                while (written.get() < 60) {
-                    IntStream.range(0, 300)
-                            .mapToObj(
-                                    i -> maps.get(i % 3).putAsync("key", value).thenRun(written::incrementAndGet))
-                            .toList()
-                            .forEach(write ->
-                                    write.exceptionally(Child::expectOverload).join());
+                while (written.get() < MIN_SUCCESSFUL_WRITES) {
+                    List<CompletableFuture<Void>> burst = new ArrayList<>();
+                    for (int i = 0; i < WRITES_PER_BURST; i++) {
+                        ReplicatedMap map = maps.get(i % maps.size());
+                        CompletableFuture<Void> write =
+                                map.putAsync("key", value).thenRun(written::incrementAndGet);
+                        burst.add(write);
+                    }
+                    burst.forEach(
+                            write -> write.exceptionally(Child::expectOverload).join());
                 }
             }
         }

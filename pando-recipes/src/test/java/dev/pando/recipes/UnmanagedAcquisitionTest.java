@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Machine;
 import dev.pando.Member;
 import dev.pando.Raft;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Waiting for a lock on behalf of an external caller, with a real member. */
+/**
+ * Tests {@link UnmanagedAcquisition} with a real member. After the lock is granted, a second command starts the
+ * caller's lease: a detach command from protocol level 3 on, and a plain renewal before.
+ */
 @Tag("real-clock")
 final class UnmanagedAcquisitionTest {
     private static final Duration HOUR = Duration.ofHours(1);
@@ -26,7 +30,7 @@ final class UnmanagedAcquisitionTest {
 
     @Test
     void atLevel2ARenewalStartsTheWholeLease() {
-        try (Member member = start(2)) {
+        try (Member member = start(/* maxLevel= */ 2)) {
             ReplicatedLock locks = ReplicatedLock.of(member, "locks");
             locks.tryLock("l", "ann", SHORT);
 
@@ -41,7 +45,7 @@ final class UnmanagedAcquisitionTest {
 
     @Test
     void commitSlowerThanTheLeaseCostsNoWaiterItsPlace() {
-        try (Member member = start(3)) {
+        try (Member member = start(/* maxLevel= */ 3)) {
             ReplicatedLock locks = ReplicatedLock.of(member, "locks");
             CompletableFuture<Void> granted = new CompletableFuture<>();
             CompletableFuture<Void> resumed = new CompletableFuture<>();
@@ -49,8 +53,9 @@ final class UnmanagedAcquisitionTest {
                     withDelayedDetach(member, granted, resumed).acquireUnmanagedAsync("l", "ann", SHORT, HOUR);
             granted.join();
             CompletableFuture<Optional<LockHolder>> bob = locks.acquireUnmanagedAsync("l", "bob", HOUR, HOUR);
+            // Lets as much replicated time pass as Ann's lease lasts, by waiting for another such lease to expire.
             locks.tryLock("clock", "test", SHORT);
-            locks.acquire("clock", "test", HOUR, HOUR).orElseThrow().close(); // that lease has ended
+            locks.acquire("clock", "test", HOUR, HOUR).orElseThrow().close();
 
             assertThat(locks.list("l", null, 1))
                     .singleElement()
@@ -62,17 +67,22 @@ final class UnmanagedAcquisitionTest {
         }
     }
 
+    /**
+     * Returns locks that complete {@code granted} when they would send a detach command, and send it after {@code
+     * resumed}.
+     */
     @SuppressWarnings("unchecked") // the proxy forwards to a handle of that type
     private static ReplicatedLock withDelayedDetach(
             Member member, CompletableFuture<Void> granted, CompletableFuture<Void> resumed) {
         Machine<LockCommand, LockCommand.Result> real = member.machine(ReplicatedLock.type("locks"));
-        return new ReplicatedLock((Machine<LockCommand, LockCommand.Result>) Proxy.newProxyInstance(
-                Machine.class.getClassLoader(), new Class<?>[] {Machine.class}, (proxy, method, arguments) -> {
-                    if (arguments != null && arguments[0] instanceof LockCommand.Detach detach) {
-                        granted.complete(null);
-                        return resumed.thenCompose(done -> real.submitAsync(detach));
-                    }
-                    return method.getName().equals("withReserve") ? proxy : method.invoke(real, arguments);
-                }));
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            if (arguments != null && arguments[0] instanceof LockCommand.Detach detach) {
+                granted.complete(null);
+                return resumed.thenCompose(done -> real.submitAsync(detach));
+            }
+            return method.getName().equals("withReserve") ? proxy : method.invoke(real, arguments);
+        };
+        return new ReplicatedLock((Machine<LockCommand, LockCommand.Result>)
+                Proxy.newProxyInstance(Machine.class.getClassLoader(), new Class<?>[] {Machine.class}, handler));
     }
 }
