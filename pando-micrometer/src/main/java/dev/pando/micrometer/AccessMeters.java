@@ -3,29 +3,34 @@ package dev.pando.micrometer;
 import dev.pando.AccessStatus;
 import java.util.function.Function;
 
-/** The meters of a member's or host's access policy. Stateless. */
+/**
+ * Registers the meters of a member's or host's access policy. With them, an operator can see whether all servers use
+ * the same policy and enforce it. Stateless.
+ */
 final class AccessMeters {
     private AccessMeters() {}
 
     static <T> void register(MeterSet<T> meters, String prefix, Function<T, AccessStatus> status) {
         meters.gauge(
                 prefix + "policy",
-                null,
+                /* unit= */ null,
                 "The access file's hash as a number; 0 without a policy, and 1 with an authorizer.",
                 source -> policyNumber(status.apply(source)));
         meters.gauge(
                 prefix + "enforced",
-                null,
+                /* unit= */ null,
                 "1 if requests without a grant are denied, otherwise 0.",
                 source -> isEnforced(status.apply(source)) ? 1 : 0);
         meters.gauge(
                 prefix + "file.unusable",
-                null,
+                /* unit= */ null,
                 "1 if the access file is unusable and the previous policy is in use, otherwise 0.",
                 source -> status.apply(source).problem().isEmpty() ? 0 : 1);
         meters.counter(
-                prefix + "denials", null, "Denied requests, including those that audit mode only logs.", source ->
-                        (double) status.apply(source).denials());
+                prefix + "denials",
+                /* unit= */ null,
+                "Denied requests, including those that audit mode only logs.",
+                source -> (double) status.apply(source).denials());
     }
 
     /** The hash has 48 bits, so a double holds it exactly. As a tag, it would start a time series with each change. */

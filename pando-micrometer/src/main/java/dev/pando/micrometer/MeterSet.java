@@ -14,7 +14,10 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Meters that read one source and are removed together. The registry holds the source weakly. Not thread-safe. */
+/**
+ * Registers the meters that read one source, such as a member, and remembers them so that they can be removed together.
+ * The registry holds the source weakly. A null unit means a plain number. Not thread-safe.
+ */
 record MeterSet<T>(MeterRegistry registry, T source, Tags tags, List<Meter> meters) {
     MeterSet(MeterRegistry registry, T source, Tags tags) {
         this(registry, source, tags, new ArrayList<>());
@@ -26,33 +29,37 @@ record MeterSet<T>(MeterRegistry registry, T source, Tags tags, List<Meter> mete
     }
 
     void gauge(String name, @Nullable String unit, String description, ToDoubleFunction<T> value) {
-        meters.add(Gauge.builder(name, source, value)
+        Gauge meter = Gauge.builder(name, source, value)
                 .description(description)
                 .baseUnit(unit)
                 .tags(tags)
-                .register(registry));
+                .register(registry);
+        meters.add(meter);
     }
 
     void counter(String name, @Nullable String unit, String description, ToDoubleFunction<T> value) {
-        meters.add(FunctionCounter.builder(name, source, value)
+        FunctionCounter meter = FunctionCounter.builder(name, source, value)
                 .description(description)
                 .baseUnit(unit)
                 .tags(tags)
-                .register(registry));
+                .register(registry);
+        meters.add(meter);
     }
 
     void timeGauge(String name, TimeUnit unit, String description, ToDoubleFunction<T> value) {
-        meters.add(TimeGauge.builder(name, source, unit, value)
+        TimeGauge meter = TimeGauge.builder(name, source, unit, value)
                 .description(description)
                 .tags(tags)
-                .register(registry));
+                .register(registry);
+        meters.add(meter);
     }
 
     void timer(String name, String description, ToLongFunction<T> count, ToDoubleFunction<T> totalMicros) {
-        meters.add(FunctionTimer.builder(name, source, count, totalMicros, TimeUnit.MICROSECONDS)
+        FunctionTimer meter = FunctionTimer.builder(name, source, count, totalMicros, TimeUnit.MICROSECONDS)
                 .description(description)
                 .tags(tags)
-                .register(registry));
+                .register(registry);
+        meters.add(meter);
     }
 
     void remove() {

@@ -5,7 +5,12 @@ import dev.pando.StoreMetrics;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The meters of one state machine's store. Their values are NaN while it reports no metrics. */
+/**
+ * A state machine that keeps its data in an embedded store, such as RocksDB, can report {@link StoreMetrics}. This
+ * class registers a gauge for each of them. The values are NaN while the state machine reports none.
+ *
+ * @param machine the state machine's name
+ */
 record StoreMeters(MeterSet<Member> meters, String machine) {
     private static final String BYTES = "bytes";
 
@@ -15,7 +20,11 @@ record StoreMeters(MeterSet<Member> meters, String machine) {
                 BYTES,
                 "Size of the data files of the store given by the machine tag.",
                 StoreMetrics::diskBytes);
-        gauge("pando.store.keys", null, "Estimated number of keys in that store.", StoreMetrics::estimatedKeys);
+        gauge(
+                "pando.store.keys",
+                /* unit= */ null,
+                "Estimated number of keys in that store.",
+                StoreMetrics::estimatedKeys);
         gauge("pando.store.memtables", BYTES, "Memory of that store's unflushed writes.", StoreMetrics::memtableBytes);
         gauge(
                 "pando.store.cache",
@@ -29,30 +38,30 @@ record StoreMeters(MeterSet<Member> meters, String machine) {
                 StoreMetrics::pendingCompactionBytes);
         gauge(
                 "pando.store.compaction.running",
-                null,
+                /* unit= */ null,
                 "Compactions in flight in that store.",
                 StoreMetrics::runningCompactions);
         gauge(
                 "pando.store.level0.files",
-                null,
+                /* unit= */ null,
                 "Highest number of level-0 files in a column family of that store.",
                 StoreMetrics::level0Files);
         gauge(
                 "pando.store.errors",
-                null,
+                /* unit= */ null,
                 "Failed flushes and compactions since that store was opened.",
                 StoreMetrics::backgroundErrors);
         gauge(
                 "pando.store.stalled",
-                null,
+                /* unit= */ null,
                 "1 if that store delays or stops writes, otherwise 0.",
                 store -> store.isStalled() ? 1 : 0);
     }
 
     private void gauge(String name, @Nullable String unit, String description, ToLongFunction<StoreMetrics> value) {
-        String key = machine; // a gauge that captured this record would hold the member strongly
-        meters.tagged("machine", key).gauge(name, unit, description, member -> {
-            StoreMetrics store = member.storeMetrics().get(key);
+        String machineName = machine; // a gauge that captured this record would hold the member strongly
+        meters.tagged("machine", machineName).gauge(name, unit, description, member -> {
+            StoreMetrics store = member.storeMetrics().get(machineName);
             return store == null ? Double.NaN : (double) value.applyAsLong(store);
         });
     }

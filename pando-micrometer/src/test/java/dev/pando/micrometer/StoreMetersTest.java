@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** The gauges of a state machine that reports the metrics of its embedded store. */
 @Tag("real-clock")
 final class StoreMetersTest {
     private static final MachineType<Long, Long> TYPE = new MachineType<>("store", Codec.longs(), Codec.longs());
@@ -46,6 +47,7 @@ final class StoreMetersTest {
             if (bytes < 0) {
                 throw new AssertionError("broken");
             }
+            // The values are all different, so that a gauge that reads the wrong one is noticed.
             return Optional.of(new StoreMetrics(bytes, 2, 3, 4, 5, 6, 7, 8, true));
         }
     }

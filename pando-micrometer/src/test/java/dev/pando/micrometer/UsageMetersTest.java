@@ -21,15 +21,17 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** The gauges of a state machine's size, and of its quota (the limit on that size). */
 @Tag("real-clock")
 final class UsageMetersTest {
+    private static final int SIZE_BYTES = 100;
     private static final MachineType<Long, Long> TYPE = new MachineType<>("sized", Codec.longs(), Codec.longs());
     static final RaftOptions OPTIONS =
             Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).machine(TYPE, Sized::new);
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
-    /** Has 100 bytes. A command sets its quota. */
+    /** Has a fixed size. A command sets its quota. */
     private static final class Sized implements StateMachine<Long, Long> {
         private long quota;
 
@@ -41,7 +43,7 @@ final class UsageMetersTest {
 
         @Override
         public Optional<Usage> usage() {
-            return Optional.of(new Usage(100, quota, false));
+            return Optional.of(new Usage(SIZE_BYTES, quota, /* isDefaultQuota= */ false));
         }
 
         @Override
@@ -78,10 +80,10 @@ final class UsageMetersTest {
     void hostReportsTheTotalAndTheFullestStateMachine() {
         try (Host host = Raft.options().ephemeral().host(":0", group -> OPTIONS)) {
             new PandoHostMetrics(host).bindTo(registry);
-            setQuota(host.start("a"), 400);
-            setQuota(host.start("b"), 200);
+            setQuota(host.start("a"), 4 * SIZE_BYTES);
+            setQuota(host.start("b"), 2 * SIZE_BYTES);
 
-            assertThat(registry.get("pando.host.state.size").gauge().value()).isEqualTo(200);
+            assertThat(registry.get("pando.host.state.size").gauge().value()).isEqualTo(2 * SIZE_BYTES);
             assertThat(registry.get("pando.host.worst.quota.used").gauge().value())
                     .isEqualTo(0.5);
         }

@@ -2,7 +2,6 @@ package dev.pando.spring.boot;
 
 import dev.pando.recipes.FencedLock;
 import dev.pando.recipes.FencedLocks;
-import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.HashMap;
@@ -11,8 +10,9 @@ import java.util.function.Function;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Spring Integration's locks on {@link FencedLocks}. A name has one lock object for as long as the application refers to
- * it. That object has no state of its own, so a held lock survives its garbage collection. Thread-safe.
+ * Implements Spring Integration's {@code LockRegistry} with {@link FencedLocks}. Callers expect the same lock object
+ * for the same name, but the registry must not grow with every name ever used. It therefore refers to the objects
+ * weakly. An object has no state of its own, so a held lock survives its garbage collection. Thread-safe.
  */
 final class FencedLockRegistry implements LockRegistry {
     private final FencedLocks locks;
@@ -42,8 +42,8 @@ final class FencedLockRegistry implements LockRegistry {
                     "The lock key " + key + " is not a String. Pass a name that is the same in every process.");
         }
         forgetCollected();
-        LockReference known = obtained.get(name);
-        FencedLock lock = known == null ? null : known.get();
+        LockReference cached = obtained.get(name);
+        FencedLock lock = cached == null ? null : cached.get();
         if (lock == null) {
             lock = adapter.apply(locks.get(name));
             obtained.put(name, new LockReference(name, lock, collected));
@@ -52,9 +52,10 @@ final class FencedLockRegistry implements LockRegistry {
     }
 
     private void forgetCollected() {
-        for (Reference<?> next = collected.poll(); next != null; next = collected.poll()) {
-            LockReference reference = (LockReference) next;
+        LockReference reference = (LockReference) collected.poll();
+        while (reference != null) {
             obtained.remove(reference.name, reference);
+            reference = (LockReference) collected.poll();
         }
     }
 }

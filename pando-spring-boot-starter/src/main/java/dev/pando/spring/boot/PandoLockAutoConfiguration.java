@@ -65,10 +65,15 @@ public class PandoLockAutoConfiguration {
                 .orElse("process " + ProcessHandle.current().pid());
     }
 
-    /** Keeps an adapter's locks while executors wait for their last tasks, which they may do when they are destroyed. */
+    /**
+     * Makes Spring destroy the executors before an adapter bean. An executor may wait for its last tasks while it is
+     * destroyed, and closing the adapter first would release the locks of those tasks.
+     */
     private static void closeAfterExecutors(String adapter, ConfigurableListableBeanFactory beans) {
         for (Class<?> type : List.of(TaskExecutor.class, TaskScheduler.class)) {
-            for (String executor : beans.getBeanNamesForType(type, false, false)) {
+            String[] executors =
+                    beans.getBeanNamesForType(type, /* includeNonSingletons= */ false, /* allowEagerInit= */ false);
+            for (String executor : executors) {
                 beans.registerDependentBean(adapter, executor);
             }
         }
@@ -77,7 +82,10 @@ public class PandoLockAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.integration.support.locks.LockRegistry")
     static class SpringIntegration {
-        /** The leader initiator reenters its lock at each heartbeat, and steps down when that throws after a loss. */
+        /**
+         * Also serves Spring Integration's {@code LockRegistryLeaderInitiator}. The initiator locks again at each
+         * heartbeat. That call throws once the lock is lost, and the initiator then steps down.
+         */
         @Bean
         @ConditionalOnMissingBean
         LockRegistry pandoLockRegistry(FencedLocks pandoFencedLocks) {
@@ -97,17 +105,22 @@ public class PandoLockAutoConfiguration {
         }
 
         /**
-         * Lets the application's own provider wrap Pando's. ShedLock needs a single {@code LockProvider} bean, so Pando's
-         * is then no bean, and is injected only as an {@code ExtensibleLockProvider}.
+         * An application may declare its own provider that wraps Pando's, such as a {@code KeepAliveLockProvider}.
+         * ShedLock needs a single {@code LockProvider} bean, so Pando's provider is then not a bean. This processor
+         * still lets the application inject it, as an {@code ExtensibleLockProvider}.
          */
         @Bean
         static BeanFactoryPostProcessor pandoLockProviderInjection() {
-            return beans -> {
-                if (beans.getBeanNamesForType(ExtensibleLockProvider.class, true, false).length == 0) {
-                    ObjectFactory<ExtensibleLockProvider> factory = () -> extensibleProvider(beans);
-                    beans.registerResolvableDependency(ExtensibleLockProvider.class, factory);
-                }
-            };
+            return ShedLock::makeProviderInjectable;
+        }
+
+        private static void makeProviderInjectable(ConfigurableListableBeanFactory beans) {
+            String[] providers = beans.getBeanNamesForType(
+                    ExtensibleLockProvider.class, /* includeNonSingletons= */ true, /* allowEagerInit= */ false);
+            if (providers.length == 0) {
+                ObjectFactory<ExtensibleLockProvider> factory = () -> extensibleProvider(beans);
+                beans.registerResolvableDependency(ExtensibleLockProvider.class, factory);
+            }
         }
 
         /** Prefers a bean that was declared as a plain provider, but has turned out to be extensible. */
@@ -124,7 +137,7 @@ public class PandoLockAutoConfiguration {
             return new WrappedProvider(new ShedLockProvider(locks, owner(properties, beans)));
         }
 
-        /** Closes a provider that is no bean. */
+        /** Lets Spring close Pando's provider without seeing a second {@code LockProvider} bean. */
         record WrappedProvider(ShedLockProvider provider) implements AutoCloseable {
             @Override
             public void close() {

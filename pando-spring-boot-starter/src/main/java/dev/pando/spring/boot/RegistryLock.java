@@ -40,10 +40,12 @@ class RegistryLock extends FencedLock {
         return lock -> (FencedLock) BeanUtils.instantiateClass(constructor, lock);
     }
 
+    /** Implements {@code DistributedLock.lock}. The time to live becomes the lock's lease. */
     public void lock(Duration ttl) {
         withTtl(ttl).lock();
     }
 
+    /** Implements {@code DistributedLock.tryLock}. The time to live becomes the lock's lease. */
     public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
         return withTtl(ttl).tryLock(TimeUnit.NANOSECONDS.convert(waitTime), TimeUnit.NANOSECONDS);
     }

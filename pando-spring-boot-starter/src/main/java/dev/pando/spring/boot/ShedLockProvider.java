@@ -4,6 +4,7 @@ import dev.pando.RaftException;
 import dev.pando.recipes.LockAttempt;
 import dev.pando.recipes.ReplicatedLock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * ShedLock's locks on a {@link ReplicatedLock}. The lease is {@code lockAtMostFor}, and is not renewed. Unlocking shortens
- * it to what remains of {@code lockAtLeastFor}. Thread-safe; waits ignore interrupts.
+ * ShedLock runs a scheduled task on only one instance of an application, by taking a lock first. This class provides
+ * those locks from a {@link ReplicatedLock}.
+ *
+ * <p>A task's {@code lockAtMostFor} becomes the lease, which is not renewed. If the task ends before its
+ * {@code lockAtLeastFor} has passed, unlocking only shortens the lease to the rest of that time.
+ *
+ * <p>Thread-safe. The methods block their caller, and ignore interrupts.
  */
 final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ShedLockProvider.class);
@@ -52,7 +58,10 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
         CompletableFuture<LockAttempt> request = locks.tryLockAsync(name, owner, lease(configuration));
         try {
             LockAttempt attempt = await(request, name);
-            return attempt.acquired() ? hold(configuration, attempt.holder().token()) : Optional.empty();
+            if (!attempt.acquired()) {
+                return Optional.empty();
+            }
+            return hold(configuration, attempt.holder().token());
         } catch (RuntimeException e) {
             // The task will not run, so a late grant must not block the other instances.
             request.thenAccept(late -> {
@@ -68,12 +77,13 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
         return Collections.max(List.of(MIN_LEASE, configuration.getLockAtMostFor()));
     }
 
+    /** Tracks a granted lock until it ends. If the provider has closed, releases the lock and returns empty. */
     private Optional<SimpleLock> hold(LockConfiguration configuration, long token) {
         Held lock = new Held(configuration, token);
         held.add(lock);
-        lock.ended
-                .completeOnTimeout(true, TimeUnit.MILLISECONDS.convert(lease(configuration)), TimeUnit.MILLISECONDS)
-                .thenRun(() -> held.remove(lock));
+        long leaseMs = TimeUnit.MILLISECONDS.convert(lease(configuration));
+        lock.ended.completeOnTimeout(true, leaseMs, TimeUnit.MILLISECONDS);
+        lock.ended.thenRun(() -> held.remove(lock));
         if (isClosed) { // a concurrent close may have missed the lock
             lock.release().join();
             return Optional.empty();
@@ -102,11 +112,17 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        held.stream().map(Held::release).toList().forEach(CompletableFuture::join);
+        List<CompletableFuture<Boolean>> releases = new ArrayList<>();
+        for (Held lock : held) {
+            CompletableFuture<Boolean> release = lock.release();
+            releases.add(release);
+        }
+        releases.forEach(CompletableFuture::join);
     }
 
     private final class Held extends AbstractSimpleLock {
         private final long token;
+        /** Completes when the provider no longer needs to track this lock. The value has no meaning. */
         private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
         Held(LockConfiguration configuration, long token) {
@@ -124,23 +140,38 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
             String name = extended.getName();
-            // Replicated time can lag, so the lease may outlast lockAtMostFor.
-            if (isClosed || !ClockProvider.now().isBefore(lockConfiguration.getLockAtMostUntil())) {
+            if (isClosed || isOverdue()) {
                 doUnlock();
                 return Optional.empty();
             }
-            boolean isHeld = await(locks.renewAsync(name, token, lease(extended)), name);
+            CompletableFuture<Boolean> renewal = locks.renewAsync(name, token, lease(extended));
+            boolean isHeld = await(renewal, name);
             ended.complete(true);
-            return isHeld ? hold(extended, token) : Optional.empty();
+            if (!isHeld) {
+                return Optional.empty();
+            }
+            return hold(extended, token);
         }
 
-        /** Logs a failure, which would otherwise replace the result of a task that has run. */
+        /** The cluster's clock can lag, so the lease may still be valid although {@code lockAtMostFor} has passed. */
+        private boolean isOverdue() {
+            return !ClockProvider.now().isBefore(lockConfiguration.getLockAtMostUntil());
+        }
+
+        /**
+         * Unlocks, or shortens the lease to the rest of {@code lockAtLeastFor}. A failure is only logged, because it
+         * would otherwise replace the result of a task that has run.
+         */
         CompletableFuture<Boolean> release() {
             String name = lockConfiguration.getName();
             long remainingMs = TimeUnit.MILLISECONDS.convert(
                     Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil()));
-            CompletableFuture<Boolean> request =
-                    remainingMs > 0 ? locks.renewAsync(name, token, remainingMs) : locks.unlockAsync(name, token);
+            CompletableFuture<Boolean> request;
+            if (remainingMs > 0) {
+                request = locks.renewAsync(name, token, remainingMs);
+            } else {
+                request = locks.unlockAsync(name, token);
+            }
             return timed(request).handle((wasHeld, failure) -> {
                 if (failure != null) {
                     log.warn(

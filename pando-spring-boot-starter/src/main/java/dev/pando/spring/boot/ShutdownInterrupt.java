@@ -38,7 +38,8 @@ final class ShutdownInterrupt {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException shuttingDown) {
-            Thread.interrupted(); // this thread still has to destroy the application's beans
+            Thread.interrupted(); // clears the interrupt, because this thread still has to destroy the application's
+            // beans
         }
     }
 }

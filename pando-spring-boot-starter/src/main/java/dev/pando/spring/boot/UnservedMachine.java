@@ -8,7 +8,10 @@ import dev.pando.QueryType;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A state machine's handle on a witness, which rejects every command and query. Immutable. */
+/**
+ * A witness is a member that votes, but runs no state machines. {@link WitnessBean} gives the application this handle
+ * in place of a real one. It rejects every command and query. Immutable.
+ */
 record UnservedMachine<C, R>(MachineType<C, R> type) implements Machine<C, R> {
     @Override
     public R submit(C command) {

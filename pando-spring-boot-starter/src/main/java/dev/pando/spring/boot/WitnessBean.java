@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
 
 /**
- * Lets an unchanged application start as a witness. Beans look up their state machines while they are created, which a
- * witness rejects. The member bean therefore returns handles that fail only when they are used.
+ * Lets an unchanged application start as a witness: a member that votes, but runs no state machines. The application's
+ * beans call {@link Member#machine} while they are created, which a witness rejects. The member bean is therefore a
+ * proxy that returns an {@link UnservedMachine}, which fails only when it is used. Stateless.
  */
 final class WitnessBean implements MethodInterceptor {
     private WitnessBean() {}

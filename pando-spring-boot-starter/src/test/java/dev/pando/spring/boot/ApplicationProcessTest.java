@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Signals, AOT processing and training runs, each of which needs an application in its own JVM. */
+/**
+ * Runs {@link RecipesApplication} in its own JVM, to test signals, Spring's ahead-of-time (AOT) processing, and
+ * training runs. A training run creates the beans and exits, so that a build can record the loaded classes.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class ApplicationProcessTest {
@@ -83,6 +86,7 @@ final class ApplicationProcessTest {
         return process;
     }
 
+    /** Waits for a process to exit with the given code, and returns its output. */
     private String outputOf(Process process, int exitCode) throws Exception {
         boolean hasExited = process.waitFor(90, TimeUnit.SECONDS);
         String output = Files.readString(dir.resolve("output"));
@@ -111,35 +115,49 @@ final class ApplicationProcessTest {
     void sigtermEndsAnApplicationThatWaitsForItsPeers() throws Exception {
         try (ServerSocket peer = listen()) {
             Process process = startWith(peer, MAIN);
-            peer.accept().close();
+            peer.accept().close(); // the member has begun to wait for its peer
             process.destroy();
-            assertThat(outputOf(process, 143)).contains("interrupted while the member was starting");
+
+            int exitCodeOfSigterm = 143;
+            assertThat(outputOf(process, exitCodeOfSigterm)).contains("interrupted while the member was starting");
         }
     }
 
     @Test
     void trainingRunExitsWithoutPeersOrData() throws Exception {
         try (ServerSocket peer = listen()) {
-            assertThat(outputOf(startWith(peer, "-Dspring.context.exit=onRefresh", MAIN), 0))
-                    .contains("visits=1");
+            Process training = startWith(peer, "-Dspring.context.exit=onRefresh", MAIN);
+
+            assertThat(outputOf(training, 0)).contains("visits=1");
         }
         assertThat(dir.resolve("data")).doesNotExist();
     }
 
     @Test
     void aotProcessedApplicationHasItsRecipesAndAdapters() throws Exception {
-        outputOf(
-                java(
-                        "org.springframework.boot.SpringApplicationAotProcessor",
-                        MAIN,
-                        "sources",
-                        "generated",
-                        "generated",
-                        "group",
-                        "artifact"),
-                0);
+        generateAotSources();
         assertThat(dir.resolve("data")).doesNotExist();
 
+        compileAotSources();
+        Process application = java("-Dspring.aot.enabled=true", MAIN, "--pando.found=true", "--pando.listen=:0");
+
+        assertThat(outputOf(application, 0)).contains("visits=1", "aot=true locked=true");
+    }
+
+    /** Writes source files to "sources", and resources and classes to "generated". */
+    private void generateAotSources() throws Exception {
+        Process processor = java(
+                "org.springframework.boot.SpringApplicationAotProcessor",
+                MAIN,
+                "sources",
+                "generated",
+                "generated",
+                "group",
+                "artifact");
+        outputOf(processor, 0);
+    }
+
+    private void compileAotSources() throws IOException {
         String generated = dir.resolve("generated").toString();
         List<String> javac = new ArrayList<>(
                 List.of("-proc:none", "-d", generated, "-cp", generated + File.pathSeparator + CLASS_PATH));
@@ -148,8 +166,5 @@ final class ApplicationProcessTest {
         }
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, javac.toArray(String[]::new)))
                 .isZero();
-
-        assertThat(outputOf(java("-Dspring.aot.enabled=true", MAIN, "--pando.found=true", "--pando.listen=:0"), 0))
-                .contains("visits=1", "aot=true locked=true");
     }
 }

@@ -46,7 +46,11 @@ import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
-/** The lock adapters in applications that share one member, which outlives them. */
+/**
+ * Tests the adapters for Spring Integration's {@code LockRegistry} and ShedLock's {@code LockProvider}. Each
+ * {@code run} starts and closes one Spring application. The applications share a member that outlives them, so a test
+ * can inspect the lock table afterwards.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class LockAdaptersTest {
@@ -71,6 +75,7 @@ final class LockAdaptersTest {
         return new LockConfiguration(ClockProvider.now(), name, HOUR, atLeast);
     }
 
+    /** Starts a candidate for leadership, whose events go to {@link #events} as "ID EventClass". */
     private LockRegistryLeaderInitiator campaign(ConfigurableApplicationContext context, String id) {
         LockRegistryLeaderInitiator initiator = new LockRegistryLeaderInitiator(
                 context.getBean(LockRegistry.class), new DefaultCandidate(id, "leader"));
@@ -85,24 +90,30 @@ final class LockAdaptersTest {
     void leaderInitiatorNoticesALossAndCampaignsAgain() {
         // The next renewal, after a third of the lease, reveals the loss. The rest of the lease must outlast a stall.
         ApplicationContextRunner candidate = application.withPropertyValues("pando.lock.lease=9s");
-        candidate.run(
-                first -> candidate.withPropertyValues("pando.lock.owner=b").run(second -> {
-                    LockRegistryLeaderInitiator a = campaign(first, "a");
-                    assertThat(events.take()).isEqualTo("a OnGrantedEvent");
-                    table.unlock("leader", table.holder("leader").orElseThrow().token());
-                    assertThat(List.of(events.take(), events.take()))
-                            .containsExactly("a OnRevokedEvent", "a OnGrantedEvent");
+        ApplicationContextRunner rival = candidate.withPropertyValues("pando.lock.owner=b");
 
-                    LockRegistryLeaderInitiator b = campaign(second, "b");
-                    assertThat(table.holder("leader").map(LockHolder::owner))
-                            .contains(member.self().address());
-                    a.stop();
-                    assertThat(List.of(events.take(), events.take()))
-                            .containsExactlyInAnyOrder("a OnRevokedEvent", "b OnGrantedEvent");
-                    assertThat(table.holder("leader").map(LockHolder::owner)).contains("b");
-                    b.stop();
-                }));
+        candidate.run(first -> rival.run(second -> loseRegainAndPassLeadership(first, second)));
+
         assertThat(table.holder("leader")).isEmpty();
+    }
+
+    private void loseRegainAndPassLeadership(
+            ConfigurableApplicationContext first, ConfigurableApplicationContext second) throws InterruptedException {
+        LockRegistryLeaderInitiator a = campaign(first, "a");
+        assertThat(events.take()).isEqualTo("a OnGrantedEvent");
+
+        // Takes the lock away without the leader's knowledge.
+        table.unlock("leader", table.holder("leader").orElseThrow().token());
+        assertThat(List.of(events.take(), events.take())).containsExactly("a OnRevokedEvent", "a OnGrantedEvent");
+
+        LockRegistryLeaderInitiator b = campaign(second, "b");
+        assertThat(table.holder("leader").map(LockHolder::owner))
+                .contains(member.self().address());
+        a.stop();
+        assertThat(List.of(events.take(), events.take()))
+                .containsExactlyInAnyOrder("a OnRevokedEvent", "b OnGrantedEvent");
+        assertThat(table.holder("leader").map(LockHolder::owner)).contains("b");
+        b.stop();
     }
 
     @Test
@@ -172,6 +183,7 @@ final class LockAdaptersTest {
     void keepAliveProviderWrapsPandosAndExtendsItsLocks() {
         application.withUserConfiguration(KeepAlive.class, Job.class).run(context -> {
             context.getBean(Job.class).run(() -> {
+                // Halves the lease. The keep-alive task must then restore the full hour.
                 table.renew("job", table.holder("job").orElseThrow().token(), HOUR.dividedBy(2));
                 context.getBean(Extensions.class).tasks.forEach(Runnable::run);
                 assertThat(table.holder("job").orElseThrow().expiresAtMs()).isGreaterThanOrEqualTo(HOUR.toMillis());
@@ -199,6 +211,7 @@ final class LockAdaptersTest {
         Supplier<List<String>> held = () -> Stream.of("registry", "task", "at least")
                 .filter(name -> table.holder(name).isPresent())
                 .toList();
+        // The scheduler records which locks are still held when Spring destroys it.
         application
                 .withBean(ThreadPoolTaskScheduler.class, () -> new ThreadPoolTaskScheduler() {
                     @Override

@@ -15,7 +15,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Uses a recipe while its beans are created, and then exits. AOT processing needs a top-level main class. */
+/**
+ * The application that {@link ApplicationProcessTest} runs in its own JVM. It increments a replicated counter while its
+ * beans are created, looks up Pando's other beans, prints what it found, and exits. It is a top-level class, because
+ * Spring's ahead-of-time processing needs one.
+ */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 public class RecipesApplication {
@@ -25,12 +29,13 @@ public class RecipesApplication {
 
     @Bean
     ApplicationRunner report(ReplicatedCounter visits, ConfigurableApplicationContext context) {
-        System.out.println("visits=" + visits.incrementAndGet());
+        long visitCount = visits.incrementAndGet();
+        System.out.println("visits=" + visitCount);
         return arguments -> {
             List.of(ReplicatedMap.class, ReplicatedQueue.class, LeaderElection.class, LockProvider.class)
                     .forEach(context::getBean);
-            System.out.println("aot=" + AotDetector.useGeneratedArtifacts() + " locked="
-                    + context.getBean(LockRegistry.class).obtain("l").tryLock());
+            boolean isLocked = context.getBean(LockRegistry.class).obtain("l").tryLock();
+            System.out.println("aot=" + AotDetector.useGeneratedArtifacts() + " locked=" + isLocked);
         };
     }
 }

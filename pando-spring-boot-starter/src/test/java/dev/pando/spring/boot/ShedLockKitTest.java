@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 final class ShedLockKitTest extends AbstractExtensibleLockProviderIntegrationTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
-    /** Makes replicated time advance in small steps. A sole voter stays the leader whatever the timeout. */
+    /**
+     * A short timeout makes the cluster's clock, by which leases expire, advance in small steps. A sole voter stays the
+     * leader whatever the timeout.
+     */
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(200);
 
     private final Member member = ReplicatedLock.register(
@@ -62,6 +65,7 @@ final class ShedLockKitTest extends AbstractExtensibleLockProviderIntegrationTes
     @Test
     @Override
     public void shouldLockAtLeastFor() {
+        // The two durations are lockAtMostFor and lockAtLeastFor.
         provider.lock(lockConfig("long", HOUR, HOUR)).orElseThrow().unlock();
         provider.lock(lockConfig("brief", HOUR, Duration.ofMillis(200)))
                 .orElseThrow()

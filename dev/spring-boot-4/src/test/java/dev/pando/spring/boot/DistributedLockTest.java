@@ -36,12 +36,14 @@ final class DistributedLockTest {
 
                     lock.lock(HOUR);
 
+                    // Waits, commit by commit, until the lock table shows the lease of an hour.
                     try (Listener commits = context.getBean(Member.class).log().listen(1)) {
                         while (table.holder("a").orElseThrow().expiresAtMs() < HOUR.toMillis()) {
                             commits.next();
                         }
                     }
                     assertThat(registries.fenced().obtain("a").token()).isEqualTo(table.holder("a").orElseThrow().token());
+                    // The lock is reentrant, so it takes two unlocks to free it for another owner.
                     assertThat(lock.tryLock(Duration.ZERO, Duration.ofMillis(1))).isTrue();
                     lock.unlock();
                     lock.unlock();
