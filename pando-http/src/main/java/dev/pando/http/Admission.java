@@ -6,9 +6,11 @@ import dev.pando.Authorizer;
 import dev.pando.access.Permission;
 
 /**
- * The decision that admitted a request.
+ * The decision that let a request reach its endpoint. The request keeps it, because some checks come later: a stream or
+ * a slow upload can outlast its sender's rights, and an admin request names its target only in its body. Thread-safe.
  *
  * @param action the route, for the audit log
+ * @param needed the permission that was checked
  * @param machine the state machine that was authorized, and that the endpoint must therefore use; empty if none
  */
 record Admission(Rights rights, String action, Permission needed, String machine) {
@@ -30,7 +32,7 @@ record Admission(Rights rights, String action, Permission needed, String machine
         if (!needed.machine().equals(Authorizer.ANY)) {
             return needed;
         }
-        return Permission.onMachine(
-                needed.role(), needed.group(), body.path("machine").asText());
+        String target = body.path("machine").asText();
+        return Permission.onMachine(needed.role(), needed.group(), target);
     }
 }

@@ -13,13 +13,19 @@ import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the sender of a request. Every credential that is presented must be valid. A token takes precedence over a
- * certificate, so that a proxy's or a browser's certificate does not widen the rights of the token's holder. Thread-safe.
+ * Finds out who sent a request. A request can present a client certificate, a bearer token, both or neither. A token is
+ * either <em>named</em>, which means that the access policy lists it and decides its rights, or one of the two
+ * <em>unnamed</em> tokens of the server's options, which have a fixed {@link Access}.
+ *
+ * <p>Every credential that is presented must be valid. A token takes precedence over a certificate, so that a proxy's
+ * or a browser's certificate does not widen the rights of the token's holder.
+ *
+ * <p>{@link Rights} calls this class when a request arrives, and again while the request stays open. Thread-safe.
  */
 final class Authenticator {
     private static final String BEARER = "Bearer ";
     private static final String ACTION = "authenticate over HTTP";
-    private static final String WITHOUT_TOKEN = "Present a client certificate. For a browser, import the file that"
+    private static final String CERTIFICATE_ADVICE = "Present a client certificate. For a browser, import the file that"
             + " `openssl pkcs12 -export -in client-admin.crt -inkey client-admin.key -out admin.p12` creates in the"
             + " --tls-dir. Or ";
 
@@ -29,16 +35,17 @@ final class Authenticator {
     private final boolean isLoopback;
     private final InvalidTokenTracker wrongTokens;
 
-    /** What a request presented. Unlike the request, it can be read while the response ends. */
+    /**
+     * A copy of a request's credentials. Unlike Jetty's request, the copy can be read while the response ends.
+     *
+     * @param authorizations the values of the {@code Authorization} headers
+     * @param tls null on a plaintext connection
+     */
     record Presented(List<String> authorizations, EndPoint.@Nullable SslSessionData tls, ClientEndPoint client) {
         static Presented by(Request request) {
-            return new Presented(
-                    request.getHeaders().getValuesList(HttpHeader.AUTHORIZATION),
-                    request.getConnectionMetaData()
-                            .getConnection()
-                            .getEndPoint()
-                            .getSslSessionData(),
-                    ClientEndPoint.of(request));
+            List<String> authorizations = request.getHeaders().getValuesList(HttpHeader.AUTHORIZATION);
+            EndPoint endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
+            return new Presented(authorizations, endPoint.getSslSessionData(), ClientEndPoint.of(request));
         }
 
         Caller as(Principal principal) {
@@ -53,8 +60,12 @@ final class Authenticator {
         }
     }
 
-    /** @param fixed the access of an unnamed token; null if the policy decides */
-    record Sender(Caller caller, @Nullable Access fixed) {
+    /**
+     * An authenticated sender.
+     *
+     * @param fixedAccess the access of an unnamed token; null if the policy decides
+     */
+    record Sender(Caller caller, @Nullable Access fixedAccess) {
         boolean isAnonymous() {
             return caller.principal().equals(Principal.ANONYMOUS);
         }
@@ -78,7 +89,10 @@ final class Authenticator {
         return control;
     }
 
-    /** Returns whether a caller without credentials needs an explicit grant, even in {@code mode audit}. */
+    /**
+     * Returns whether a caller without credentials needs an explicit grant. That holds even in the policy's {@code mode
+     * audit}, which otherwise only logs denials.
+     */
     boolean expectsCredentials() {
         return certificates != null || tokens.isConfigured() || !isLoopback;
     }
@@ -109,14 +123,15 @@ final class Authenticator {
         boolean grantsAnonymous =
                 policy != null && !policy.grantsOf(Principal.ANONYMOUS).isEmpty();
         if (sender.isAnonymous() && expectsCredentials() && !grantsAnonymous) {
-            throw rejected(sender.caller(), missingCredential(""));
+            throw auditRejection(sender.caller(), missingCredential(""));
         }
         return sender;
     }
 
     /** Like {@link #authenticate}, for a request that is still open. */
     Sender authenticateAgain(Presented presented, Sender earlier) {
-        return identify(presented).orElseThrow(() -> rejected(earlier.caller(), "The bearer token was withdrawn."));
+        return identify(presented)
+                .orElseThrow(() -> auditRejection(earlier.caller(), "The bearer token was withdrawn."));
     }
 
     /** Returns empty if the token is invalid. */
@@ -136,15 +151,23 @@ final class Authenticator {
                 .map(access -> new Sender(presented.as(access.principal()), access));
     }
 
+    /**
+     * Returns the principal of the client's certificate, or the anonymous one if there is no admitted certificate.
+     *
+     * @throws ProblemException if the certificate is no longer trusted, or the policy has withdrawn it
+     */
     private Principal checkCertificate(Presented presented) {
         EndPoint.SslSessionData tls = presented.tls();
-        ClientCertificate certificate = certificates == null || tls == null ? null : certificates.verify(tls);
+        if (certificates == null || tls == null) {
+            return Principal.ANONYMOUS;
+        }
+        ClientCertificate certificate = certificates.verify(tls);
         if (certificate == null) {
             return Principal.ANONYMOUS;
         }
         Caller caller = presented.as(certificate.principal());
         if (!certificate.isTrusted()) {
-            throw rejected(caller, "The client certificate has expired or is no longer trusted.")
+            throw auditRejection(caller, "The client certificate has expired or is no longer trusted.")
                     .with("credential", "certificate");
         }
         checkNotWithdrawn(caller);
@@ -162,31 +185,39 @@ final class Authenticator {
         return certificates != null && !tokens.isConfigured() && !hasNamedTokens(control);
     }
 
-    /** @param more a further sentence; may be empty */
+    /**
+     * Returns the error for a request that lacks a credential.
+     *
+     * @param more a further sentence; may be empty
+     */
     ProblemException missingCredential(String more) {
         if (!acceptsOnlyCertificates()) {
             return new ProblemException(Problem.TOKEN_NEEDED, ("The request has no bearer token. " + more).strip());
         }
         String detail = "A trusted client certificate is required; this server does not accept tokens. " + more;
         return new ProblemException(Problem.TOKEN_NEEDED, detail.strip())
-                .with("whatToDo", WITHOUT_TOKEN + howToAddToken())
+                .with("whatToDo", CERTIFICATE_ADVICE + howToAddToken())
                 .with("credential", "certificate");
     }
 
-    /** Returns the end of a sentence. With a policy, it omits the token file, whose token has all rights. */
+    /**
+     * Returns advice that completes a sentence. With a policy, the advice is a named token, because the token file's
+     * token has all rights.
+     */
     String howToAddToken() {
         return control.policy() == null
                 ? "restart this server with --http-token-file (in Java, HttpOptions.token)."
                 : "create a token with `pando access token NAME`, and add its line and a grant to the access file.";
     }
 
+    /** Audits an unusable {@code Authorization} header, counts a wrong token, and returns the error to throw. */
     private ProblemException invalidToken(Presented presented) {
         Caller caller = presented.as(checkCertificate(presented));
         if (acceptsOnlyCertificates()) {
-            return rejected(caller, missingCredential("Omit the Authorization header."));
+            return auditRejection(caller, missingCredential("Omit the Authorization header."));
         }
         if (presented.token().isEmpty()) {
-            return rejected(caller, missingCredential("Send one Authorization header, with the scheme Bearer."));
+            return auditRejection(caller, missingCredential("Send one Authorization header, with the scheme Bearer."));
         }
         String network = presented.client().network().getHostAddress();
         ProblemException why = wrongTokens.areTooMany(network)
@@ -195,14 +226,14 @@ final class Authenticator {
                         "The bearer token is invalid, and too many invalid tokens have come from " + network + ".")
                 : new ProblemException(Problem.TOKEN_NEEDED, "The bearer token is invalid.");
         wrongTokens.add(network);
-        return rejected(caller, why.withBearerError("invalid_token"));
+        return auditRejection(caller, why.withBearerError("invalid_token"));
     }
 
-    private ProblemException rejected(Caller caller, String reason) {
-        return rejected(caller, new ProblemException(Problem.TOKEN_NEEDED, reason));
+    private ProblemException auditRejection(Caller caller, String reason) {
+        return auditRejection(caller, new ProblemException(Problem.TOKEN_NEEDED, reason));
     }
 
-    private ProblemException rejected(Caller caller, ProblemException why) {
+    private ProblemException auditRejection(Caller caller, ProblemException why) {
         control.audit().rejected(caller, ACTION, Failures.messageOf(why));
         return why;
     }

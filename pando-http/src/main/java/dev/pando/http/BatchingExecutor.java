@@ -20,6 +20,8 @@ import org.slf4j.LoggerFactory;
  *   <li>It starts the write requests that have arrived on any connection, back to back, so that they share a commit.
  * </ol>
  *
+ * <p>The selector is Jetty's thread that waits for input on all connections.
+ *
  * <p>A batch never waits for more tasks. Tasks must not block. Thread-safe.
  */
 final class BatchingExecutor implements Executor {
@@ -32,12 +34,12 @@ final class BatchingExecutor implements Executor {
 
     /** The batch whose first two stages the current thread runs. */
     @SuppressWarnings("ThreadLocalUsage") // one for each server, because servers must not share a batch
-    private final ThreadLocal<@Nullable Batch> current = new ThreadLocal<>();
+    private final ThreadLocal<@Nullable Batch> currentBatch = new ThreadLocal<>();
 
     // Guarded by this.
 
-    /** The batch that accepts further responses, even while it runs. */
-    private @Nullable Batch open;
+    /** The batch that accepts further responses, even while it runs; null if there is none. */
+    private @Nullable Batch openBatch;
 
     /** The number of batches in their first two stages. */
     private int runningBatches;
@@ -61,18 +63,18 @@ final class BatchingExecutor implements Executor {
     /** Adds a task that sends a response. */
     @Override
     public synchronized void execute(Runnable response) {
-        if (open == null || open.acceptedResponses == MAX_BATCH) {
+        if (openBatch == null || openBatch.acceptedResponses == MAX_BATCH) {
             Batch batch = new Batch();
             pool.execute(() -> run(batch));
-            open = batch;
+            openBatch = batch;
         }
-        open.responses.add(response);
-        open.acceptedResponses++;
+        openBatch.responses.add(response);
+        openBatch.acceptedResponses++;
     }
 
     /** Reads from a connection after the responses of the current thread's batch. Outside a batch, uses the pool. */
     void readConnection(Runnable read) {
-        Batch batch = current.get();
+        Batch batch = currentBatch.get();
         if (batch == null) {
             pool.execute(read);
         } else {
@@ -97,28 +99,30 @@ final class BatchingExecutor implements Executor {
     }
 
     private void run(Batch batch) {
-        current.set(batch);
+        currentBatch.set(batch);
         synchronized (this) {
             runningBatches++;
         }
-        for (Runnable task = next(batch); task != null; task = next(batch)) {
+        Runnable task = takeTaskOrClose(batch);
+        while (task != null) {
             runIsolated(task);
+            task = takeTaskOrClose(batch);
         }
-        current.remove();
+        currentBatch.remove();
         runWrites();
     }
 
-    /** Returns null after the last read, and closes the batch. */
+    /** Returns the batch's next response or read. If none is left, closes the batch and returns null. */
     @SuppressWarnings("ReferenceEquality") // batches are distinguished by identity
-    private synchronized @Nullable Runnable next(Batch batch) {
+    private synchronized @Nullable Runnable takeTaskOrClose(Batch batch) {
         if (!batch.responses.isEmpty()) {
             return batch.responses.remove();
         }
         if (!batch.reads.isEmpty()) {
             return batch.reads.remove();
         }
-        if (open == batch) {
-            open = null;
+        if (openBatch == batch) {
+            openBatch = null;
         }
         runningBatches--;
         return null;

@@ -43,7 +43,12 @@ final class BodyReader implements Invocable.Task {
     }
 
     private void readAvailable() {
-        for (Content.Chunk chunk = source.read(); chunk != null; chunk = source.read()) {
+        while (true) {
+            Content.Chunk chunk = source.read();
+            if (chunk == null) {
+                source.demand(this); // Jetty calls run() again when more has arrived
+                return;
+            }
             if (Content.Chunk.isFailure(chunk)) {
                 throw problemOf(chunk.getFailure());
             }
@@ -57,19 +62,19 @@ final class BodyReader implements Invocable.Task {
                 return;
             }
         }
-        source.demand(this);
     }
 
     private void append(Content.Chunk chunk) {
-        int more = chunk.remaining();
-        if (more > maxBytes - length) {
+        int chunkBytes = chunk.remaining();
+        if (chunkBytes > maxBytes - length) {
             throw tooLarge(maxBytes);
         }
-        if (more > buffer.length - length) {
-            buffer = Arrays.copyOf(buffer, (int) Math.min(maxBytes, Math.max(length + more, 2L * length)));
+        if (chunkBytes > buffer.length - length) {
+            long grownBytes = Math.max(length + chunkBytes, 2L * length);
+            buffer = Arrays.copyOf(buffer, (int) Math.min(maxBytes, grownBytes));
         }
-        chunk.get(buffer, length, more);
-        length += more;
+        chunk.get(buffer, length, chunkBytes);
+        length += chunkBytes;
     }
 
     private static ProblemException problemOf(Throwable cause) {

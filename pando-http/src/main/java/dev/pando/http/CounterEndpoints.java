@@ -7,7 +7,7 @@ import dev.pando.recipes.ReplicatedCounter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The {@code /counters} endpoints. */
+/** The {@code /counters} endpoints, which read and change a member's {@link ReplicatedCounter}s. Thread-safe. */
 final class CounterEndpoints {
     private final ServerContext service;
     private final NamedRecipes<ReplicatedCounter> counters;
@@ -32,15 +32,16 @@ final class CounterEndpoints {
     }
 
     private void add(Exchange exchange, RequestFields fields) {
-        exchange.thenRespond(
-                counters.write(exchange, counter -> counter.addAsync(fields.number("delta"))),
-                value -> exchange.respond(json(exchange.parameter(), value)));
+        CompletableFuture<Long> sum = counters.write(exchange, counter -> counter.addAsync(fields.number("delta")));
+        exchange.thenRespond(sum, value -> exchange.respond(json(exchange.parameter(), value)));
     }
 
     private void compareAndSet(Exchange exchange, RequestFields fields) {
         long expected = fields.number("expected");
+        CompletableFuture<Boolean> wasSet =
+                counters.write(exchange, counter -> counter.compareAndSetAsync(expected, fields.number("value")));
         exchange.confirm(
-                counters.write(exchange, counter -> counter.compareAndSetAsync(expected, fields.number("value"))),
+                wasSet,
                 () -> new ProblemException(
                         Problem.VALUE_MISMATCH, "The counter's value is not " + expected + ", so it was not changed."));
     }

@@ -37,9 +37,10 @@ final class DisconnectProbe {
         }
     }
 
-    /** Must precede the response, after which Jetty resumes reading. */
+    /** Stops probing. Call this before sending the response, after which Jetty reads from the connection again. */
     synchronized void stop(Response response) {
-        if (hasConsumedBytes && !isStopped) { // they were a pipelined request, which the client must resend
+        if (hasConsumedBytes && !isStopped) {
+            // The probe discarded part of a pipelined request. Closing makes the client send that request again.
             response.getHeaders().put(HttpHeader.CONNECTION, "close");
         }
         isStopped = true;

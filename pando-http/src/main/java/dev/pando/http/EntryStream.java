@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.util.thread.Scheduler;
@@ -20,7 +21,15 @@ import org.jspecify.annotations.Nullable;
 final class EntryStream implements StreamingResponse.Source {
     private static final int CHUNK_BYTES = 64 << 10;
 
-    private final ServerContext service;
+    /**
+     * What a stream needs from its member and its server.
+     *
+     * @param reading the memory budget for reading older entries
+     * @param timeoutMs how long the stream waits for that budget
+     */
+    record Resources(Log log, ReadBudget reading, Executor executor, Scheduler scheduler, long timeoutMs) {}
+
+    private final Resources resources;
     private final Log log;
     private final SharedTail tail;
     private final LogEventIds ids;
@@ -55,9 +64,9 @@ final class EntryStream implements StreamingResponse.Source {
      * @param from the first index
      * @param last the last index; the stream waits for it if it is not yet committed
      */
-    EntryStream(ServerContext service, SharedTail tail, LogEventIds ids, Format format, long from, long last) {
-        this.service = service;
-        this.log = service.member().log();
+    EntryStream(Resources resources, SharedTail tail, LogEventIds ids, Format format, long from, long last) {
+        this.resources = resources;
+        this.log = resources.log();
         this.tail = tail;
         this.ids = ids;
         this.format = format;
@@ -124,7 +133,7 @@ final class EntryStream implements StreamingResponse.Source {
     }
 
     private void releaseBudget() {
-        service.reading().release(heldBytes);
+        resources.reading().release(heldBytes);
         heldBytes = 0;
     }
 
@@ -167,33 +176,34 @@ final class EntryStream implements StreamingResponse.Source {
 
         /** Starts reading once the read budget has capacity. */
         void begin() {
-            CompletableFuture<Void> reserved = service.reading().reserve(mostBytes);
-            Scheduler.Task timeout = service.scheduler()
+            CompletableFuture<Void> reserved = resources.reading().reserve(mostBytes);
+            Scheduler.Task timeout = resources
+                    .scheduler()
                     .schedule(
                             () -> reserved.completeExceptionally(new ProblemException(
                                     Problem.OVERLOADED,
                                     "Too many clients are reading older log entries from this member; try"
                                             + " another member.")),
-                            service.timeoutMs(),
+                            resources.timeoutMs(),
                             TimeUnit.MILLISECONDS);
             CompletableFuture<?> unused = reserved.whenCompleteAsync(
                     (nothing, timedOut) -> {
                         timeout.cancel();
                         onReserved(timedOut);
                     },
-                    service.executor());
+                    resources.executor());
         }
 
         private void onReserved(@Nullable Throwable timedOut) {
             synchronized (EntryStream.this) {
                 hasReserved = timedOut == null;
                 if (isDone) {
-                    service.reading().release(hasReserved ? mostBytes : 0);
+                    resources.reading().release(hasReserved ? mostBytes : 0);
                     return;
                 }
             }
             if (timedOut == null) {
-                log.publisher(from, service.executor()).subscribe(this);
+                log.publisher(from, resources.executor()).subscribe(this);
             } else {
                 onError(timedOut);
             }
@@ -256,7 +266,7 @@ final class EntryStream implements StreamingResponse.Source {
             }
             if (hasReserved) {
                 heldBytes = Math.min(mostBytes, buffer.size());
-                service.reading().release(mostBytes - heldBytes);
+                resources.reading().release(mostBytes - heldBytes);
             }
         }
     }

@@ -24,7 +24,7 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.Fields;
 import org.jspecify.annotations.Nullable;
 
-/** An HTTP request and its response. Respond once, with {@link #respond}, {@link #fail} or {@link #stream}. */
+/** An HTTP request and its response. Respond once, with {@link #respond}, {@link #fail} or {@link #startStream}. */
 final class Exchange {
     static final String JSON = "application/json";
     static final String LINES = "application/x-ndjson";
@@ -114,7 +114,7 @@ final class Exchange {
 
     /** @throws ProblemException if the value is not an integer within the bounds */
     Optional<Long> queryNumber(String name, long min, long max) {
-        return query(name).map(text -> number("'" + name + "'", text, min, max));
+        return query(name).map(text -> ClientText.number("'" + name + "'", text, min, max));
     }
 
     /** Returns the most keys, locks or items that a page of a listing may have. */
@@ -130,25 +130,6 @@ final class Exchange {
             throw ProblemException.invalid("'" + name + "' must be true or false, not '" + text + "'.");
         }
         return text.equals("true");
-    }
-
-    static long number(String what, String text, long min, long max) {
-        try {
-            long number = Long.parseLong(text);
-            if (number >= min && number <= max) {
-                return number;
-            }
-        } catch (NumberFormatException e) {
-            // Reported below.
-        }
-        throw ProblemException.invalid(
-                what + " must be an integer from " + min + " to " + max + ", not '" + brief(text) + "'.");
-    }
-
-    static String brief(String text) {
-        return text.length() <= 100
-                ? text
-                : text.substring(0, Character.isHighSurrogate(text.charAt(99)) ? 99 : 100) + "…";
     }
 
     /** Returns whether the method is GET or HEAD. */
@@ -174,7 +155,8 @@ final class Exchange {
 
     /** Returns the request's content type in lower case without parameters, or empty if it has none. */
     String contentType() {
-        return Guard.contentType(request);
+        String type = request.getHeaders().get(HttpHeader.CONTENT_TYPE);
+        return type == null ? "" : type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
     }
 
     /** Returns whether the client prefers Server-Sent Events to the other types that the server sends. */
@@ -226,7 +208,7 @@ final class Exchange {
             ObjectNode object = bytes.length == 0 ? Json.object() : Json.parseObject(bytes);
             object.fieldNames().forEachRemaining(name -> {
                 if (!List.of(fields).contains(name)) {
-                    throw ProblemException.invalid("Unknown field '" + brief(name)
+                    throw ProblemException.invalid("Unknown field '" + ClientText.brief(name)
                             + "' in the request body; allowed fields: " + String.join(", ", fields) + ".");
                 }
             });
@@ -382,11 +364,14 @@ final class Exchange {
         }
     }
 
-    /** Creates a streaming response that sends whatever the source produces. */
-    StreamingResponse stream(Format format, StreamingResponse.Source source, MemberStreams followers) {
+    /** Jetty's response, to which a stream writes, and the callback that the stream completes at its end. */
+    record StreamTarget(Response response, Callback callback) {}
+
+    /** Sets the status and content type of a streaming response. The caller writes its body. */
+    StreamTarget startStream(Format format) {
         probe.stop(response);
         response.setStatus(200);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, format.contentType());
-        return new StreamingResponse(this, response, callback, format, source, followers);
+        return new StreamTarget(response, callback);
     }
 }

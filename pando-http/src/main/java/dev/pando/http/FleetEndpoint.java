@@ -9,9 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
-/** The endpoint for a host's fleet. It responds even if the other hosts do not, and needs no quorum. Thread-safe. */
+/**
+ * Serves {@code GET /fleet}, the overview of all hosts that manage their groups together (a {@link dev.pando.Fleet}).
+ * Operators need it most during an outage, so it responds even if the other hosts do not, and needs no quorum.
+ * Thread-safe.
+ */
 final class FleetEndpoint {
-    /** Well below the console's timeout, which an unresponsive host could otherwise exceed. */
+    /** How long a request waits for the other hosts. This is well below the web console's own timeout. */
     private static final long MAX_WAIT_MS = 3_000;
 
     private static final Result WITHOUT_CLIENT =
@@ -28,7 +32,7 @@ final class FleetEndpoint {
     }
 
     private static ListingCache listingsOf(HostsClient hosts, LongSupplier nanoTime) {
-        Executor blocking = HostsClient.blockingExecutor("listing");
+        Executor blocking = BlockingExecutors.named("listing");
         return new ListingCache(
                 () -> hosts.connected().thenApplyAsync(client -> client.groups().list(), blocking),
                 MAX_WAIT_MS,
@@ -40,9 +44,12 @@ final class FleetEndpoint {
     }
 
     private void fleet(Exchange exchange) {
-        exchange.thenBegin(
-                listings.map(ListingCache::get).orElseGet(() -> CompletableFuture.completedFuture(WITHOUT_CLIENT)),
-                listed -> exchange.respond(json(listed, exchange.rights())));
+        CompletableFuture<Result> listing = CompletableFuture.completedFuture(WITHOUT_CLIENT);
+        if (listings.isPresent()) {
+            ListingCache cache = listings.get();
+            listing = cache.get();
+        }
+        exchange.thenBegin(listing, listed -> exchange.respond(json(listed, exchange.rights())));
     }
 
     /** The cached listing was made with the host's own certificate, so it is filtered for each caller. */

@@ -19,7 +19,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Combines a host's view of its fleet with a listing of all hosts' groups, as JSON. Stateless. */
+/**
+ * Builds the response to {@code GET /fleet} from two sources. The {@link Fleet} is this host's own view of the hosts
+ * and their operations; a standalone host has none. The {@link GroupListing} was collected from all hosts, and is
+ * missing if that failed or is still in flight. The response has only what its caller may see. Stateless.
+ */
 final class FleetJson {
     private static final int MAX_GROUPS = 100;
     private static final int MAX_TROUBLES_PER_KIND = 20;
@@ -48,21 +52,27 @@ final class FleetJson {
         node.putArray("hosts").addAll(hosts(fleet, listing));
         ArrayNode operations = node.putArray("operations");
         if (isVisible.test(Authorizer.ALL)) {
-            fleet.ifPresent(known -> known.operations().forEach(each -> operations.add(operation(each))));
+            for (Fleet.Operation operation : fleet.map(Fleet::operations).orElse(List.of())) {
+                operations.add(operation(operation));
+            }
         }
-        node.set(
-                "listing",
-                listing.map(known -> groups(known, listed.ageMs(nowNanos), isVisible, isReadable))
-                        .orElse(null));
+        if (listing.isPresent()) {
+            node.set("listing", groups(listing.get(), listed.ageMs(nowNanos), isVisible, isReadable));
+        } else {
+            node.putNull("listing");
+        }
         return node.put("listingProblem", listed.problem());
     }
 
-    /** Lists each address once. A later source overrides an earlier one, except that the first trouble stays. */
+    /**
+     * Lists each host once, by merging the listing's hosts, the listing's view of the fleet and this host's view, in
+     * that order. A later source overrides an earlier one, except that the first impaired condition stays.
+     */
     private static Collection<ObjectNode> hosts(Optional<Fleet> fleet, Optional<GroupListing> listing) {
         Map<String, ObjectNode> hosts = new TreeMap<>();
         for (HostLoad load : listing.map(GroupListing::hosts).orElse(List.of())) {
-            hosts.computeIfAbsent(load.address(), FleetJson::host)
-                    .put("condition", load.isReachable() ? "ok" : "unreachable")
+            ObjectNode host = hosts.computeIfAbsent(load.address(), FleetJson::unknownHost);
+            host.put("condition", load.isReachable() ? "ok" : "unreachable")
                     .put("replicas", load.replicas())
                     .put("leaders", load.leaders())
                     .set("access", load.access().map(StatusJson::access).orElse(null));
@@ -74,18 +84,18 @@ final class FleetJson {
 
     private static void addStates(Map<String, ObjectNode> hosts, Fleet fleet) {
         for (HostState state : fleet.hosts()) {
-            ObjectNode host = hosts.computeIfAbsent(state.address(), FleetJson::host)
-                    .put("zone", state.zone())
-                    .put("drained", state.isDrained())
-                    .put("voter", state.isVoter());
-            if (!state.condition().equals(UNKNOWN)
-                    && UNIMPAIRED.contains(host.path("condition").asText())) {
+            ObjectNode host = hosts.computeIfAbsent(state.address(), FleetJson::unknownHost);
+            host.put("zone", state.zone()).put("drained", state.isDrained()).put("voter", state.isVoter());
+            boolean isReported = !state.condition().equals(UNKNOWN);
+            boolean isUnimpairedSoFar =
+                    UNIMPAIRED.contains(host.path("condition").asText());
+            if (isReported && isUnimpairedSoFar) {
                 host.put("condition", state.condition());
             }
         }
     }
 
-    private static ObjectNode host(String address) {
+    private static ObjectNode unknownHost(String address) {
         return Json.object()
                 .put("address", address)
                 .put("zone", "")
@@ -121,21 +131,28 @@ final class FleetJson {
                 groups.stream().filter(group -> !group.canServe()).toList();
         ObjectNode node =
                 Json.object().put("ageMs", ageMs).put("groups", groups.size()).put("unavailable", unavailable.size());
-        ArrayNode first = node.putArray("unavailableGroups");
-        unavailable.stream().limit(MAX_GROUPS).forEach(group -> first.addObject()
-                .put("name", group.name())
-                .put("leader", group.leader().orElse(null))
-                .put("trouble", withheld.contains(group.name()) ? StatusJson.WITHHELD : group.trouble()));
-        addTroubles(
-                node,
-                listing.troubles().stream()
-                        .filter(each -> isVisible.test(each.group()))
-                        .toList(),
-                withheld);
+        addUnavailableGroups(node, unavailable, withheld);
+        List<Trouble> troubles = listing.troubles().stream()
+                .filter(trouble -> isVisible.test(trouble.group()))
+                .toList();
+        addTroubles(node, troubles, withheld);
         return node;
     }
 
-    /** A running replica's problem may be a halt, whose cause can quote a command. */
+    /** @param withheld the groups whose error texts the caller may not see */
+    private static void addUnavailableGroups(ObjectNode node, List<Group> unavailable, Set<String> withheld) {
+        ArrayNode shown = node.putArray("unavailableGroups");
+        int shownCount = Math.min(unavailable.size(), MAX_GROUPS);
+        for (Group group : unavailable.subList(0, shownCount)) {
+            String trouble = withheld.contains(group.name()) ? StatusJson.WITHHELD : group.trouble();
+            shown.addObject()
+                    .put("name", group.name())
+                    .put("leader", group.leader().orElse(null))
+                    .put("trouble", trouble);
+        }
+    }
+
+    /** A running replica's problem may be the exception of a state machine, which can quote a command. */
     private static boolean mayQuoteData(Group group) {
         return group.replicas().stream()
                 .anyMatch(replica ->
@@ -145,13 +162,13 @@ final class FleetJson {
     /** Limits each kind separately, so that thousands of one kind do not hide another. */
     private static void addTroubles(ObjectNode node, List<Trouble> troubles, Set<String> withheld) {
         ObjectNode counts = node.putObject("troubleCounts");
-        ArrayNode first = node.putArray("troubles");
+        ArrayNode shown = node.putArray("troubles");
         for (Trouble trouble : troubles) {
             String kind = trouble.kind().label();
             int count = counts.path(kind).asInt() + 1;
             counts.put(kind, count);
             if (count <= MAX_TROUBLES_PER_KIND) {
-                first.add(trouble(trouble, withheld.contains(trouble.group())));
+                shown.add(trouble(trouble, withheld.contains(trouble.group())));
             }
         }
     }

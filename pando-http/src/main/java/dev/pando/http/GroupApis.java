@@ -21,7 +21,7 @@ final class GroupApis {
 
     private final Host host;
     private final ServerResources resources;
-    private final List<ServedMap> maps;
+    private final List<WatchedMap> maps;
     private final ServedRecipes recipes;
 
     /** Changed only through the atomic {@code compute} methods. */
@@ -42,7 +42,7 @@ final class GroupApis {
         }
     }
 
-    GroupApis(Host host, ServerResources resources, List<ServedMap> maps, ServedRecipes recipes) {
+    GroupApis(Host host, ServerResources resources, List<WatchedMap> maps, ServedRecipes recipes) {
         this.host = host;
         this.resources = resources;
         this.maps = maps;
@@ -83,7 +83,7 @@ final class GroupApis {
     }
 
     /** Only some of a host's groups may have the map. */
-    private List<ServedMap> mapsOf(Member member) {
+    private List<WatchedMap> mapsOf(Member member) {
         return maps.stream()
                 .filter(served -> ServedRecipes.isRegistered(() -> ReplicatedMap.of(member, served.name())))
                 .toList();
@@ -96,7 +96,7 @@ final class GroupApis {
                 .findAny()
                 .orElseThrow(() -> new ProblemException(
                         Problem.UNKNOWN_GROUP,
-                        "The host at " + host.address() + " has no replica of group '" + Exchange.brief(group)
+                        "The host at " + host.address() + " has no replica of group '" + ClientText.brief(group)
                                 + "'. The group is on other hosts, or does not exist."));
     }
 

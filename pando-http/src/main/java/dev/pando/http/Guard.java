@@ -65,7 +65,8 @@ final class Guard {
                 && !origin.equalsIgnoreCase("http://" + named)
                 && !origin.equalsIgnoreCase("https://" + named)) {
             throw new ProblemException(
-                    Problem.FOREIGN_PAGE, "Cross-origin requests from " + Exchange.brief(origin) + " are not allowed.");
+                    Problem.FOREIGN_PAGE,
+                    "Cross-origin requests from " + ClientText.brief(origin) + " are not allowed.");
         }
         String site = request.getHeaders().get("Sec-Fetch-Site");
         boolean isForeign = "cross-site".equals(site) || "same-site".equals(site);
@@ -93,7 +94,8 @@ final class Guard {
         if (!name.isEmpty() && !isLiteralHost(name) && !name.equals(ownHost)) {
             throw new ProblemException(
                     Problem.FOREIGN_PAGE,
-                    "The Host header '" + Exchange.brief(name) + "' is rejected to prevent DNS rebinding, because this"
+                    "The Host header '" + ClientText.brief(name)
+                            + "' is rejected to prevent DNS rebinding, because this"
                             + " request has no authentication. Connect to localhost or an IP address, or "
                             + authenticator.howToAddToken());
         }
@@ -131,25 +133,21 @@ final class Guard {
     }
 
     /** Rejects a POST of a form or plain text, because any web page can send those to any address. */
-    void checkContentType(Request request, Route route) {
+    void checkContentType(Exchange exchange, Route route) {
+        Request request = exchange.request();
         if (!request.getMethod().equals("POST") || Exchange.bodyLength(request) == 0) {
             return;
         }
-        String type = contentType(request);
+        String type = exchange.contentType();
         // Some clients send an empty body in chunks. Opening a session ignores the body.
         boolean isBodiless = type.isEmpty() && route.path().endsWith("/sessions");
         if (!TYPES.contains(type) && !isBodiless) {
             throw new ProblemException(
                     Problem.UNSUPPORTED_TYPE,
                     "The Content-Type of a POST must be one of "
-                            + String.join(", ", TYPES.stream().sorted().toList()) + ", not '" + Exchange.brief(type)
+                            + String.join(", ", TYPES.stream().sorted().toList()) + ", not '" + ClientText.brief(type)
                             + "'.");
         }
-    }
-
-    static String contentType(Request request) {
-        String type = request.getHeaders().get(HttpHeader.CONTENT_TYPE);
-        return type == null ? "" : type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
     }
 
     void addHeaders(Response response) {

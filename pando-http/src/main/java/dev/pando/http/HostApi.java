@@ -23,26 +23,26 @@ final class HostApi implements Api {
     private final List<Route> routes;
 
     /** @throws IllegalArgumentException if the options do not suit a host */
-    HostApi(Host host, ServerResources resources, HttpOptions options) {
-        options.maps().forEach(ServedMap::checkServesGroups);
-        this.hosts = options.client().map(HostsClient::new);
+    HostApi(Host host, ServerResources resources, ServerSettings settings) {
+        settings.maps().forEach(WatchedMap::checkServesGroups);
+        this.hosts = settings.client().map(HostsClient::new);
         Map<String, ShardClients> clients = new HashMap<>();
-        if (options.shards() > 0) {
-            if (options.maps().isEmpty()) {
+        if (settings.shards() > 0) {
+            if (settings.maps().isEmpty()) {
                 throw new IllegalArgumentException(
                         "HttpOptions.shards needs the name of the sharded map. Set HttpOptions.map too.");
             }
-            for (ServedMap map : options.maps()) {
+            for (WatchedMap map : settings.maps()) {
                 String name = map.name();
-                clients.put(name, new ShardClients(name, options.shards(), hosts.orElseThrow(), resources.limits()));
+                clients.put(name, new ShardClients(name, settings.shards(), hosts.orElseThrow(), resources.limits()));
             }
         }
-        this.groups = new GroupApis(host, resources, options.maps(), options.recipes());
+        this.groups = new GroupApis(host, resources, settings.maps(), settings.recipes());
         List<Route> all = new ArrayList<>();
         all.addAll(new HostEndpoints(host, groups).routes());
         all.add(new FleetEndpoint(host, hosts, resources.nanoTime()).route());
         all.addAll(new ShardEndpoints(resources, clients).routes());
-        all.add(PlainEndpoints.metrics(options.metrics()));
+        all.add(PlainEndpoints.metrics(settings.metrics()));
         all.addAll(PlainEndpoints.documents("host.html", HostOpenApi::document));
         this.routes = List.copyOf(all);
     }
@@ -65,8 +65,8 @@ final class HostApi implements Api {
         if (OF_GROUP_ONLY.matcher(path).matches()) {
             throw new ProblemException(
                     Problem.NOT_FOUND,
-                    "This server belongs to a host, which has " + Exchange.brief(path) + " for each group. Use"
-                            + " /groups/NAME" + Exchange.brief(path) + "; GET /groups lists the names.");
+                    "This server belongs to a host, which has " + ClientText.brief(path) + " for each group. Use"
+                            + " /groups/NAME" + ClientText.brief(path) + "; GET /groups lists the names.");
         }
         if (!inGroup.matches()) {
             return routes;

@@ -3,19 +3,17 @@ package dev.pando.http;
 import dev.pando.PandoClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client through which a host's server reaches all hosts. The first request that needs it connects it. Thread-safe;
- * no method but {@link #close} blocks.
+ * A host's HTTP server needs the other hosts to list their groups and to reach the shards of a sharded map. This class
+ * holds the one {@link PandoClient} for that. The first request that needs the client connects it. Thread-safe; no
+ * method but {@link #close} blocks.
  */
 final class HostsClient {
     private final Supplier<PandoClient> connect;
-    private final Executor connecting = blockingExecutor("connect");
+    private final Executor connecting = BlockingExecutors.named("connect");
 
     // Guarded by this.
     private @Nullable CompletableFuture<PandoClient> client;
@@ -25,15 +23,7 @@ final class HostsClient {
         this.connect = connect;
     }
 
-    /** Returns an executor for a client's blocking calls. Its one thread ends when it is idle. */
-    static Executor blockingExecutor(String name) {
-        return new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-            Thread thread = new Thread(task, "pando-http-" + name);
-            thread.setDaemon(true);
-            return thread;
-        });
-    }
-
+    /** Returns the client. Starts to connect if this is the first call, or if the previous attempt failed. */
     synchronized CompletableFuture<PandoClient> connected() {
         if (isClosed) {
             throw new ProblemException(Problem.CLOSED, "The server is shutting down; try another host.");

@@ -107,10 +107,11 @@ public final class HttpOptions {
                     "Only a host can serve a sharded map. Start the server for a Host, or leave out shards().");
         }
         AccessControlled controlled = ControlledServers.find(member, member.closed());
+        ServerSettings settings = settings();
         return new HttpServer(
                 resources -> new MemberApi(
-                        resources.contextOf(member, Optional.empty(), maps, recipes),
-                        PlainEndpoints.ofMember(metrics())),
+                        resources.contextOf(member, Optional.empty(), settings.maps(), recipes),
+                        PlainEndpoints.ofMember(settings.metrics())),
                 controlled.accessControl(),
                 controlled.accessGroup(),
                 member.closed(),
@@ -126,7 +127,12 @@ public final class HttpOptions {
         Objects.requireNonNull(host, "host");
         AccessControl access = ControlledServers.find(host, host.closed()).accessControl();
         return new HttpServer(
-                resources -> new HostApi(host, resources, this), access, Authorizer.ANY, host.closed(), listen, this);
+                resources -> new HostApi(host, resources, settings()),
+                access,
+                Authorizer.ANY,
+                host.closed(),
+                listen,
+                this);
     }
 
     /**
@@ -335,32 +341,23 @@ public final class HttpOptions {
         return tls;
     }
 
-    List<ServedMap> maps() {
-        return maps;
-    }
-
-    ServedRecipes recipes() {
-        return recipes;
-    }
-
-    int shards() {
-        return shards;
-    }
-
-    Optional<Supplier<PandoClient>> client() {
-        return Optional.ofNullable(client);
-    }
-
-    Optional<Supplier<String>> metrics() {
-        return Optional.ofNullable(metrics);
+    ServerSettings settings() {
+        List<WatchedMap> watchedMaps = maps.stream().map(ServedMap::watched).toList();
+        return new ServerSettings(
+                watchedMaps,
+                recipes,
+                shards,
+                Optional.ofNullable(client),
+                Optional.ofNullable(metrics),
+                maxFollowers,
+                timeout,
+                tuning.keepAlive(),
+                tuning.bodyBytes(),
+                tuning.nanoTime());
     }
 
     int maxFollowers() {
         return maxFollowers;
-    }
-
-    Duration timeout() {
-        return timeout;
     }
 
     Tuning tuning() {

@@ -105,7 +105,7 @@ public final class HttpServer implements AutoCloseable {
                 options.maxFollowers(),
                 options.maxFollowers() + MAX_OTHER_REQUESTS,
                 options.tuning().nanoTime());
-        this.resources = ServerResources.of(threads, scheduler, options);
+        this.resources = ServerResources.of(threads, scheduler, options.settings());
         this.api = served.apply(resources);
         this.tokens = new TokenFiles(options.tokens(), access.audit());
         InvalidTokenTracker wrongTokens =
@@ -115,7 +115,7 @@ public final class HttpServer implements AutoCloseable {
         this.requests = new GracefulHandler(new Router(
                 api,
                 guard,
-                new RouteAuthorizer(options),
+                new RouteAuthorizer(options.settings()),
                 connections,
                 threads,
                 options.tuning().nanoTime()));

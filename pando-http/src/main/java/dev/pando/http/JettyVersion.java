@@ -7,6 +7,7 @@ import dev.pando.StartException;
  * select such a version. The check looks for a class, because a merged jar does not keep Jetty's version number.
  */
 final class JettyVersion {
+    /** A class that the server needs, and that older versions of Jetty lack. */
     private static final String NEWEST_CLASS = "org.eclipse.jetty.io.EndPoint$SslSessionData";
 
     private JettyVersion() {}

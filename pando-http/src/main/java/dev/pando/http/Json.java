@@ -49,7 +49,7 @@ final class Json {
      * @throws ProblemException if the value is not an integer within the bounds
      */
     static long integer(String what, String text, boolean isNumber, long min, long max) {
-        return Exchange.number(what, isNumber ? asDigits(text) : text, min, max);
+        return ClientText.number(what, isNumber ? asDigits(text) : text, min, max);
     }
 
     private static String asDigits(String number) {

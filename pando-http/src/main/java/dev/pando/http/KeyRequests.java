@@ -51,7 +51,7 @@ final class KeyRequests {
             }
         }
         throw ProblemException.invalid(
-                "'consistency' must be linearizable, lease or local, not '" + Exchange.brief(name) + "'.");
+                "'consistency' must be linearizable, lease or local, not '" + ClientText.brief(name) + "'.");
     }
 
     /** @param maxBytes the size limit of the value */
@@ -62,7 +62,7 @@ final class KeyRequests {
             Function<MapWrite, CompletableFuture<MapUpdate>> writer) {
         String key = exchange.parameter();
         Preconditions conditions = Preconditions.of(exchange);
-        Optional<Long> ttlMs = exchange.queryNumber("ttlMs", 1, MapEndpoints.MAX_TTL_MS);
+        Optional<Long> ttlMs = exchange.queryNumber("ttlMs", 1, TransactionJson.MAX_TTL_MS);
         CompletableFuture<MapUpdate> update = exchange.withBody(maxBytes, bodies, value -> {
             MapWrite write = ttlMs.isPresent() ? MapWrite.put(key, value, ttlMs.get()) : MapWrite.put(key, value);
             return writer.apply(conditional(write, conditions));
@@ -118,13 +118,13 @@ final class KeyRequests {
     private static ProblemException mismatch(String key, long version) {
         return new ProblemException(
                         Problem.VERSION_MISMATCH,
-                        "The condition failed: the key '" + Exchange.brief(key) + "' "
+                        "The condition failed: the key '" + ClientText.brief(key) + "' "
                                 + (version == NONE ? "has no value." : "has version " + version + "."))
                 .with("version", version);
     }
 
     private static ProblemException noValue(String key) {
-        return new ProblemException(Problem.NO_VALUE, "The key '" + Exchange.brief(key) + "' has no value.");
+        return new ProblemException(Problem.NO_VALUE, "The key '" + ClientText.brief(key) + "' has no value.");
     }
 
     private static String tag(long version) {

@@ -6,12 +6,23 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** The calls with which a request waits for a lock or an item, of type {@code T}. */
+/**
+ * A request can wait to acquire a lock or to take an item from a queue. Either way, it obtains something for a limited
+ * time (a lease), which a token identifies. This interface hides the difference from {@link WaitingRequest} and
+ * {@link NumberedWait}, which run the wait.
+ *
+ * @param <T> what the request obtains: a lock's holder, or an item
+ */
 interface LeaseWait<T> {
-    /** Starts a call that has its own timeout, and that holds nothing once it is cancelled. */
+    /** Starts to wait. The result is empty after the request's timeout. A cancelled call holds nothing. */
     CompletableFuture<Optional<T>> obtain(Duration lease);
 
-    /** Records the wait's outcome under a sequence number, and returns the first outcome that was recorded there. */
+    /**
+     * Records the wait's outcome under the request's sequence number. Returns the first outcome that was recorded
+     * there, which may be that of an earlier attempt.
+     *
+     * @param token the token of what was obtained; empty if the wait obtained nothing
+     */
     CompletableFuture<Optional<T>> confirm(NumberedRequest request, Duration lease, OptionalLong token);
 
     /** Releases a lock or an item that no client will receive. */

@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares the listing of all hosts' groups among callers, and limits its rate, because it asks every host for every
- * replica. Thread-safe; never blocks.
+ * Listing all groups is expensive, because it asks every host for every replica, and each open web console polls for
+ * it. This cache runs one listing at a time and shares the result. The more groups a result has, the longer it is
+ * reused. Thread-safe; never blocks.
  */
 final class ListingCache {
     private static final long MIN_FRESH_MS = 2_000;
@@ -21,12 +22,18 @@ final class ListingCache {
     private final LongSupplier nanoTime;
 
     // Guarded by this.
+
+    /** Null until the first listing has ended. */
     private @Nullable Result latest;
 
     /** Null unless a listing is in flight. Completes with that listing, or after the maximum wait. */
     private @Nullable CompletableFuture<Result> awaited;
 
-    /** @param problem why the listing is null; otherwise empty */
+    /**
+     * The outcome of one listing.
+     *
+     * @param problem why the listing is null; otherwise empty
+     */
     record Result(@Nullable GroupListing listing, String problem, long endedNanos) {
         static Result absent(String problem) {
             return new Result(null, problem, 0);
@@ -60,7 +67,8 @@ final class ListingCache {
         Result previous = latest == null ? Result.absent("Some hosts have yet to respond.") : latest;
         CompletableFuture<GroupListing> started = list.get();
         CompletableFuture<Result> next = new CompletableFuture<>();
-        awaited = next.completeOnTimeout(previous, maxWaitMs, TimeUnit.MILLISECONDS);
+        next.completeOnTimeout(previous, maxWaitMs, TimeUnit.MILLISECONDS);
+        awaited = next;
         CompletableFuture<?> unused = started.handle(this::store).thenAccept(next::complete);
         return next;
     }
@@ -68,7 +76,8 @@ final class ListingCache {
     private synchronized Result store(@Nullable GroupListing listing, @Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         awaited = null;
-        latest = new Result(listing, cause == null ? "" : Failures.messageOf(cause), nanoTime.getAsLong());
+        String problem = cause == null ? "" : Failures.messageOf(cause);
+        latest = new Result(listing, problem, nanoTime.getAsLong());
         return latest;
     }
 }

@@ -1,6 +1,8 @@
 package dev.pando.http;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.recipes.LockAttempt;
 import dev.pando.recipes.LockHolder;
 import dev.pando.recipes.LockStatus;
 import dev.pando.recipes.NumberedRequest;
@@ -16,10 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code /locks} and {@code /elections} endpoints. An election is a lock whose holder leads. The client renews its
- * own lease, so a lock never outlives a client by more than that lease.
+ * The {@code /locks} and {@code /elections} endpoints. An election is a lock whose holder leads. Each lock belongs to a
+ * lock table, which is one {@link ReplicatedLock} state machine. The client renews its own lease, so a lock never
+ * outlives a client by more than that lease. Thread-safe.
  */
 final class LockEndpoints {
+    private static final long MIN_LEASE_MS = 1;
+
     /** The shortest lease that {@link ReplicatedLock#acquire} accepts. */
     private static final long MIN_AWAITED_LEASE_MS = 100;
 
@@ -46,6 +51,7 @@ final class LockEndpoints {
                 RequestFields.post(path + release, this::release, "token"));
     }
 
+    /** Returns the lock table for which the request was authorized. */
     private ReplicatedLock locks(Exchange exchange) {
         String name = exchange.admission().machine();
         ReplicatedLock table = tables.get(name);
@@ -87,9 +93,11 @@ final class LockEndpoints {
 
     private void get(Exchange exchange) {
         String name = exchange.parameter();
-        exchange.then(page(exchange, name, null, 1), page -> {
+        // A name sorts first among the names that start with it, so a held lock is the first of this listing.
+        CompletableFuture<List<LockStatus>> firstMatch = page(exchange, name, /* after= */ null, /* limit= */ 1);
+        exchange.then(firstMatch, page -> {
             boolean isHeld = !page.isEmpty() && page.get(0).name().equals(name);
-            exchange.respond(isHeld ? json(page.get(0)) : json(name, null, 0, List.of()));
+            exchange.respond(isHeld ? json(page.get(0)) : freeLockJson(name));
         });
     }
 
@@ -98,27 +106,37 @@ final class LockEndpoints {
         String name = exchange.parameter();
         String owner = fields.text("owner");
         Duration wait = fields.durationOrZero("waitMs");
-        Duration lease = fields.duration("leaseMs", wait.isZero() ? 1 : MIN_AWAITED_LEASE_MS);
+        Duration lease = fields.duration("leaseMs", wait.isZero() ? MIN_LEASE_MS : MIN_AWAITED_LEASE_MS);
         if (wait.isZero()) {
-            exchange.thenRespond(service.within(writer(exchange).tryLockAsync(name, owner, lease)), attempt -> {
-                if (!attempt.acquired()) {
-                    throw held(
-                            exchange,
-                            name,
-                            "is held by '" + Exchange.brief(attempt.holder().owner()) + "'");
-                }
-                exchange.respond(json(attempt.holder()));
-            });
-            return;
+            CompletableFuture<LockAttempt> attempt = writer(exchange).tryLockAsync(name, owner, lease);
+            exchange.thenRespond(service.within(attempt), result -> respondToAttempt(exchange, name, result));
+        } else {
+            Acquisition acquisition =
+                    new Acquisition(locks, exchange.admission().machine(), name, owner, wait);
+            awaitLock(exchange, acquisition, lease);
         }
+    }
+
+    private void respondToAttempt(Exchange exchange, String name, LockAttempt attempt) {
+        if (!attempt.acquired()) {
+            String holder = ClientText.brief(attempt.holder().owner());
+            throw notAcquired(exchange, name, "is held by '" + holder + "'");
+        }
+        exchange.respond(json(attempt.holder()));
+    }
+
+    private void awaitLock(Exchange exchange, Acquisition acquisition, Duration lease) {
         // A retry gets the first attempt's outcome, whatever its own waitMs.
         String outcome = exchange.header(SessionEndpoints.HEADER).isPresent()
                 ? "was not acquired by the wait that used this " + SessionEndpoints.HEADER
-                : "was not acquired within " + wait.toMillis() + " ms";
-        Acquisition acquisition = new Acquisition(locks, exchange.admission().machine(), name, owner, wait);
-        exchange.then(
-                acquisition.start(exchange, service, lease),
-                holder -> exchange.respond(json(holder.orElseThrow(() -> held(exchange, name, outcome)))));
+                : "was not acquired within " + acquisition.timeout().toMillis() + " ms";
+        CompletableFuture<Optional<LockHolder>> acquired = acquisition.start(exchange, service, lease);
+        exchange.then(acquired, holder -> {
+            if (holder.isEmpty()) {
+                throw notAcquired(exchange, acquisition.name(), outcome);
+            }
+            exchange.respond(json(holder.get()));
+        });
     }
 
     private record Acquisition(ReplicatedLock locks, String table, String name, String owner, Duration timeout)
@@ -145,9 +163,9 @@ final class LockEndpoints {
         }
     }
 
-    private ProblemException held(Exchange exchange, String name, String predicate) {
+    private ProblemException notAcquired(Exchange exchange, String name, String outcome) {
         ProblemException problem =
-                new ProblemException(Problem.LOCK_HELD, "The lock '" + Exchange.brief(name) + "' " + predicate + ".");
+                new ProblemException(Problem.LOCK_HELD, "The lock '" + ClientText.brief(name) + "' " + outcome + ".");
         SessionEndpoints.numbered(exchange, service.member())
                 .ifPresent(key -> problem.with("whatToDo", key.usedUpAdvice()));
         return problem;
@@ -155,24 +173,29 @@ final class LockEndpoints {
 
     private void renew(Exchange exchange, RequestFields fields) {
         long token = fields.number("token");
-        confirm(
-                exchange,
-                token,
-                writer(exchange).renewAsync(exchange.parameter(), token, fields.duration("leaseMs", 1)));
+        ReplicatedLock locks = writer(exchange);
+        Duration lease = fields.duration("leaseMs", MIN_LEASE_MS);
+        CompletableFuture<Boolean> wasHeld = locks.renewAsync(exchange.parameter(), token, lease);
+        respondToLeaseChange(exchange, token, wasHeld);
     }
 
     private void release(Exchange exchange, RequestFields fields) {
         long token = fields.number("token");
-        confirm(exchange, token, writer(exchange).unlockAsync(exchange.parameter(), token));
+        CompletableFuture<Boolean> wasHeld = writer(exchange).unlockAsync(exchange.parameter(), token);
+        respondToLeaseChange(exchange, token, wasHeld);
     }
 
-    private void confirm(Exchange exchange, long token, CompletableFuture<Boolean> write) {
+    private void respondToLeaseChange(Exchange exchange, long token, CompletableFuture<Boolean> write) {
         exchange.confirm(
                 service.within(write),
                 () -> new ProblemException(
                         Problem.LEASE_LOST,
-                        "The lock '" + Exchange.brief(exchange.parameter()) + "' is not held under token " + token
+                        "The lock '" + ClientText.brief(exchange.parameter()) + "' is not held under token " + token
                                 + "."));
+    }
+
+    private static ObjectNode freeLockJson(String name) {
+        return json(name, /* holder= */ null, /* waiting= */ 0, List.of());
     }
 
     private static ObjectNode json(LockStatus lock) {
@@ -181,7 +204,9 @@ final class LockEndpoints {
 
     private static ObjectNode json(String name, @Nullable ObjectNode holder, int waiting, List<String> waiters) {
         ObjectNode json = Json.object().put("name", name).set("holder", holder);
-        waiters.forEach(json.put("waiting", waiting).putArray("waiters")::add);
+        json.put("waiting", waiting);
+        ArrayNode owners = json.putArray("waiters");
+        waiters.forEach(owners::add);
         return json;
     }
 

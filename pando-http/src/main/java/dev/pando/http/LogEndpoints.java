@@ -164,9 +164,14 @@ final class LogEndpoints {
         long from = seen.isPresent() ? seen.get().index() + 1 : from(exchange, committed, isFollowing);
         long limit = exchange.queryNumber("limit", 1, Long.MAX_VALUE).orElse(Long.MAX_VALUE);
         long last = limit > Long.MAX_VALUE - from ? Long.MAX_VALUE : from + limit - 1;
-        EntryStream entries =
-                new EntryStream(service, tail, ids, format, from, isFollowing ? last : Math.min(last, committed));
-        entries.begin(exchange.stream(format, entries, service.followers()));
+        EntryStream entries = new EntryStream(
+                service.entryStreamResources(),
+                tail,
+                ids,
+                format,
+                from,
+                isFollowing ? last : Math.min(last, committed));
+        entries.begin(StreamingResponse.of(exchange, format, entries, service.followers()));
     }
 
     private long from(Exchange exchange, long committed, boolean isFollowing) {

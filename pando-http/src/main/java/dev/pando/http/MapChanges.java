@@ -128,7 +128,8 @@ final class MapChanges {
     /** Records a change. Runs on the state machine thread, so it does only a few lookups and ignores unwatched keys. */
     void changed(String key) {
         synchronized (this) {
-            if (!prefixes.record(key) && !keyWatchers.containsKey(key)) {
+            boolean hasPrefixWatcher = prefixes.record(key);
+            if (!hasPrefixWatcher && !keyWatchers.containsKey(key)) {
                 return;
             }
             due.put(key, true);

@@ -22,13 +22,11 @@ import java.util.function.Function;
 final class MapEndpoints {
     static final String KEY_PATH = "/map/{key}";
 
-    static final long MAX_TTL_MS = 100L * 365 * 24 * 60 * 60 * 1_000;
-
     private final ServerContext service;
-    private final Map<ServedMap, MapChanges> changes;
+    private final Map<WatchedMap, MapChanges> changes;
     private final LogEventIds ids;
 
-    MapEndpoints(ServerContext service, Map<ServedMap, MapChanges> changes, LogEventIds ids) {
+    MapEndpoints(ServerContext service, Map<WatchedMap, MapChanges> changes, LogEventIds ids) {
         this.service = service;
         this.changes = changes;
         this.ids = ids;
@@ -49,9 +47,9 @@ final class MapEndpoints {
                 Route.guarded("DELETE", "/quota", quota::reset));
     }
 
-    private ServedMap served(Exchange exchange) {
+    private WatchedMap served(Exchange exchange) {
         String name = exchange.admission().machine();
-        for (ServedMap map : service.maps()) {
+        for (WatchedMap map : service.maps()) {
             if (map.name().equals(name)) {
                 return map;
             }
@@ -99,7 +97,7 @@ final class MapEndpoints {
         MapWatcher watcher =
                 MapWatcher.ofPrefix(changes(exchange), exchange.query("prefix").orElse(""));
         watcher.begin(
-                exchange.stream(Format.EVENTS, watcher, service.followers()),
+                StreamingResponse.of(exchange, Format.EVENTS, watcher, service.followers()),
                 Resumption.lastEventId(exchange).orElse(null));
     }
 
@@ -112,7 +110,7 @@ final class MapEndpoints {
                 .map(LogEventIds.Position::index)
                 .orElse(MapWatcher.UNKNOWN);
         MapWatcher watcher = MapWatcher.ofKey(changes(exchange), key, known, ids);
-        watcher.begin(exchange.stream(Format.EVENTS, watcher, service.followers()), null);
+        watcher.begin(StreamingResponse.of(exchange, Format.EVENTS, watcher, service.followers()), null);
     }
 
     private void get(Exchange exchange) {
@@ -148,7 +146,7 @@ final class MapEndpoints {
     private void checkShard(Exchange exchange, String key) {
         service.group().ifPresent(group -> ShardedMap.redirect(served(exchange).name(), group, key)
                 .ifPresent(right -> {
-                    throw ProblemException.invalid("The key '" + Exchange.brief(key) + "' belongs to shard '" + right
+                    throw ProblemException.invalid("The key '" + ClientText.brief(key) + "' belongs to shard '" + right
                             + "', not to '" + group + "', so nothing was changed. Write it under /groups/" + right
                             + ".");
                 }));
@@ -180,7 +178,8 @@ final class MapEndpoints {
                 String key = result.failedKey().orElseThrow();
                 throw new ProblemException(
                                 Problem.CONDITION_FAILED,
-                                "A condition on the key '" + Exchange.brief(key) + "' failed, so nothing was changed.")
+                                "A condition on the key '" + ClientText.brief(key)
+                                        + "' failed, so nothing was changed.")
                         .with("key", key);
             }
             exchange.respond(Json.object().put("version", result.version()));

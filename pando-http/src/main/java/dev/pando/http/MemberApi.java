@@ -11,7 +11,7 @@ import java.util.Map;
 final class MemberApi implements Api {
     private final ServerContext service;
     private final Timeline timeline;
-    private final Map<ServedMap, MapChanges> mapChanges = new HashMap<>();
+    private final Map<WatchedMap, MapChanges> mapChanges = new HashMap<>();
     private final List<Route> routes;
 
     /** @param others further routes to serve */
@@ -22,7 +22,7 @@ final class MemberApi implements Api {
         List<Route> all = new ArrayList<>(new LockEndpoints(service).routes());
         all.addAll(new QueueEndpoints(service).routes());
         all.addAll(new CounterEndpoints(service).routes());
-        for (ServedMap map : service.maps()) {
+        for (WatchedMap map : service.maps()) {
             mapChanges.put(map, new MapChanges(ReplicatedMap.of(member, map.name()), service.executor()));
         }
         this.timeline = new Timeline(member, service.executor());

@@ -46,7 +46,7 @@ final class MemberEndpoints {
             long everyMs =
                     exchange.queryNumber("everyMs", MIN_EVERY_MS, MAX_EVERY_MS).orElse(1_000L);
             StatusCache.Watch watch = statuses.new Watch(everyMs, exchange.rights());
-            watch.begin(exchange.stream(Format.EVENTS, watch, service.followers()));
+            watch.begin(StreamingResponse.of(exchange, Format.EVENTS, watch, service.followers()));
         } else if (exchange.queryFlag("local")) {
             exchange.respond(StatusJson.status(member.status(), service, exchange.rights()));
         } else {
@@ -68,7 +68,7 @@ final class MemberEndpoints {
         Format format = Format.of(exchange);
         Timeline.Reading reading =
                 timeline.new Reading(format, Resumption.lastEventId(exchange).orElse("0"), exchange.rights());
-        reading.begin(exchange.stream(format, reading, service.followers()));
+        reading.begin(StreamingResponse.of(exchange, format, reading, service.followers()));
     }
 
     private void members(Exchange exchange) {
@@ -150,7 +150,7 @@ final class MemberEndpoints {
         try {
             return MemberId.parse(text);
         } catch (IllegalArgumentException e) {
-            throw ProblemException.invalid("'" + Exchange.brief(text)
+            throw ProblemException.invalid("'" + ClientText.brief(text)
                     + "' is not a member id. An id has 32 hexadecimal digits; GET /members lists them.");
         }
     }

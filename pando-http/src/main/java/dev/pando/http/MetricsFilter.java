@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 
 /** Limits metrics in Prometheus text format to the groups and state machines that a caller may monitor. Stateless. */
 final class MetricsFilter {
+    /** Matches {@code name="value"}, and captures both. The value may contain backslash escapes. */
     private static final Pattern LABEL = Pattern.compile("(\\w++)=\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
     private MetricsFilter() {}

@@ -9,12 +9,19 @@ import dev.pando.recipes.NumberedRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** The queues or the counters that a member serves, with the routes that read them. Thread-safe. */
+/**
+ * Queues and counters are both recipes (built-in state machines) that a request names in its path, as in
+ * {@code /queues/jobs}. This class does what their endpoints have in common: it finds the named recipe, writes to it,
+ * and responds with the state of one recipe or of all. Thread-safe.
+ *
+ * @param <T> the handle through which a queue or a counter is called
+ */
 final class NamedRecipes<T> {
     private final ServerContext service;
     private final String noun;
@@ -27,7 +34,14 @@ final class NamedRecipes<T> {
         CompletableFuture<ObjectNode> read(Exchange exchange, String name, T recipe, Consistency consistency);
     }
 
-    /** @throws IllegalArgumentException if a name is not registered */
+    /**
+     * Looks up the served recipes.
+     *
+     * @param noun "queue" or "counter", for messages and JSON fields
+     * @param plain returns the ordinary handle for a name
+     * @param numbered returns a handle for one write that has an {@code Idempotency-Key}
+     * @throws IllegalArgumentException if a name is not registered
+     */
     NamedRecipes(
             ServerContext service,
             String noun,
@@ -47,7 +61,7 @@ final class NamedRecipes<T> {
             Map<String, T> readable = readable(exchange);
             throw new ProblemException(
                     Problem.NOT_SERVED,
-                    "The " + noun + " '" + Exchange.brief(exchange.parameter())
+                    "The " + noun + " '" + ClientText.brief(exchange.parameter())
                             + "' is not served here. Served " + noun + "s: "
                             + (readable.isEmpty() ? "none" : String.join(", ", readable.keySet()))
                             + ". To add one, start every member or host with --" + noun
@@ -64,33 +78,50 @@ final class NamedRecipes<T> {
 
     /** Makes one write, with the server's timeout and the request's {@code Idempotency-Key}. */
     <R> CompletableFuture<R> write(Exchange exchange, Function<T, CompletableFuture<R>> call) {
-        T plain = of(exchange);
-        return service.within(call.apply(SessionEndpoints.numbered(exchange, service.member())
-                .map(key -> numbered.apply(key.request(), exchange.parameter()))
-                .orElse(plain)));
+        T handle = of(exchange);
+        Optional<SessionEndpoints.Numbered> key = SessionEndpoints.numbered(exchange, service.member());
+        if (key.isPresent()) {
+            handle = numbered.apply(key.get().request(), exchange.parameter());
+        }
+        CompletableFuture<R> result = call.apply(handle);
+        return service.within(result);
     }
 
     void get(Exchange exchange, Reader<T> reader) {
-        exchange.thenRespond(
-                reader.read(exchange, exchange.parameter(), of(exchange), KeyRequests.consistency(exchange)),
-                exchange::respond);
+        CompletableFuture<ObjectNode> state =
+                reader.read(exchange, exchange.parameter(), of(exchange), KeyRequests.consistency(exchange));
+        exchange.thenRespond(state, exchange::respond);
     }
 
-    /** Responds with the readable recipes. One that is halted, pending or retired is reported apart, and does not hide the others. */
+    /**
+     * Responds with the recipes that the caller may read. A recipe whose state machine is halted, pending or retired is
+     * listed as unavailable, so that it does not fail the whole request.
+     */
     void list(Exchange exchange, Reader<T> reader) {
         Consistency consistency = KeyRequests.consistency(exchange);
         List<CompletableFuture<ObjectNode>> reads = new ArrayList<>();
-        readable(exchange)
-                .forEach((name, handle) -> reads.add(reader.read(exchange, name, handle, consistency)
-                        .exceptionally(failure -> unavailable(name, failure))));
-        exchange.then(CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new)), done -> {
-            ObjectNode json = Json.object();
-            ArrayNode available = json.putArray(noun + "s");
-            ArrayNode unavailable = json.putArray("unavailable");
-            reads.stream().map(CompletableFuture::join).forEach(each -> (each.has("trouble") ? unavailable : available)
-                    .add(each));
-            exchange.respond(json);
-        });
+        for (Map.Entry<String, T> recipe : readable(exchange).entrySet()) {
+            String name = recipe.getKey();
+            CompletableFuture<ObjectNode> state = reader.read(exchange, name, recipe.getValue(), consistency);
+            reads.add(state.exceptionally(failure -> unavailable(name, failure)));
+        }
+        CompletableFuture<Void> allRead = CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new));
+        exchange.then(allRead, done -> exchange.respond(listJson(reads)));
+    }
+
+    private ObjectNode listJson(List<CompletableFuture<ObjectNode>> completedReads) {
+        ObjectNode json = Json.object();
+        ArrayNode available = json.putArray(noun + "s");
+        ArrayNode unavailable = json.putArray("unavailable");
+        for (CompletableFuture<ObjectNode> read : completedReads) {
+            ObjectNode state = read.join();
+            if (state.has("trouble")) {
+                unavailable.add(state);
+            } else {
+                available.add(state);
+            }
+        }
+        return json;
     }
 
     private static ObjectNode unavailable(String name, Throwable failure) {

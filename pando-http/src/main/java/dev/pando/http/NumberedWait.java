@@ -6,14 +6,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A wait for a lock or an item that has an {@code Idempotency-Key}. A wait takes several commands, but a key covers only
- * one. The request therefore waits without its key, for a short lease. One numbered command then starts the requested
- * lease, or records that the wait timed out. Every retry gets that command's result.
+ * Runs a wait for a lock or a queue's item so that the client can safely retry it. The request's
+ * {@code Idempotency-Key} names a session and a sequence number. The cluster applies only one command under each
+ * number, and gives every retry that command's result. A wait, however, takes several commands.
  *
- * <p>If the client disconnects or this member fails before that command, the number stays unused, and a retry waits
- * again. Each step runs on the thread that completes the previous one.
+ * <p>The request therefore first waits without its number, and asks only for a short lease. It then sends one numbered
+ * command, the <em>confirmation</em>, which starts the requested lease or records that the wait timed out. If another
+ * attempt has confirmed first, this attempt releases what it obtained.
+ *
+ * <p>If the client disconnects or this member fails before the confirmation, the number stays unused, and a retry waits
+ * again. The steps run on the server's pool or on the thread that completes the previous step, and never block.
  */
 final class NumberedWait<T> {
     private static final Duration UNCONFIRMED_LEASE = Duration.ofSeconds(5);
@@ -27,7 +32,7 @@ final class NumberedWait<T> {
     // Used only by the server's timer thread.
 
     private long ticks;
-    private CompletableFuture<?> check = CompletableFuture.completedFuture(false);
+    private CompletableFuture<?> numberCheck = CompletableFuture.completedFuture(false);
 
     NumberedWait(ServerContext service, SessionEndpoints.Numbered key, LeaseWait<T> calls, Duration lease) {
         this.service = service;
@@ -37,30 +42,49 @@ final class NumberedWait<T> {
     }
 
     CompletableFuture<Optional<T>> start(Exchange exchange) {
-        return isUsed().thenComposeAsync(isRetry -> isRetry ? confirmNothing() : await(exchange), service.executor());
+        return isNumberUsed().thenComposeAsync(isRetry -> replayOrAwait(exchange, isRetry), service.executor());
     }
 
-    /** Compares the number's entry, if it has one, with a payload that is no command. */
-    private CompletableFuture<Boolean> isUsed() {
+    private CompletableFuture<Optional<T>> replayOrAwait(Exchange exchange, boolean isRetry) {
+        if (isRetry) {
+            return confirmNothing();
+        }
+        return await(exchange);
+    }
+
+    /**
+     * Returns whether a command is recorded under the number. A session can only tell whether a number was used for a
+     * different payload, so this asks about the empty payload, which differs from every command.
+     */
+    private CompletableFuture<Boolean> isNumberUsed() {
         return service.within(key.session().isReused(key.number(), List.of(new byte[0])));
     }
 
     private CompletableFuture<Optional<T>> await(Exchange exchange) {
-        return WaitingRequest.start(exchange, service, () -> calls.obtain(UNCONFIRMED_LEASE), calls::undo, this::onTick)
-                .handle((obtained, failure) -> failure != null
-                        ? onFailure(failure)
-                        : obtained.map(this::confirm).orElseGet(this::confirmNothing))
-                .thenCompose(Function.identity());
+        CompletableFuture<Optional<T>> wait = WaitingRequest.start(
+                exchange, service, () -> calls.obtain(UNCONFIRMED_LEASE), calls::undo, this::onTick);
+        return wait.handle(this::confirmOutcome).thenCompose(Function.identity());
+    }
+
+    private CompletableFuture<Optional<T>> confirmOutcome(Optional<T> obtained, @Nullable Throwable failure) {
+        if (failure != null) {
+            return onFailure(failure);
+        }
+        if (obtained.isEmpty()) {
+            return confirmNothing();
+        }
+        return confirm(obtained.get());
     }
 
     /** Keeps the session open, and ends the wait once another attempt, at any member, has used the number. */
     private void onTick(CompletableFuture<Optional<T>> wait) {
-        if (ticks % TICKS_PER_RENEWAL == 1) {
+        boolean isRenewalDue = ticks % TICKS_PER_RENEWAL == 1; // at the second tick, and then once a minute
+        if (isRenewalDue) {
             CompletableFuture<?> unused = key.session().renew(); // the numbered command reports a lost session
         }
         ticks++;
-        if (check.isDone()) {
-            check = isUsed().thenAccept(isUsed -> {
+        if (numberCheck.isDone()) {
+            numberCheck = isNumberUsed().thenAccept(isUsed -> {
                 if (isUsed) {
                     wait.complete(Optional.empty());
                 }
@@ -74,25 +98,39 @@ final class NumberedWait<T> {
         if (why.problem() != Problem.QUOTA_EXCEEDED) {
             throw why;
         }
-        return confirmNothing().thenApply(recorded -> Optional.of(recorded.orElseThrow(() -> why)));
+        return confirmNothing().thenApply(recorded -> {
+            if (recorded.isEmpty()) {
+                throw why;
+            }
+            return recorded; // another attempt succeeded first
+        });
     }
 
+    /** Records that the wait obtained nothing. If the number is already used, returns the recorded outcome instead. */
     private CompletableFuture<Optional<T>> confirmNothing() {
         return service.within(calls.confirm(key.request(), lease, OptionalLong.empty()));
     }
 
-    /** After an unknown outcome the lease is left to expire, because a retry may already have returned its token. */
+    /** Starts the requested lease, and releases what was obtained if no client will receive it. */
     private CompletableFuture<Optional<T>> confirm(T obtained) {
         long token = calls.token(obtained);
-        return service.within(calls.confirm(key.request(), lease, OptionalLong.of(token)))
-                .whenComplete((recorded, failure) -> {
-                    boolean isSurplus = failure != null
-                            ? hadNoEffect(failure)
-                            : !recorded.map(calls::token).equals(Optional.of(token));
-                    if (isSurplus) {
-                        CompletableFuture<?> unused = calls.undo(obtained); // if this fails, the lease expires
-                    }
-                });
+        CompletableFuture<Optional<T>> confirmation = calls.confirm(key.request(), lease, OptionalLong.of(token));
+        return service.within(confirmation).whenComplete((recorded, failure) -> {
+            if (isSurplus(token, recorded, failure)) {
+                CompletableFuture<?> unused = calls.undo(obtained); // if this fails, the lease expires
+            }
+        });
+    }
+
+    /**
+     * Returns whether the token was certainly not confirmed. After an unknown outcome the lease is left to expire,
+     * because a retry may already have returned its token.
+     */
+    private boolean isSurplus(long token, Optional<T> recorded, @Nullable Throwable failure) {
+        if (failure != null) {
+            return hadNoEffect(failure);
+        }
+        return recorded.isEmpty() || calls.token(recorded.get()) != token;
     }
 
     private static boolean hadNoEffect(Throwable failure) {

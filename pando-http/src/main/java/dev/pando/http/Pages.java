@@ -1,15 +1,25 @@
 package dev.pando.http;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Responds with a page of a listing in which only an empty page marks the end. Stateless. */
+/**
+ * Responds with one page of a listing of locks or dead letters. The response tells whether more elements follow, but a
+ * short page does not prove that none do. This class therefore reads once more, after the page's last element.
+ * Stateless.
+ */
 final class Pages {
     private Pages() {}
 
-    /** @param following reads past an element, which shows whether there are more */
+    /**
+     * Responds once both reads have completed.
+     *
+     * @param field the name of the JSON array
+     * @param following reads the elements after the given one
+     */
     static <T> void respond(
             Exchange exchange,
             String field,
@@ -18,10 +28,24 @@ final class Pages {
             Function<T, ObjectNode> toJson) {
         exchange.then(read, page -> {
             ObjectNode json = Json.object();
-            page.stream().map(toJson).forEach(json.putArray(field)::add);
-            exchange.then(
-                    page.isEmpty() ? read : following.apply(page.get(page.size() - 1)),
-                    rest -> exchange.respond(json.put("more", !rest.isEmpty())));
+            ArrayNode elements = json.putArray(field);
+            for (T element : page) {
+                elements.add(toJson.apply(element));
+            }
+            CompletableFuture<List<T>> remainder = readAfter(page, following);
+            exchange.then(remainder, rest -> {
+                json.put("more", !rest.isEmpty());
+                exchange.respond(json);
+            });
         });
+    }
+
+    private static <T> CompletableFuture<List<T>> readAfter(
+            List<T> page, Function<T, CompletableFuture<List<T>>> following) {
+        if (page.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        T last = page.get(page.size() - 1);
+        return following.apply(last);
     }
 }

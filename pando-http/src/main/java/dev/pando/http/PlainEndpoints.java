@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 final class PlainEndpoints {
     static final String MEMBER_PAGE = "index.html";
 
+    private static final String RESOURCES = "/dev/pando/http/";
     private static final String CONSOLE = "console/";
     private static final Pattern FILE = Pattern.compile("([A-Za-z0-9_-][A-Za-z0-9._-]*/)*[A-Za-z0-9_-][A-Za-z0-9._-]*");
     private static final Map<String, String> TYPES = Map.of(
@@ -84,9 +85,9 @@ final class PlainEndpoints {
         exchange.respond(200, TYPES.getOrDefault(ending, Exchange.BYTES), content);
     }
 
-    /** Reads a resource of this package; empty if it does not exist. */
+    /** Reads a resource of this module; empty if it does not exist. */
     static Optional<byte[]> resource(String file) {
-        try (InputStream in = PlainEndpoints.class.getResourceAsStream(file)) {
+        try (InputStream in = PlainEndpoints.class.getResourceAsStream(RESOURCES + file)) {
             return in == null ? Optional.empty() : Optional.of(in.readAllBytes());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -95,6 +96,6 @@ final class PlainEndpoints {
 
     private static ProblemException notFound(Exchange exchange) {
         String path = String.valueOf(exchange.request().getHttpURI().getPath());
-        return new ProblemException(Problem.NOT_FOUND, "Not found: " + Exchange.brief(path) + ".");
+        return new ProblemException(Problem.NOT_FOUND, "Not found: " + ClientText.brief(path) + ".");
     }
 }

@@ -57,7 +57,7 @@ record Preconditions(@Nullable Tags ifMatch, @Nullable Tags ifNoneMatch) {
         // An empty header is more likely an unset variable than a wish to write unconditionally.
         if (end == 0 || !SEPARATORS.matcher(value.substring(end)).matches()) {
             throw ProblemException.invalid("'" + header + "' must be * or a list of quoted tags, such as \"4\", not '"
-                    + Exchange.brief(value) + "'.");
+                    + ClientText.brief(value) + "'.");
         }
         return new Tags(false, tags);
     }

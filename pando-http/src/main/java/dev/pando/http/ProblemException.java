@@ -2,6 +2,7 @@ package dev.pando.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.AccessDeniedException;
 import dev.pando.ClosedException;
@@ -33,7 +34,7 @@ final class ProblemException extends RuntimeException {
     private final boolean mayHaveTakenEffect;
 
     /** Additional fields of the response. */
-    private final transient ObjectNode more = Json.object();
+    private final transient ObjectNode more = JsonNodeFactory.instance.objectNode();
 
     /** The error code for the challenge (RFC 6750, section 3.1); empty if there is none. */
     private String bearerError = "";
@@ -164,7 +165,7 @@ final class ProblemException extends RuntimeException {
     }
 
     ObjectNode json() {
-        ObjectNode node = Json.object();
+        ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("type", problem.type());
         node.put("title", problem.title());
         node.put("status", problem.status());

@@ -10,11 +10,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 
-/** The {@code /queues} endpoints. */
+/**
+ * The {@code /queues} endpoints, for a member's {@link ReplicatedQueue}s. A client takes an item for a limited time (a
+ * lease), and gets a token with which it renews the lease, marks the item as done, or gives it back. An item that
+ * reaches the delivery limit becomes a dead letter, which is addressed by its id. Thread-safe.
+ */
 final class QueueEndpoints {
     private static final String QUEUE = "/queues/{name}";
+    private static final long MIN_LEASE_MS = 1;
 
     private final ServerContext service;
     private final NamedRecipes<ReplicatedQueue> queues;
@@ -32,12 +37,12 @@ final class QueueEndpoints {
                 Route.guarded("POST", QUEUE + "/offer", this::offer).numbered(),
                 RequestFields.post(QUEUE + "/take", this::take, "leaseMs", "waitMs"),
                 RequestFields.post(QUEUE + "/renew", this::renew, "token", "leaseMs"),
-                RequestFields.post(QUEUE + "/done", onLease(ReplicatedQueue::doneAsync), "token"),
+                RequestFields.post(QUEUE + "/done", this::done, "token"),
                 RequestFields.post(QUEUE + "/give-back", this::giveBack, "token", "delayMs"),
                 RequestFields.post(QUEUE + "/limit-deliveries", this::limitDeliveries, "deliveryLimit"),
                 Route.guarded("GET", QUEUE + "/dead-letters", this::deadLetters, "after", "limit"),
-                RequestFields.post(QUEUE + "/requeue", onDeadLetter(ReplicatedQueue::requeueAsync), "id"),
-                RequestFields.post(QUEUE + "/discard", onDeadLetter(ReplicatedQueue::discardAsync), "id"));
+                RequestFields.post(QUEUE + "/requeue", this::requeue, "id"),
+                RequestFields.post(QUEUE + "/discard", this::discard, "id"));
     }
 
     private CompletableFuture<ObjectNode> status(
@@ -62,14 +67,25 @@ final class QueueEndpoints {
     }
 
     private void take(Exchange exchange, RequestFields fields) {
-        ReplicatedQueue shared = queues.of(exchange);
-        Duration lease = fields.duration("leaseMs", 1);
+        ReplicatedQueue plainHandle = queues.of(exchange);
+        Duration lease = fields.duration("leaseMs", MIN_LEASE_MS);
         Duration wait = fields.durationOrZero("waitMs");
-        CompletableFuture<Optional<QueueItem>> taken = wait.isZero()
-                ? queues.write(exchange, queue -> queue.takeAsync(lease))
-                : new Take(shared, exchange.parameter(), wait).start(exchange, service, lease);
-        exchange.then(taken, item -> item.map(QueueEndpoints::json)
-                .ifPresentOrElse(exchange::respond, () -> exchange.respond(204)));
+        CompletableFuture<Optional<QueueItem>> taken;
+        if (wait.isZero()) {
+            taken = queues.write(exchange, queue -> queue.takeAsync(lease));
+        } else {
+            Take take = new Take(plainHandle, exchange.parameter(), wait);
+            taken = take.start(exchange, service, lease);
+        }
+        exchange.then(taken, item -> respondToTake(exchange, item));
+    }
+
+    private static void respondToTake(Exchange exchange, Optional<QueueItem> item) {
+        if (item.isPresent()) {
+            exchange.respond(json(item.get()));
+        } else {
+            exchange.respond(204);
+        }
     }
 
     private record Take(ReplicatedQueue queue, String name, Duration timeout) implements LeaseWait<QueueItem> {
@@ -96,41 +112,55 @@ final class QueueEndpoints {
     }
 
     private void renew(Exchange exchange, RequestFields fields) {
-        onLease((queue, token) -> queue.renewAsync(token, fields.duration("leaseMs", 1)))
-                .run(exchange, fields);
+        long token = fields.number("token");
+        changeLease(exchange, token, queue -> queue.renewAsync(token, fields.duration("leaseMs", MIN_LEASE_MS)));
+    }
+
+    private void done(Exchange exchange, RequestFields fields) {
+        long token = fields.number("token");
+        changeLease(exchange, token, queue -> queue.doneAsync(token));
     }
 
     private void giveBack(Exchange exchange, RequestFields fields) {
-        onLease((queue, token) -> queue.giveBackAsync(token, fields.durationOrZero("delayMs")))
-                .run(exchange, fields);
+        long token = fields.number("token");
+        changeLease(exchange, token, queue -> queue.giveBackAsync(token, fields.durationOrZero("delayMs")));
     }
 
-    private RequestFields.Action onLease(BiFunction<ReplicatedQueue, Long, CompletableFuture<Boolean>> call) {
-        return (exchange, fields) -> {
-            long token = fields.number("token");
-            exchange.confirm(
-                    queues.write(exchange, queue -> call.apply(queue, token)),
-                    () -> new ProblemException(
-                            Problem.LEASE_LOST,
-                            "No item is held under token " + token + ". Its lease has ended, the item is already done"
-                                    + " or given back, or the number is wrong (use the token from this queue's /take,"
-                                    + " not the item's id)."));
-        };
+    private void changeLease(
+            Exchange exchange, long token, Function<ReplicatedQueue, CompletableFuture<Boolean>> change) {
+        CompletableFuture<Boolean> wasHeld = queues.write(exchange, change);
+        exchange.confirm(wasHeld, () -> leaseLost(token));
     }
 
-    private RequestFields.Action onDeadLetter(BiFunction<ReplicatedQueue, Long, CompletableFuture<Boolean>> call) {
-        return (exchange, fields) -> {
-            long id = fields.number("id");
-            exchange.confirm(queues.write(exchange, queue -> call.apply(queue, id)), () -> new ProblemException(
-                            Problem.NOT_FOUND, "No dead letter has the id " + id + ".")
-                    .with("whatToDo", "List the queue's dead letters again."));
-        };
+    private static ProblemException leaseLost(long token) {
+        return new ProblemException(
+                Problem.LEASE_LOST,
+                "No item is held under token " + token + ". Its lease has ended, the item is already done"
+                        + " or given back, or the number is wrong (use the token from this queue's /take,"
+                        + " not the item's id).");
+    }
+
+    private void requeue(Exchange exchange, RequestFields fields) {
+        long id = fields.number("id");
+        CompletableFuture<Boolean> wasFound = queues.write(exchange, queue -> queue.requeueAsync(id));
+        exchange.confirm(wasFound, () -> noDeadLetter(id));
+    }
+
+    private void discard(Exchange exchange, RequestFields fields) {
+        long id = fields.number("id");
+        CompletableFuture<Boolean> wasFound = queues.write(exchange, queue -> queue.discardAsync(id));
+        exchange.confirm(wasFound, () -> noDeadLetter(id));
+    }
+
+    private static ProblemException noDeadLetter(long id) {
+        return new ProblemException(Problem.NOT_FOUND, "No dead letter has the id " + id + ".")
+                .with("whatToDo", "List the queue's dead letters again.");
     }
 
     private void limitDeliveries(Exchange exchange, RequestFields fields) {
         int limit = (int) fields.number("deliveryLimit", 0, Integer.MAX_VALUE);
-        exchange.then(
-                queues.write(exchange, queue -> queue.limitDeliveriesAsync(limit)), done -> exchange.respond(204));
+        CompletableFuture<?> limited = queues.write(exchange, queue -> queue.limitDeliveriesAsync(limit));
+        exchange.then(limited, done -> exchange.respond(204));
     }
 
     private void deadLetters(Exchange exchange) {

@@ -6,41 +6,54 @@ import dev.pando.recipes.Quota;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The endpoints that read and change the map's quota. Each responds with the map's usage. */
+/**
+ * The {@code /quota} endpoints, which read and change the limit on a map's size. Each responds with the map's usage. In
+ * JSON, a null limit means unlimited. {@link MapEndpoints} declares the routes. Thread-safe.
+ */
 final class QuotaEndpoints {
     private static final String LIMIT = "quotaBytes";
 
     private final ServerContext service;
     private final Function<Exchange, Quota> quota;
 
+    /** @param quota returns the quota of the map that a request selects */
     QuotaEndpoints(ServerContext service, Function<Exchange, Quota> quota) {
         this.service = service;
         this.quota = quota;
     }
 
     void get(Exchange exchange) {
-        respond(exchange, service.read(exchange, quota.apply(exchange).usageAsync(KeyRequests.consistency(exchange))));
+        Quota ofMap = quota.apply(exchange);
+        CompletableFuture<Usage> usage = ofMap.usageAsync(KeyRequests.consistency(exchange));
+        respond(exchange, service.read(exchange, usage));
     }
 
     void set(Exchange exchange) {
         Quota ofMap = quota.apply(exchange);
-        respond(exchange, exchange.jsonBody(LIMIT).thenCompose(body -> service.within(ofMap.setAsync(bytes(body)))));
+        CompletableFuture<Usage> usage = exchange.jsonBody(LIMIT).thenCompose(body -> setLimit(ofMap, body));
+        respond(exchange, usage);
+    }
+
+    private CompletableFuture<Usage> setLimit(Quota ofMap, ObjectNode body) {
+        CompletableFuture<Usage> usage = ofMap.setAsync(limitBytes(body));
+        return service.within(usage);
     }
 
     void reset(Exchange exchange) {
-        respond(exchange, service.within(quota.apply(exchange).resetAsync()));
+        CompletableFuture<Usage> usage = quota.apply(exchange).resetAsync();
+        respond(exchange, service.within(usage));
     }
 
-    private static long bytes(ObjectNode body) {
+    private static long limitBytes(ObjectNode body) {
         return body.path(LIMIT).isNull() ? Usage.UNLIMITED : new RequestFields(body).number(LIMIT, 1, Long.MAX_VALUE);
     }
 
     private static void respond(Exchange exchange, CompletableFuture<Usage> call) {
-        exchange.then(
-                call,
-                usage -> exchange.respond(Json.object()
-                        .put("bytes", usage.bytes())
-                        .put(LIMIT, usage.quotaBytes() == Usage.UNLIMITED ? null : Long.valueOf(usage.quotaBytes()))
-                        .put("default", usage.isDefaultQuota())));
+        exchange.then(call, usage -> exchange.respond(json(usage)));
+    }
+
+    private static ObjectNode json(Usage usage) {
+        Long limit = usage.quotaBytes() == Usage.UNLIMITED ? null : Long.valueOf(usage.quotaBytes());
+        return Json.object().put("bytes", usage.bytes()).put(LIMIT, limit).put("default", usage.isDefaultQuota());
     }
 }

@@ -3,15 +3,20 @@ package dev.pando.http;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Limits the name of a lock, election, queue or counter to one path segment, because an action may follow it. */
+/**
+ * A route's parameter normally matches slashes too, as a map's key needs. {@code GET /locks/x/acquire} would then read
+ * a lock named {@code x/acquire}. This class prevents that by limiting the name of a lock, election, queue or counter
+ * to one path segment. Stateless.
+ */
 final class RecipePaths {
-    private static final Pattern START = Pattern.compile("(?:/groups/[^/]+)?/(?:locks|elections|queues|counters)/");
+    private static final Pattern RECIPE_PREFIX =
+            Pattern.compile("(?:/groups/[^/]+)?/(?:locks|elections|queues|counters)/");
 
     private RecipePaths() {}
 
     /** Returns the routes that may serve a path, which is still percent-encoded. */
     static List<Route> candidates(List<Route> routes, String path) {
-        if (!START.matcher(path).lookingAt()) {
+        if (!RECIPE_PREFIX.matcher(path).lookingAt()) {
             return routes;
         }
         int segments = segments(path);

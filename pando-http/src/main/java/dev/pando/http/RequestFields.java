@@ -3,6 +3,7 @@ package dev.pando.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /** The fields of a JSON request body. Each accessor throws {@link ProblemException} for a missing or invalid value. */
 record RequestFields(ObjectNode body) {
@@ -12,14 +13,13 @@ record RequestFields(ObjectNode body) {
         void run(Exchange exchange, RequestFields fields);
     }
 
-    /** Returns a {@linkplain Route#numbered numbered} POST route whose body may have only the given fields. */
+    /** Returns a POST route that accepts an {@code Idempotency-Key}, and whose body may have only the given fields. */
     static Route post(String path, Action action, String... allowed) {
-        return Route.guarded(
-                        "POST",
-                        path,
-                        exchange -> exchange.thenInline(
-                                exchange.jsonBody(allowed), body -> action.run(exchange, new RequestFields(body))))
-                .numbered();
+        Route.Endpoint endpoint = exchange -> {
+            CompletableFuture<ObjectNode> parsed = exchange.jsonBody(allowed);
+            exchange.thenInline(parsed, body -> action.run(exchange, new RequestFields(body)));
+        };
+        return Route.guarded("POST", path, endpoint).numbered();
     }
 
     String text(String name) {

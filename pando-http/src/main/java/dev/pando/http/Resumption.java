@@ -29,7 +29,7 @@ final class Resumption {
     static ProblemException impossible(String id, String reason) {
         return new ProblemException(
                 Problem.CANNOT_RESUME,
-                "Cannot resume after the event id '" + Exchange.brief(id) + "': "
+                "Cannot resume after the event id '" + ClientText.brief(id) + "': "
                         + (id.equals(LOST) ? "an earlier response reported missed events" : reason) + ".");
     }
 

@@ -10,7 +10,13 @@ import dev.pando.http.Authenticator.Presented;
 import dev.pando.http.Authenticator.Sender;
 import dev.pando.transport.Principal;
 
-/** What the sender of one request may do. Each method uses the current policy. Thread-safe. */
+/**
+ * What the sender of one request may do. The server creates this object when it authenticates the request, and calls
+ * {@link #require} before the endpoint runs. Endpoints use the other checks to leave out what the sender may not see.
+ *
+ * <p>An unnamed token (see {@link Authenticator}) has a fixed access. For any other sender, each method consults the
+ * current policy, so the result can change while a request is open. A "machine" is a state machine. Thread-safe.
+ */
 final class Rights {
     private final Authenticator authenticator;
     private final AccessControl control;
@@ -72,17 +78,20 @@ final class Rights {
         return allows(Permission.onWholeGroup(AccessRole.READ, name));
     }
 
-    /** Decides without an audit line. */
+    /** Returns whether the sender has a permission, without writing to the audit log. */
     boolean allows(Permission needed) {
-        Sender now = sender;
-        Access fixed = now.fixed();
-        if (fixed != null) {
-            return fixed.includes(needed.role());
+        Sender current = sender;
+        Access fixedAccess = current.fixedAccess();
+        if (fixedAccess != null) {
+            return fixedAccess.includes(needed.role());
         }
-        return !lacksCredential(needed) && control.allows(now.caller().principal(), needed);
+        return !lacksCredential(needed) && control.allows(current.caller().principal(), needed);
     }
 
-    /** Neither {@code mode audit} nor a lenient authorizer may open a server that asks for credentials. */
+    /**
+     * Returns whether an anonymous sender must be denied. On a server that asks for credentials, only an explicit grant
+     * admits that sender. Neither {@code mode audit}, which only logs denials, nor a lenient authorizer does.
+     */
     private boolean lacksCredential(Permission needed) {
         if (!isAnonymous() || !authenticator.expectsCredentials()) {
             return false;
@@ -92,25 +101,29 @@ final class Rights {
     }
 
     /**
-     * Decides and audits.
+     * Checks a permission, and reports the decision to the audit log.
      *
      * @throws ProblemException if the request is denied
      */
     void require(String action, Permission needed) {
-        Sender now = sender;
-        Access fixed = now.fixed();
-        if (fixed != null && fixed.includes(needed.role())) {
-            control.auditAllowed(now.caller(), action, needed);
+        Sender current = sender;
+        Access fixedAccess = current.fixedAccess();
+        if (fixedAccess != null && fixedAccess.includes(needed.role())) {
+            control.auditAllowed(current.caller(), action, needed);
             return;
         }
-        if (fixed != null || lacksCredential(needed)) {
-            String reason = "The request needs the role '" + needed.role() + "'.";
-            control.audit().denied(now.caller(), action, needed, true);
-            throw naming(needed, fixed == null ? authenticator.missingCredential(reason) : readOnly(action));
+        if (fixedAccess != null) {
+            control.audit().denied(current.caller(), action, needed, /* isEnforced= */ true);
+            throw withNeededPermission(needed, readOnly(action));
         }
-        String denial = control.check(now.caller(), action, needed);
+        if (lacksCredential(needed)) {
+            String reason = "The request needs the role '" + needed.role() + "'.";
+            control.audit().denied(current.caller(), action, needed, /* isEnforced= */ true);
+            throw withNeededPermission(needed, authenticator.missingCredential(reason));
+        }
+        String denial = control.check(current.caller(), action, needed);
         if (denial != null) {
-            throw naming(needed, denied(denial));
+            throw withNeededPermission(needed, denied(denial));
         }
     }
 
@@ -141,7 +154,7 @@ final class Rights {
         return new ProblemException(Problem.READ_ONLY, detail).withBearerError("insufficient_scope");
     }
 
-    private static ProblemException naming(Permission needed, ProblemException why) {
+    private static ProblemException withNeededPermission(Permission needed, ProblemException why) {
         return why.with("role", needed.role().toString()).with("resource", needed.resource());
     }
 }

@@ -6,25 +6,31 @@ import dev.pando.recipes.ShardedMap;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Applies the {@link Rule} of a route to a request, before the endpoint runs or forwards it. Thread-safe. */
+/**
+ * Decides whether an authenticated request may use its route. The route's {@link Rule} gives a role and a scope. This
+ * class finds the group and the state machine that the request addresses, and checks the role on those. The
+ * {@link Router} calls it before the endpoint runs. Thread-safe.
+ */
 final class RouteAuthorizer {
-    private static final Rule STATUS = new Rule(AccessRole.MONITOR, Rule.Scope.ANY_MACHINE);
+    /** The rule for a path within a group that has no rule of its own. */
+    private static final Rule DEFAULT_RULE = new Rule(AccessRole.MONITOR, Rule.Scope.ANY_MACHINE);
 
-    // Empty if none is served.
+    // The state machines for requests that select none. Each name is empty if none of its kind is served.
     private final String defaultMap;
     private final String defaultLocks;
 
     private final boolean hasSeveralMaps;
     private final boolean hasSeveralLockTables;
+    /** 0 unless a sharded map is served. */
     private final int shards;
 
-    RouteAuthorizer(HttpOptions options) {
+    RouteAuthorizer(ServerSettings settings) {
         this.defaultMap =
-                options.maps().stream().map(ServedMap::name).findFirst().orElse("");
-        this.defaultLocks = options.recipes().locks().stream().findFirst().orElse("");
-        this.hasSeveralMaps = options.maps().size() > 1;
-        this.hasSeveralLockTables = options.recipes().locks().size() > 1;
-        this.shards = options.shards();
+                settings.maps().stream().map(WatchedMap::name).findFirst().orElse("");
+        this.defaultLocks = settings.recipes().locks().stream().findFirst().orElse("");
+        this.hasSeveralMaps = settings.maps().size() > 1;
+        this.hasSeveralLockTables = settings.recipes().locks().size() > 1;
+        this.shards = settings.shards();
     }
 
     /** Rejects a caller without any role in a host's group, with a response that hides whether the group exists. */
@@ -35,16 +41,17 @@ final class RouteAuthorizer {
         String prefix = "/groups/" + rights.group();
         Optional<Route> route = RouteRules.matching(method, path.substring(prefix.length()));
         String action = method + " " + prefix + route.map(Route::path).orElse("");
-        Rule rule = route.map(Route::rule).orElse(STATUS);
+        Rule rule = route.map(Route::rule).orElse(DEFAULT_RULE);
         rights.requireQuietly(action, rights.onAnyMachine(rule.role()));
     }
 
     /** @throws ProblemException if the request is denied */
     Admission admit(Rights rights, Route route, Exchange exchange) {
-        Rule rule = Objects.requireNonNullElse(route.rule(), STATUS); // a replica's probes show that its group exists
+        // Health probes have no rule, but those of a host's replica would reveal that its group exists.
+        Rule rule = Objects.requireNonNullElse(route.rule(), DEFAULT_RULE);
         String machine = machine(rule, exchange);
         Permission needed = permission(rule, rights, machine, exchange.parameter());
-        // Only a member id is filled in. Other parameters are keys, locks' names and session ids.
+        // The audit log may show a member's id, but no other parameter: those are keys, locks' names and session ids.
         String action = route.method() + " " + route.path().replace("{id}", exchange.parameter());
         boolean hasTargetInBody =
                 rule.role() == AccessRole.ADMIN && !route.method().equals("DELETE");
@@ -74,6 +81,7 @@ final class RouteAuthorizer {
                         + "=NAME, or ask an administrator for the role.");
     }
 
+    /** Returns the name of the state machine that the request addresses; empty if it addresses no single one. */
     private String machine(Rule rule, Exchange exchange) {
         Optional<String> selected = rule.selector().flatMap(exchange::query);
         return switch (rule.scope()) {
@@ -95,6 +103,7 @@ final class RouteAuthorizer {
         };
     }
 
+    /** Returns the group that stores a key: its shard for a sharded map, and otherwise the request's group. */
     private String groupOfKey(Rights rights, String map, String key) {
         return rights.isForHost() && shards > 0 ? ShardedMap.groupOf(map, shards, key) : rights.group();
     }

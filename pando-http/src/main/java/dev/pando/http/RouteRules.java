@@ -17,9 +17,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The rule of every guarded route. A route that is missing here cannot be built. Immutable. */
+/**
+ * The table of who may use which route. Each row gives the role that a caller needs, what the caller needs it on, a
+ * method, and paths. {@link Route#guarded} fails for a route that is missing here, so a rule cannot be forgotten.
+ * Immutable.
+ */
 final class RouteRules {
-    /** Routes without an endpoint. */
+    /** The table's entries. They are routes only so that they can match paths, and their endpoints do nothing. */
     private static final List<Route> TEMPLATES = new ArrayList<>();
 
     static {

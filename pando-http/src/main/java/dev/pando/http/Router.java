@@ -99,7 +99,7 @@ final class Router extends Handler.Abstract.NonBlocking {
                 exchange.admittedBy(authorizer.admit(rights, route, exchange));
                 countAuthorized(request);
             }
-            guard.checkContentType(request, route);
+            guard.checkContentType(exchange, route);
             if (!exchange.isRead()) {
                 checkWrite(exchange, route);
             }
@@ -152,7 +152,7 @@ final class Router extends Handler.Abstract.NonBlocking {
                 exchange.header("Accept-Encoding", "identity");
                 throw new ProblemException(
                         Problem.UNSUPPORTED_TYPE,
-                        "The Content-Encoding '" + Exchange.brief(coding) + "' is not supported. Send the body"
+                        "The Content-Encoding '" + ClientText.brief(coding) + "' is not supported. Send the body"
                                 + " uncompressed or, to store compressed bytes, omit the header.");
             }
         }
@@ -218,11 +218,11 @@ final class Router extends Handler.Abstract.NonBlocking {
                 .distinct()
                 .collect(Collectors.joining(", "));
         if (allowed.isEmpty()) {
-            throw new ProblemException(Problem.NOT_FOUND, "No resource exists at " + Exchange.brief(path) + ".");
+            throw new ProblemException(Problem.NOT_FOUND, "No resource exists at " + ClientText.brief(path) + ".");
         }
         response.getHeaders().put("Allow", allowed);
         throw new ProblemException(
-                Problem.METHOD_NOT_ALLOWED, Exchange.brief(path) + " supports " + allowed + ", not " + method + ".");
+                Problem.METHOD_NOT_ALLOWED, ClientText.brief(path) + " supports " + allowed + ", not " + method + ".");
     }
 
     /** Parses the query. An unknown parameter is rejected rather than ignored. */
@@ -241,7 +241,7 @@ final class Router extends Handler.Abstract.NonBlocking {
         for (String name : fields.getNames()) {
             if (!route.query().contains(name)) {
                 throw ProblemException.invalid(
-                        "Unknown query parameter '" + Exchange.brief(name) + "'; allowed parameters: "
+                        "Unknown query parameter '" + ClientText.brief(name) + "'; allowed parameters: "
                                 + (route.query().isEmpty() ? "none" : String.join(", ", route.query()))
                                 + ".");
             }

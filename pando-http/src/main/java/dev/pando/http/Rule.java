@@ -3,11 +3,12 @@ package dev.pando.http;
 import dev.pando.AccessRole;
 import java.util.Optional;
 
-/** The role that a route needs, and on what. */
+/** What a caller needs to use a route: a role, on the state machines of a scope. {@link RouteRules} lists them. */
 record Rule(AccessRole role, Scope scope) {
     enum Scope {
         /** Any state machine of the group or, for a host's own routes, of any group. The endpoint filters its response. */
         ANY_MACHINE,
+        /** The group as a whole, with all its state machines. */
         WHOLE_GROUP,
         /** The map that the query selects; for a sharded map, in the key's shard. */
         MAP,

@@ -6,7 +6,10 @@ import dev.pando.recipes.ReplicatedLock;
 import dev.pando.recipes.ReplicatedQueue;
 import java.util.List;
 
-/** The names of the lock tables, queues and counters that a server exposes. */
+/**
+ * The names of the lock tables, queues and counters that a server exposes. Each is a recipe: a built-in state machine
+ * that the application has registered under that name. Immutable.
+ */
 record ServedRecipes(List<String> locks, List<String> queues, List<String> counters) {
     static final ServedRecipes NONE = new ServedRecipes(List.of(), List.of(), List.of());
 
@@ -16,7 +19,7 @@ record ServedRecipes(List<String> locks, List<String> queues, List<String> count
         counters = List.copyOf(counters);
     }
 
-    /** Returns the recipes that a host's replica has. */
+    /** Returns those of the recipes that a replica has. A host's groups need not all have the same ones. */
     ServedRecipes registeredWith(Member member) {
         return new ServedRecipes(
                 locks.stream()
@@ -30,6 +33,7 @@ record ServedRecipes(List<String> locks, List<String> queues, List<String> count
                         .toList());
     }
 
+    /** Runs the look-up of a recipe, which throws if the member lacks it, and returns whether that succeeded. */
     static boolean isRegistered(Runnable lookUp) {
         try {
             lookUp.run();
@@ -43,7 +47,7 @@ record ServedRecipes(List<String> locks, List<String> queues, List<String> count
     static ProblemException notServed(String noun, String selector, String name) {
         return new ProblemException(
                 Problem.NOT_SERVED,
-                "The " + noun + " '" + Exchange.brief(name) + "' is not served here. Select another with ?" + selector
+                "The " + noun + " '" + ClientText.brief(name) + "' is not served here. Select another with ?" + selector
                         + "=NAME, or start every member or host with --" + selector + " NAME.");
     }
 }

@@ -28,7 +28,7 @@ record ServerContext(
         MemberStreams followers,
         BodyBudget bodies,
         ReadBudget reading,
-        List<ServedMap> maps,
+        List<WatchedMap> maps,
         ServedRecipes recipes,
         LongSupplier nanoTime,
         RequestTimeouts limits) {
@@ -46,5 +46,9 @@ record ServerContext(
     /** Returns the timeout for calls to the member. */
     long timeoutMs() {
         return limits.timeoutMs();
+    }
+
+    EntryStream.Resources entryStreamResources() {
+        return new EntryStream.Resources(member.log(), reading, executor, scheduler, timeoutMs());
     }
 }

@@ -19,22 +19,21 @@ record ServerResources(
         LongSupplier nanoTime,
         RequestTimeouts limits) {
 
-    static ServerResources of(Executor executor, Scheduler scheduler, HttpOptions options) {
+    static ServerResources of(Executor executor, Scheduler scheduler, ServerSettings settings) {
         DescriptorBudget.Share descriptors = DescriptorBudget.ofProcess().share(DescriptorGate.GUARANTEED);
         return new ServerResources(
                 executor,
                 scheduler,
                 descriptors,
-                new ActiveStreams(
-                        options.maxFollowers(), options.tuning().keepAlive().toMillis(), descriptors::capacity),
-                new BodyBudget(options.tuning().bodyBytes()),
+                new ActiveStreams(settings.maxFollowers(), settings.keepAlive().toMillis(), descriptors::capacity),
+                new BodyBudget(settings.bodyBytes()),
                 new ReadBudget(),
-                options.tuning().nanoTime(),
-                new RequestTimeouts(options.timeout().toMillis()));
+                settings.nanoTime(),
+                new RequestTimeouts(settings.timeout().toMillis()));
     }
 
     /** @param group empty unless the member is a host's replica */
-    ServerContext contextOf(Member member, Optional<String> group, List<ServedMap> maps, ServedRecipes recipes) {
+    ServerContext contextOf(Member member, Optional<String> group, List<WatchedMap> maps, ServedRecipes recipes) {
         boolean isWitness = member.self().isWitness();
         return new ServerContext(
                 member,

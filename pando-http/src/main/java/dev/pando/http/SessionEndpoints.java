@@ -74,7 +74,7 @@ final class SessionEndpoints {
             if (!matcher.matches()) {
                 throw ProblemException.invalid(
                         HEADER + " must have the form SESSION/NUMBER, such as 5c1f0a9be3d27c46-9/1, not '"
-                                + Exchange.brief(key) + "'. " + HOW_TO_OPEN);
+                                + ClientText.brief(key) + "'. " + HOW_TO_OPEN);
             }
             return new Numbered(session(member, matcher.group(1)), Long.parseLong(matcher.group(2)));
         });

@@ -25,7 +25,7 @@ final class ShardClients {
     private final HostsClient hosts;
     private final RequestTimeouts limits;
 
-    private final Executor closing = HostsClient.blockingExecutor("shards");
+    private final Executor closing = BlockingExecutors.named("shards");
 
     // Guarded by this.
     private final Map<String, Shard> shards = new HashMap<>();

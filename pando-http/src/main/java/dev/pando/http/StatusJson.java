@@ -72,7 +72,7 @@ final class StatusJson {
     /** Adds the served recipes that the caller may read. */
     private static void addRecipes(ObjectNode node, ServerContext service, Rights rights) {
         Predicate<String> isReadable = name -> rights.hasOnMachine(AccessRole.READ, name);
-        List<String> maps = service.maps().stream().map(ServedMap::name).toList();
+        List<String> maps = service.maps().stream().map(WatchedMap::name).toList();
         ServedRecipes recipes = service.recipes();
         node.put("map", maps.stream().findFirst().filter(isReadable).orElse(null));
         node.put(

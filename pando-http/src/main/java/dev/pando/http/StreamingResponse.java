@@ -62,6 +62,12 @@ final class StreamingResponse extends IteratingCallback implements LongRequest {
         this.followers = followers;
     }
 
+    /** Creates a response that sends whatever the source produces. */
+    static StreamingResponse of(Exchange exchange, Format format, Source source, MemberStreams followers) {
+        Exchange.StreamTarget target = exchange.startStream(format);
+        return new StreamingResponse(exchange, target.response(), target.callback(), format, source, followers);
+    }
+
     @Override
     public Admission admission() {
         return exchange.admission();

@@ -14,7 +14,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a server's unnamed tokens equal to their files. A file without a valid token withdraws its token. Thread-safe. */
+/**
+ * An operator can replace the file of the full token or of the read-only token while the server runs. This class holds
+ * the tokens that are valid now. The server's timer makes it reload the files every second. While a file is missing or
+ * invalid, its token is withdrawn. Thread-safe.
+ */
 final class TokenFiles {
     private static final Logger log = LoggerFactory.getLogger(TokenFiles.class);
 
@@ -23,7 +27,7 @@ final class TokenFiles {
 
     private final BearerTokens configured;
     private final AuditLog audit;
-    private final Executor reading = HostsClient.blockingExecutor("tokens");
+    private final Executor reloader = BlockingExecutors.named("tokens");
     private final AtomicBoolean isReloading = new AtomicBoolean();
     private volatile BearerTokens current;
 
@@ -56,7 +60,7 @@ final class TokenFiles {
         }
         boolean wasReloading = isReloading.getAndSet(true);
         if (!wasReloading) {
-            reading.execute(this::reload);
+            reloader.execute(this::reload);
         }
     }
 
@@ -82,7 +86,7 @@ final class TokenFiles {
         found.problems().forEach(why -> log.error("An HTTP token is withdrawn until its file is corrected: {}", why));
     }
 
-    /** If both files hold the same token, that token is read-only. */
+    /** Reads the files. The read-only token comes first, so a token that both files hold is read-only. */
     private Reading readAll() {
         BearerTokens tokens = configured;
         for (Access access : configured.files().keySet()) {
@@ -103,9 +107,11 @@ final class TokenFiles {
     static String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] start = in.readNBytes(MAX_BYTES);
+            // Unlike strip(), the pattern also covers non-breaking spaces.
             String text = TextFiles.decode(start).replaceAll("\\h", " ").stripLeading();
             String line = text.lines().findFirst().orElse("");
-            if (start.length == MAX_BYTES && line.equals(text)) {
+            boolean mayBeTruncated = start.length == MAX_BYTES && line.equals(text);
+            if (mayBeTruncated) {
                 throw new IllegalArgumentException(
                         file + " has no complete line in its first 64 KiB; give a file whose first line is the token");
             }

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * rejected at the first that exceeds the limit.
  */
 final class TransactionJson {
+    /** The longest time to live of a key, in a transaction or a single write: a century. */
+    static final long MAX_TTL_MS = 100L * 365 * 24 * 60 * 60 * 1_000;
+
     private final JsonParser json;
     private final MapTransaction<byte[]> transaction;
     private final Consumer<String> checkKey;
@@ -114,7 +117,7 @@ final class TransactionJson {
         for (String field = nextField(); field != null; field = nextField()) {
             switch (field) {
                 case "key" -> key = text();
-                case "ttlMs" -> ttl = Duration.ofMillis(number(1, MapEndpoints.MAX_TTL_MS));
+                case "ttlMs" -> ttl = Duration.ofMillis(number(1, MAX_TTL_MS));
                 case "value", "valueBase64" -> {
                     value = value(field);
                     values++;
@@ -190,6 +193,6 @@ final class TransactionJson {
 
     /** Names the current token by its JSON Pointer. */
     private String where() {
-        return "'" + Exchange.brief(json.getParsingContext().pathAsPointer().toString()) + "' in the transaction";
+        return "'" + ClientText.brief(json.getParsingContext().pathAsPointer().toString()) + "' in the transaction";
     }
 }

@@ -68,7 +68,7 @@ final class Utf8 {
         String decoded = isValid ? decode(bytes.toByteArray()) : null;
         if (decoded == null) {
             throw ProblemException.invalid(
-                    "'" + Exchange.brief(text) + "' in the " + where + " is not valid percent-encoded UTF-8.");
+                    "'" + ClientText.brief(text) + "' in the " + where + " is not valid percent-encoded UTF-8.");
         }
         return decoded;
     }

@@ -5,12 +5,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A request that waits for a lock or an item, without a thread. It counts as a stream, so waiters cannot crowd out the
- * requests that renew and release.
+ * A request that waits for a lock or a queue's item, without occupying a thread. It counts against the limit on
+ * streams, so that waiters cannot crowd out the requests that renew and release.
  *
- * <p>It checks for a disconnect once a second, and before it passes on what the wait obtained.
+ * <p>The client may disconnect during the wait. This class checks for that once a second, and again when the wait
+ * obtains something, which it then releases. Thread-safe.
+ *
+ * @param <T> what the request obtains
  */
 final class WaitingRequest<T> implements LongRequest {
     private final Exchange exchange;
@@ -54,15 +58,8 @@ final class WaitingRequest<T> implements LongRequest {
             throw e;
         }
         CompletableFuture<?> unused = call.whenCompleteAsync(
-                (obtained, failure) -> {
-                    if (failure != null) {
-                        waiting.fail(failure);
-                    } else if (!waiting.deliver(obtained) && obtained.isPresent()) {
-                        CompletableFuture<?> unusedUndo =
-                                undo.apply(obtained.get()); // if this fails, the lease expires
-                    }
-                },
-                service.executor());
+                (obtained, failure) -> waiting.onCallEnded(obtained, failure, undo), service.executor());
+        // The request can end before its call does, for example by a disconnect.
         return waiting.result.whenCompleteAsync(
                 (obtained, failure) -> {
                     call.cancel(false);
@@ -71,6 +68,19 @@ final class WaitingRequest<T> implements LongRequest {
                 service.executor());
     }
 
+    private void onCallEnded(
+            Optional<T> obtained, @Nullable Throwable failure, Function<T, CompletableFuture<?>> undo) {
+        if (failure != null) {
+            fail(failure);
+            return;
+        }
+        boolean isDelivered = deliver(obtained);
+        if (!isDelivered && obtained.isPresent()) {
+            CompletableFuture<?> unused = undo.apply(obtained.get()); // if this fails, the lease expires
+        }
+    }
+
+    /** Returns false if the request has already ended, or its client is gone. */
     private synchronized boolean deliver(Optional<T> obtained) {
         endIfDisconnected();
         return result.complete(obtained);

@@ -3,7 +3,11 @@ package dev.pando.http;
 import dev.pando.internal.limit.HeapLimit;
 import java.util.IdentityHashMap;
 
-/** Limits the unsent changes of all map watches. A change that several watches hold counts once. Thread-safe. */
+/**
+ * A {@link MapWatcher} buffers the changes that its client has not read yet. This class counts that memory for all
+ * watches of the process. Watches share the array of a change, so its bytes count once. The budget rejects nothing
+ * itself: a watch ends when its backlog exceeds {@link #freeBytes}. Thread-safe.
+ */
 final class WatchBudget {
     static final WatchBudget PROCESS = new WatchBudget(HeapLimit.HTTP_WATCHES.bytes());
 
@@ -11,7 +15,7 @@ final class WatchBudget {
     static final int REFERENCE_BYTES = 80;
 
     // Guarded by this.
-    private final IdentityHashMap<byte[], Integer> holders = new IdentityHashMap<>();
+    private final IdentityHashMap<byte[], Integer> holderCounts = new IdentityHashMap<>();
     private long freeBytes;
 
     WatchBudget(long limitBytes) {
@@ -19,12 +23,22 @@ final class WatchBudget {
     }
 
     synchronized void hold(byte[] change) {
-        freeBytes -= REFERENCE_BYTES + (holders.merge(change, 1, Integer::sum) == 1 ? change.length : 0);
+        int holderCount = holderCounts.merge(change, 1, Integer::sum);
+        freeBytes -= REFERENCE_BYTES;
+        if (holderCount == 1) {
+            freeBytes -= change.length;
+        }
     }
 
     synchronized void release(byte[] change) {
-        boolean wasLast = holders.computeIfPresent(change, (held, count) -> count == 1 ? null : count - 1) == null;
-        freeBytes += REFERENCE_BYTES + (wasLast ? change.length : 0);
+        int otherHolders = holderCounts.getOrDefault(change, 0) - 1;
+        freeBytes += REFERENCE_BYTES;
+        if (otherHolders > 0) {
+            holderCounts.put(change, otherHolders);
+        } else {
+            holderCounts.remove(change);
+            freeBytes += change.length;
+        }
     }
 
     /** Returns the most that one watch may hold now, so that the watches furthest behind end first. */

@@ -13,20 +13,25 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The prefixes of a map that HTTP clients watch. One without watchers keeps its history, so that they can resume, until
- * the budget runs short. Not thread-safe.
+ * The key prefixes of one map that HTTP clients watch, each with its watchers and its recent changes. A client that
+ * reconnects resumes from those changes. A prefix therefore stays after its last watcher has left, until the memory
+ * budget runs short. Not thread-safe: {@link MapChanges} calls it under its lock.
  */
 final class WatchedPrefixes {
+    /** The approximate memory of a prefix, without its text and its changes. */
     private static final int OVERHEAD_BYTES = 512;
 
     private final SharedBudget budget;
     private final Map<String, Prefix> byText = new HashMap<>();
 
-    /** How many prefixes have each length, which tells what to look up for a key. */
+    /** The number of prefixes of each length. Finding a key's prefixes takes one look-up for each length. */
     private final NavigableMap<Integer, Integer> lengths = new TreeMap<>();
 
-    /** The prefixes that may have no watcher, the longest unused first. */
-    private final Set<Prefix> unused = new LinkedHashSet<>();
+    /**
+     * The prefixes that may have no watcher, the longest unused first. A prefix stays here when it gains a watcher, so
+     * {@link #evict} checks again.
+     */
+    private final Set<Prefix> evictionCandidates = new LinkedHashSet<>();
 
     static final class Prefix {
         final String text;
@@ -39,7 +44,7 @@ final class WatchedPrefixes {
         }
 
         private long bytes() {
-            return OVERHEAD_BYTES + 2L * text.length();
+            return OVERHEAD_BYTES + (long) Character.BYTES * text.length();
         }
     }
 
@@ -56,26 +61,33 @@ final class WatchedPrefixes {
             byText.put(text, prefix);
             lengths.merge(text.length(), 1, Integer::sum);
             budget.add(prefix.bytes());
-            unused.add(prefix);
+            evictionCandidates.add(prefix);
         }
         return prefix;
     }
 
     void remove(MapWatcher watcher) {
         Prefix prefix = byText.get(watcher.watched());
-        if (prefix != null && prefix.watchers.remove(watcher) && prefix.watchers.isEmpty()) {
-            unused.remove(prefix);
-            unused.add(prefix);
+        if (prefix == null) {
+            return;
+        }
+        boolean wasWatching = prefix.watchers.remove(watcher);
+        if (wasWatching && prefix.watchers.isEmpty()) {
+            // Moves the prefix to the end of the eviction order.
+            evictionCandidates.remove(prefix);
+            evictionCandidates.add(prefix);
         }
     }
 
+    /** Returns the prefixes with which a key starts. */
     List<Prefix> containing(String key) {
-        return lengths.isEmpty()
-                ? List.of()
-                : lengths.headMap(key.length(), true).keySet().stream()
-                        .map(length -> byText.get(key.substring(0, length)))
-                        .filter(Objects::nonNull)
-                        .toList();
+        if (lengths.isEmpty()) {
+            return List.of();
+        }
+        return lengths.headMap(key.length(), true).keySet().stream()
+                .map(length -> byText.get(key.substring(0, length)))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Records a change, and returns whether a watcher needs it. */
@@ -95,12 +107,13 @@ final class WatchedPrefixes {
     /** Forgets all prefixes and watchers, so that no earlier position can be resumed. */
     void clear() {
         List.copyOf(byText.values()).forEach(this::forget);
-        unused.clear();
+        evictionCandidates.clear();
     }
 
+    /** Forgets the oldest unwatched prefixes, until the overhead of the others is at most the free budget. */
     private void evict() {
-        for (Iterator<Prefix> oldest = unused.iterator();
-                (long) OVERHEAD_BYTES * unused.size() > budget.freeBytes(); ) {
+        Iterator<Prefix> oldest = evictionCandidates.iterator();
+        while ((long) OVERHEAD_BYTES * evictionCandidates.size() > budget.freeBytes()) {
             Prefix prefix = oldest.next();
             oldest.remove();
             if (prefix.watchers.isEmpty()) {
@@ -112,7 +125,7 @@ final class WatchedPrefixes {
     private void forget(Prefix prefix) {
         byText.remove(prefix.text);
         lengths.computeIfPresent(prefix.text.length(), (length, count) -> count == 1 ? null : count - 1);
-        prefix.history.addUnknown();
+        prefix.history.addUnknown(); // returns the history's memory to the budget
         budget.add(-prefix.bytes());
     }
 }

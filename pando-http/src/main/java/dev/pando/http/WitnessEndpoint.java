@@ -4,7 +4,10 @@ import dev.pando.Member;
 import dev.pando.Peer;
 import java.util.stream.Collectors;
 
-/** Rejects a request that needs a full member, and names those members. Thread-safe. */
+/**
+ * A witness is a member that votes, but runs no state machines and serves no data. On a witness, this endpoint replaces
+ * those that need a full member. It rejects each request, and names the full members. Thread-safe.
+ */
 record WitnessEndpoint(Member witness) implements Route.Endpoint {
     @Override
     public void handle(Exchange exchange) {

@@ -20,6 +20,10 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A query whose HTTP client has disconnected must not keep running. The map is replaced by a state machine of the same
+ * type whose queries block until they are interrupted.
+ */
 @Tag("real-clock")
 @Tag("slow")
 class AbandonedReadTest {

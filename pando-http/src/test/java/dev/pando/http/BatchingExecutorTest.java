@@ -9,6 +9,7 @@ import java.util.Queue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** The pool and the selector are queues here. Running a task from one of them stands in for one thread's turn. */
 final class BatchingExecutorTest {
     private final Queue<Runnable> pool = new ArrayDeque<>();
     private final Queue<Runnable> selector = new ArrayDeque<>();
@@ -17,23 +18,31 @@ final class BatchingExecutorTest {
 
     @Test
     void batchRespondsThenReadsThenStartsWritesOnOneThread() {
-        for (int client : List.of(1, 2)) {
-            executor.execute(() -> {
-                executor.readConnection(() -> {
-                    executor.startWrite(() -> ran.add(30 + client), selector::add);
-                    ran.add(20 + client);
-                });
-                ran.add(10 + client);
-            });
+        List<String> steps = new ArrayList<>();
+        for (String client : List.of("a", "b")) {
+            // Each step submits the next before it records itself, so a step that ran inline would be out of order.
+            Runnable write = () -> steps.add("write " + client);
+            Runnable read = () -> {
+                executor.startWrite(write, selector::add);
+                steps.add("read " + client);
+            };
+            Runnable respond = () -> {
+                executor.readConnection(read);
+                steps.add("respond " + client);
+            };
+            executor.execute(respond);
         }
+
         pool.remove().run();
-        assertThat(ran).containsExactly(11, 12, 21, 22, 31, 32);
+
+        assertThat(steps).containsExactly("respond a", "respond b", "read a", "read b", "write a", "write b");
         assertThat(pool).isEmpty();
         assertThat(selector).isEmpty();
     }
 
     @Test
     void selectorStartsWritesTogetherWhileNoBatchHasAThread() {
+        // One batch has ended, and a second still waits for its thread.
         executor.execute(() -> {});
         pool.remove().run();
         executor.execute(() -> {});

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import org.junit.jupiter.api.Test;
 
 final class BodyBudgetTest {
-    private final BodyBudget budget = new BodyBudget(100);
+    private static final int LIMIT_BYTES = 100;
+
+    private final BodyBudget budget = new BodyBudget(LIMIT_BYTES);
 
     @Test
     void rejectedAndClosedBodiesReserveNothing() {
@@ -13,18 +15,21 @@ final class BodyBudgetTest {
         assertReserved(60);
 
         BodyBudget.Share growing = budget.share(30);
-        assertThatExceptionOfType(ProblemException.class).isThrownBy(() -> growing.resize(41));
+        int oneByteTooMany = LIMIT_BYTES - 60 + 1;
+        assertThatExceptionOfType(ProblemException.class).isThrownBy(() -> growing.resize(oneByteTooMany));
         assertReserved(90);
 
+        // After the first close, closing and resizing have no effect.
         growing.close();
         growing.close();
         growing.resize(10);
         assertReserved(60);
     }
 
+    /** The budget reveals its usage only in a rejection, so this asks for one byte more than should be free. */
     private void assertReserved(long bytes) {
         assertThatExceptionOfType(ProblemException.class)
-                .isThrownBy(() -> budget.share(101 - bytes))
-                .withMessageContaining("already use " + bytes + " of the 100 bytes");
+                .isThrownBy(() -> budget.share(LIMIT_BYTES - bytes + 1))
+                .withMessageContaining("already use " + bytes + " of the " + LIMIT_BYTES + " bytes");
     }
 }

@@ -9,6 +9,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * The advice in a denial. Team b may use only its own state machines, but a request that selects none goes to those of
+ * team a.
+ */
 @Tag("slow")
 @Tag("real-clock")
 class DenialAdviceTest {

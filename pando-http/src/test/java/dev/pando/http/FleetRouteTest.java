@@ -15,6 +15,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * What a host's HTTP server reports about all hosts and their groups. Hosts are standalone until the first change
+ * through {@code groups()} makes them a fleet, which records its decisions in a Raft group, the metadata group.
+ * {@code hosts.create(name, 1, 2)} starts a group directly on the hosts with those numbers.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class FleetRouteTest {
@@ -23,7 +28,7 @@ final class FleetRouteTest {
 
     @Test
     void withoutAMetadataQuorumAHostStaysReadyAndListsEachDeadHostOnce() {
-        try (ServedHosts hosts = new ServedHosts(dir, 3, 1)) {
+        try (ServedHosts hosts = startHosts(3)) {
             List<String> addresses = List.of(
                     hosts.host(0).address(),
                     hosts.host(1).address(),
@@ -52,15 +57,20 @@ final class FleetRouteTest {
                     .containsExactly("elsewhere", "everywhere");
             assertThat(client.get("/health/ready").status()).isEqualTo(200);
             assertThat(client.get("/groups").json().findValuesAsText("name")).containsExactly("everywhere", "here");
+            // The metadata group is not served.
             assertThat(client.get("/groups/_fleet/status").status()).isEqualTo(400);
         }
     }
 
+    /**
+     * Two separate clusters have the same group name. Adopting one of them fences the other: its replica keeps its
+     * data, but must no longer serve.
+     */
     @Test
     void aFencedReplicaEndsItsStreamsAndServesNoRouteButGivesItsReason() {
         String shard = "data-0-of-1";
         String key = "/groups/" + shard + "/map/k";
-        try (ServedHosts hosts = new ServedHosts(dir, 2, 1);
+        try (ServedHosts hosts = startHosts(2);
                 PandoClient admin = PandoClient.connect(
                         hosts.host(0).address(), hosts.host(1).address())) {
             hosts.create(shard, 0);
@@ -90,7 +100,7 @@ final class FleetRouteTest {
 
     @Test
     void aStandaloneHostListsTheHostsThatItsGroupsLeadToAndStaysStandalone() {
-        try (ServedHosts hosts = new ServedHosts(dir, 2, 1)) {
+        try (ServedHosts hosts = startHosts(2)) {
             hosts.create("shared", 0, 1);
             hosts.create("stopped", 1).close();
 
@@ -130,8 +140,8 @@ final class FleetRouteTest {
             Client client = new Client(server);
 
             for (int i = 0; i < names.size(); i++) {
-                assertThat(namesAfter(client, i == 0 ? "" : names.get(i - 1)))
-                        .isEqualTo(names.subList(i, names.size()));
+                String previous = i == 0 ? "" : names.get(i - 1);
+                assertThat(namesAfter(client, previous)).isEqualTo(names.subList(i, names.size()));
             }
             host.delete("data-9-of-12");
             assertThat(namesAfter(client, "data-9-of-12")).startsWith("data-10-of-12");
@@ -150,5 +160,10 @@ final class FleetRouteTest {
         } while (fleet.path("listingProblem").asText().equals("Some hosts have yet to respond."));
         assertThat(OpenApi.of(client).violations("Fleet", fleet)).isEmpty();
         return fleet;
+    }
+
+    private ServedHosts startHosts(int count) {
+        int shards = 1;
+        return new ServedHosts(dir, count, shards);
     }
 }

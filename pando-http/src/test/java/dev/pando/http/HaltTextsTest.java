@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The cause of a halt can quote a command, so a caller needs the role {@code read} to see it. */
+/**
+ * A state machine halts when a command fails with an {@code Error}. The reported cause can quote that command, so a
+ * caller needs the role {@code read} to see it. Here the command is "secret".
+ */
 @Tag("slow")
 @Tag("real-clock")
 class HaltTextsTest {
@@ -34,8 +37,9 @@ class HaltTextsTest {
     @TempDir
     private Path dir;
 
-    private RaftOptions options(String more) {
-        String policy = tokenLine("m") + tokenLine("r") + "grant token:m monitor *\ngrant token:r read *\n" + more;
+    private RaftOptions options(String extraGrants) {
+        String policy = tokenLine("monitor") + tokenLine("reader")
+                + "grant token:monitor monitor *\ngrant token:reader read *\n" + extraGrants;
         return Raft.options()
                 .ephemeral()
                 .electionTimeout(RealClock.ELECTION_TIMEOUT)
@@ -46,7 +50,7 @@ class HaltTextsTest {
         assertThatThrownBy(() -> member.machine(TYPE).submit("secret")).hasMessageContaining("secret");
     }
 
-    private static List<String> quoting(HttpServer server, String token, List<String> paths) {
+    private static List<String> pathsThatRevealSecret(HttpServer server, String token, List<String> paths) {
         Client client = new Client(server);
         return paths.stream()
                 .filter(path -> client.get(path, bearer(token)).text().contains("secret"))
@@ -60,8 +64,8 @@ class HaltTextsTest {
             halt(member);
             List<String> paths = List.of("/status", "/events", "/members", "/health/ready");
 
-            assertThat(quoting(server, "r", paths)).contains("/status");
-            assertThat(quoting(server, "m", paths)).isEmpty();
+            assertThat(pathsThatRevealSecret(server, "reader", paths)).contains("/status");
+            assertThat(pathsThatRevealSecret(server, "monitor", paths)).isEmpty();
         }
     }
 
@@ -76,8 +80,9 @@ class HaltTextsTest {
             List<String> paths = List.of(
                     "/groups/g/status", "/groups/g/events", "/groups/g/health/ready", "/groups", "/groups/g", "/fleet");
 
-            assertThat(quoting(server, "r", paths)).contains("/groups", "/groups/g", "/groups/g/status");
-            assertThat(quoting(server, "m", paths)).isEmpty();
+            assertThat(pathsThatRevealSecret(server, "reader", paths))
+                    .contains("/groups", "/groups/g", "/groups/g/status");
+            assertThat(pathsThatRevealSecret(server, "monitor", paths)).isEmpty();
         }
     }
 

@@ -222,7 +222,7 @@ class HostRoutesTest {
             ServerResources resources = ServerResources.of(
                     Runnable::run,
                     new ScheduledExecutorScheduler(),
-                    HttpServer.options().clock(now::get));
+                    HttpServer.options().clock(now::get).settings());
             GroupApis groups = new GroupApis(host, resources, List.of(), ServedRecipes.NONE);
             List<Route> first = groups.routesOf("g");
 

@@ -16,7 +16,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Requests that have both {@code waitMs} and an {@code Idempotency-Key}. */
+/**
+ * Requests that wait for a lock or a queue's item, and have an {@code Idempotency-Key}. The key consists of a session
+ * and a sequence number, which is the last argument of {@link #post}. A request that repeats a number is a retry, and
+ * must get the first outcome.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class NumberedWaitTest {
@@ -25,6 +29,13 @@ final class NumberedWaitTest {
     private static final String QUEUE = "/queues/jobs/take";
     private static final String ACQUIRE = "{\"owner\": \"ann\", \"leaseMs\": 3600000, \"waitMs\": 999999}";
     private static final String TAKE = "{\"leaseMs\": 3600000, \"waitMs\": 999999}";
+
+    // HTTP status codes.
+    private static final int NO_ITEM = 204;
+    private static final int LOCK_HELD = 409;
+    private static final int KEY_REUSED = 422;
+    private static final int OUTCOME_UNKNOWN = 504;
+    private static final int QUOTA_EXCEEDED = 507;
 
     private final RecipeServer served = new RecipeServer(RecipeServer.OPTIONS);
     private final String session = served.member.openClientSession(HOUR).join().id();
@@ -38,8 +49,17 @@ final class NumberedWaitTest {
         return served.client.postJson(path, body, SessionEndpoints.HEADER, session + "/" + number);
     }
 
+    /** Sends a request with sequence number 1 from another thread. */
     private CompletableFuture<JsonNode> begin(String path, String body) {
         return CompletableFuture.supplyAsync(() -> post(path, body, 1).json(), task -> new Thread(task).start());
+    }
+
+    private static String withWaitMs(String body, int waitMs) {
+        return body.replace("\"waitMs\": 999999", "\"waitMs\": " + waitMs);
+    }
+
+    private static String withOtherLease(String body) {
+        return body.replace("\"leaseMs\": 3600000", "\"leaseMs\": 500");
     }
 
     private long lockAsBob() {
@@ -48,12 +68,12 @@ final class NumberedWaitTest {
 
     @Test
     void concurrentAndLaterRetriesGetTheSameLock() {
-        long bob = lockAsBob();
+        long bobsToken = lockAsBob();
         CompletableFuture<JsonNode> first = begin(LOCK, ACQUIRE);
         CompletableFuture<JsonNode> second = begin(LOCK, ACQUIRE);
         served.awaitWaiters(2);
 
-        served.locks.unlock("l", bob);
+        served.locks.unlock("l", bobsToken);
 
         assertThat(second.join()).isEqualTo(first.join());
         served.awaitWaiters(0);
@@ -77,26 +97,27 @@ final class NumberedWaitTest {
         assertThat(post(QUEUE, TAKE, 1).json()).isEqualTo(first.join());
         JsonNode next = post(QUEUE, TAKE, 2).json();
         assertThat(List.of(first.join(), next))
-                .map(item -> item.path("payload").asText() + item.path("takes"))
-                .containsExactlyInAnyOrder("a1", "b1");
+                .map(item -> item.path("payload").asText() + ", takes: " + item.path("takes"))
+                .containsExactlyInAnyOrder("a, takes: 1", "b, takes: 1");
         assertThat(served.jobs.done(first.join().path("token").asLong())).isTrue();
     }
 
     @Test
     void retryOfAWaitThatTimedOutObtainsNothing() {
-        long bob = lockAsBob();
-        assertThat(post(LOCK, ACQUIRE.replace("999999", "1"), 1).status()).isEqualTo(409);
-        assertThat(post(QUEUE, TAKE.replace("999999", "1"), 2).status()).isEqualTo(204);
+        long bobsToken = lockAsBob();
+        assertThat(post(LOCK, withWaitMs(ACQUIRE, 1), 1).status()).isEqualTo(LOCK_HELD);
+        assertThat(post(QUEUE, withWaitMs(TAKE, 1), 2).status()).isEqualTo(NO_ITEM);
 
-        served.locks.unlock("l", bob);
+        served.locks.unlock("l", bobsToken);
         served.jobs.offer(new byte[1]);
 
-        assertThat(post(LOCK, ACQUIRE, 1).status()).isEqualTo(409);
-        assertThat(post(QUEUE, TAKE, 2).status()).isEqualTo(204);
+        assertThat(post(LOCK, ACQUIRE, 1).status()).isEqualTo(LOCK_HELD);
+        assertThat(post(QUEUE, TAKE, 2).status()).isEqualTo(NO_ITEM);
     }
 
     @Test
     void retryOfAWaitWhoseGrantEndedBeforeItsConfirmationGetsTheSameResponse() {
+        // Plays a first attempt that obtained the lock, but lost it before recording that under number 1.
         long ended = served.locks.tryLock("l", "ann", HOUR).holder().token();
         served.locks.unlock("l", ended);
         NumberedRequest first =
@@ -105,16 +126,16 @@ final class NumberedWaitTest {
                         .join())
                 .isEmpty();
 
-        assertThat(post(LOCK, ACQUIRE, 1).status()).isEqualTo(409);
-        assertThat(post(LOCK, ACQUIRE.replace("ann", "bob"), 1).status()).isEqualTo(422);
+        assertThat(post(LOCK, ACQUIRE, 1).status()).isEqualTo(LOCK_HELD);
+        assertThat(post(LOCK, ACQUIRE.replace("ann", "bob"), 1).status()).isEqualTo(KEY_REUSED);
     }
 
     @Test
     void failedAcquisitionAndItsRetryAdviseTheNextNumber() {
-        long bob = lockAsBob();
-        JsonNode timedOut = post(LOCK, ACQUIRE.replace("999999", "1"), 1).json();
-        JsonNode withoutWait = post(LOCK, ACQUIRE.replace("999999", "0"), 2).json();
-        served.locks.unlock("l", bob);
+        long bobsToken = lockAsBob();
+        JsonNode timedOut = post(LOCK, withWaitMs(ACQUIRE, 1), 1).json();
+        JsonNode withoutWait = post(LOCK, withWaitMs(ACQUIRE, 0), 2).json();
+        served.locks.unlock("l", bobsToken);
 
         assertThat(post(LOCK, ACQUIRE, 1).json()).isEqualTo(timedOut);
         assertThat(timedOut.path("whatToDo").asText()).contains("Number 1 is used up", "next unused number");
@@ -129,7 +150,7 @@ final class NumberedWaitTest {
             Client.Response response =
                     new Client(server).postJson(LOCK, ACQUIRE, SessionEndpoints.HEADER, session + "/2");
 
-            assertThat(response.status()).isEqualTo(504);
+            assertThat(response.status()).isEqualTo(OUTCOME_UNKNOWN);
             assertThat(response.json().path("whatToDo").asText()).contains("skipped numbers, send those first");
         }
     }
@@ -153,13 +174,13 @@ final class NumberedWaitTest {
 
         assertThat(List.of(
                         post(LOCK, ACQUIRE.replace("ann", "bob"), 1),
-                        post(LOCK, ACQUIRE.replace("3600000", "500"), 1),
+                        post(LOCK, withOtherLease(ACQUIRE), 1),
                         post("/locks/other/acquire", ACQUIRE, 1),
                         post(QUEUE, TAKE, 1),
-                        post(QUEUE, TAKE.replace("3600000", "500"), 2),
+                        post(QUEUE, withOtherLease(TAKE), 2),
                         post(LOCK, ACQUIRE, 2)))
                 .map(Client.Response::status)
-                .containsOnly(422);
+                .containsOnly(KEY_REUSED);
     }
 
     @Test
@@ -167,13 +188,13 @@ final class NumberedWaitTest {
         lockAsBob();
         served.locks.quota().setAsync(1).join();
 
-        assertThat(post(LOCK, ACQUIRE, 1).status()).isEqualTo(507);
+        assertThat(post(LOCK, ACQUIRE, 1).status()).isEqualTo(QUOTA_EXCEEDED);
         assertThat(post("/counters/visits/add", "{\"delta\": 1}", 2).status()).isEqualTo(200);
     }
 
     @Test
     void disconnectWithdrawsTheWaitAndLeavesTheNumberUnused() throws IOException {
-        long bob = lockAsBob();
+        long bobsToken = lockAsBob();
         try (Socket socket = new Socket("localhost", served.server.uri().getPort())) {
             String head = "POST " + LOCK + " HTTP/1.1\r\nHost: localhost\r\nIdempotency-Key: " + session + "/1\r\n"
                     + "Content-Type: application/json\r\nContent-Length: " + ACQUIRE.length() + "\r\n\r\n";
@@ -181,7 +202,7 @@ final class NumberedWaitTest {
             served.awaitWaiters(1);
         }
         served.awaitWaiters(0);
-        served.locks.unlock("l", bob);
+        served.locks.unlock("l", bobsToken);
 
         assertThat(post(LOCK, ACQUIRE, 1).status()).isEqualTo(200);
     }

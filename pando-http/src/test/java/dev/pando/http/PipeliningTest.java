@@ -20,7 +20,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Connections whose next request has always arrived, so that the batch that responds also reads it. */
+/**
+ * Clients that send several requests on a connection without waiting for the responses. The next request has then
+ * always arrived, so the batch of the {@link BatchingExecutor} that sends a response also reads that request.
+ */
 @Tag("slow")
 @Tag("real-clock")
 class PipeliningTest {
@@ -29,7 +32,7 @@ class PipeliningTest {
     @Test
     void batchedUnbatchedAndRejectedRequestsKeepTheirOrder() throws IOException {
         List<Socket> sockets = new ArrayList<>();
-        try (ServedCluster cluster = new ServedCluster(1, true)) {
+        try (ServedCluster cluster = new ServedCluster(/* size= */ 1, /* hasMap= */ true)) {
             int port = cluster.server(0).uri().getPort();
             for (int i = 0; i <= BatchingExecutor.MAX_BATCH; i++) {
                 sockets.add(send(port, requests("/map/k" + i)));
@@ -44,7 +47,11 @@ class PipeliningTest {
         }
     }
 
-    /** The authorizer holds the pipeline's thread at the end of a turn, as endless further requests would. */
+    /**
+     * An endless pipeline would keep its thread forever, so the router moves a connection to the pool after a number of
+     * requests (a turn). The authorizer blocks the last request of a turn, as an endless pipeline would block its
+     * thread. Another connection must still be served.
+     */
     @Test
     void longPipelineDoesNotStallOtherConnections() throws Exception {
         CompletableFuture<Boolean> held = new CompletableFuture<>();
@@ -81,12 +88,12 @@ class PipeliningTest {
 
     /** Only the last request is a read, because a slow read's disconnect probe would consume those after it. */
     private static String requests(String path) {
-        return request("PUT " + path, "If-None-Match: *", "a")
-                + request("PUT " + path, "If-None-Match: *", "b")
-                + request("PUT " + path, "If-Match: malformed", "c")
-                + request("PUT " + path, "If-Match: *", "d".repeat(Exchange.MAX_BATCHED_BODY_BYTES + 1))
-                + request("DELETE " + path, "If-Match: *", "")
-                + request("GET " + path, "Connection: close", "");
+        return request("PUT " + path, "If-None-Match: *", "a") // 200: creates the key
+                + request("PUT " + path, "If-None-Match: *", "b") // 412: the key exists
+                + request("PUT " + path, "If-Match: malformed", "c") // 400
+                + request("PUT " + path, "If-Match: *", "d".repeat(Exchange.MAX_BATCHED_BODY_BYTES + 1)) // 200
+                + request("DELETE " + path, "If-Match: *", "") // 204
+                + request("GET " + path, "Connection: close", ""); // 404
     }
 
     private static String request(String start, String header, String body) {
@@ -94,8 +101,9 @@ class PipeliningTest {
                 + body;
     }
 
+    /** Reads until the server closes the connection. Returns the status codes, each followed by a space. */
     private static String statuses(Socket socket) throws IOException {
         String responses = new String(socket.getInputStream().readAllBytes(), UTF_8);
-        return STATUS.matcher(responses).results().map(each -> each.group(1)).collect(Collectors.joining());
+        return STATUS.matcher(responses).results().map(match -> match.group(1)).collect(Collectors.joining());
     }
 }

@@ -8,12 +8,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Sets the limit on a map's size through {@code /quota}, and writes to a map that exceeds it. */
 @Tag("slow")
 @Tag("real-clock")
 class QuotaEndpointsTest {
-    private static final String LARGE = "x".repeat(2_000);
+    private static final String VALUE_ABOVE_QUOTA = "x".repeat(2_000);
 
-    private final ServedCluster cluster = new ServedCluster(1, true);
+    private final ServedCluster cluster = new ServedCluster(/* size= */ 1, /* hasMap= */ true);
     private final Client client = cluster.client(0);
 
     @AfterEach
@@ -21,14 +22,14 @@ class QuotaEndpointsTest {
         cluster.close();
     }
 
-    private Client.Response set(String limit) {
+    private Client.Response setQuota(String limit) {
         return client.send("PUT", "/quota", "{\"quotaBytes\": " + limit + "}", "Content-Type", "application/json");
     }
 
     @Test
     void everyGrowingWriteToAFullMapGives507() {
-        client.send("PUT", "/map/old", LARGE);
-        set("1000");
+        client.send("PUT", "/map/old", VALUE_ABOVE_QUOTA);
+        setQuota("1000");
         String session =
                 client.send("POST", "/sessions", "").json().get("session").asText();
         String transaction = "{\"put\": [{\"key\": \"k\", \"value\": \"v\"}]}";
@@ -45,18 +46,18 @@ class QuotaEndpointsTest {
                     assertThat(response.json().get("mayHaveTakenEffect").asBoolean())
                             .isFalse();
                 });
-        assertThat(client.get("/map/old").text()).isEqualTo(LARGE);
+        assertThat(client.get("/map/old").text()).isEqualTo(VALUE_ABOVE_QUOTA);
         assertThat(client.send("DELETE", "/map/old", "").status()).isEqualTo(204);
         assertThat(client.send("PUT", "/map/k", "v").status()).isEqualTo(200);
     }
 
     @Test
     void quotaIsSetLiftedAndReset() {
-        assertThat(set("1000").json())
-                .isEqualTo(usage("1000", false))
+        assertThat(setQuota("1000").json())
+                .isEqualTo(usage("1000", /* isDefault= */ false))
                 .isEqualTo(client.get("/quota").json());
-        assertThat(set("null").json()).isEqualTo(usage("null", false));
-        assertThat(client.send("DELETE", "/quota", "").json()).isEqualTo(usage("null", true));
+        assertThat(setQuota("null").json()).isEqualTo(usage("null", /* isDefault= */ false));
+        assertThat(client.send("DELETE", "/quota", "").json()).isEqualTo(usage("null", /* isDefault= */ true));
         assertThat(OpenApi.of(client).violations("Usage", client.get("/quota").json()))
                 .isEmpty();
     }
@@ -64,7 +65,7 @@ class QuotaEndpointsTest {
     @Test
     void invalidLimitGives400() {
         assertThat(List.of("0", "-1", "1.5", "1e30", "\"1MiB\""))
-                .allMatch(limit -> set(limit).status() == 400);
+                .allMatch(limit -> setQuota(limit).status() == 400);
         assertThat(client.send("PUT", "/quota", "").status()).isEqualTo(400);
     }
 

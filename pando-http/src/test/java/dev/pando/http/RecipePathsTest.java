@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** In {@code /locks/x/acquire}, the lock's name is {@code x}. A name that contains a slash must encode it. */
 @Tag("real-clock")
 class RecipePathsTest {
     @Test
@@ -29,9 +30,9 @@ class RecipePathsTest {
     private static void assertNamesAreOneSegment(Client client, String prefix) {
         for (String path :
                 List.of("/locks/x/acquire", "/elections/x/resign", "/queues/jobs/take", "/counters/visits/add")) {
-            Client.Response answer = client.get(prefix + path);
-            assertThat(answer.status()).as(path).isEqualTo(405);
-            assertThat(answer.response().headers().allValues("Allow")).containsExactly("POST");
+            Client.Response response = client.get(prefix + path);
+            assertThat(response.status()).as(path).isEqualTo(405);
+            assertThat(response.response().headers().allValues("Allow")).containsExactly("POST");
         }
         assertThat(client.get(prefix + "/locks/x/y").status()).isEqualTo(404);
         assertThat(client.get(prefix + "/locks/x%2Facquire").json().path("name").asText())

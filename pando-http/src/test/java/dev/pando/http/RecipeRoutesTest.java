@@ -14,7 +14,6 @@ import java.net.Socket;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Locks, elections, queues and counters over HTTP. JSON is written with single quotes. */
 @Tag("real-clock")
 class RecipeRoutesTest {
-    private static final String ANN = "{'owner': 'ann', 'leaseMs': 600000}";
+    private static final String ACQUIRE_AS_ANN = "{'owner': 'ann', 'leaseMs': 600000}";
     private static final String TAKE = "{'leaseMs': 600000}";
     private static final String WAITING_TAKE = "{'leaseMs': 600000, 'waitMs': 600000}";
     private static final int MAX_WAITING = 3;
@@ -38,12 +37,14 @@ class RecipeRoutesTest {
         return served.client.postJson(path, json.replace('\'', '"'), headers);
     }
 
+    /** Posts a request. Returns its status and, for an error, the problem's name, as in "409 lock-held". */
     private String outcome(String path, String json, String... headers) {
-        Client.Response answer = post(path, json, headers);
-        return answer.status()
-                + (answer.status() < 400
-                        ? ""
-                        : answer.json().get("type").asText().replace("/problems/", " "));
+        Client.Response response = post(path, json, headers);
+        if (response.status() < 400) {
+            return String.valueOf(response.status());
+        }
+        String problem = response.json().get("type").asText().replace("/problems/", "");
+        return response.status() + " " + problem;
     }
 
     private JsonNode get(String path) {
@@ -54,10 +55,16 @@ class RecipeRoutesTest {
         return Client.json(text.replace('\'', '"'));
     }
 
-    private static String token(JsonNode lease, String more) {
-        return "{'token': " + lease.get("token") + more + "}";
+    /** Returns a request body with the token of an acquired lock or a taken item. */
+    private static String tokenBody(JsonNode lease) {
+        return "{'token': " + lease.get("token") + "}";
     }
 
+    private static String tokenBody(JsonNode lease, String field, long value) {
+        return "{'token': " + lease.get("token") + ", '" + field + "': " + value + "}";
+    }
+
+    /** Sends a request on a new connection, from which {@link #response} reads the result. */
     private Socket begin(String path, String json) throws IOException {
         Socket socket = new Socket("localhost", served.server.uri().getPort());
         socket.setSoTimeout(RealClock.TIMEOUT_MS);
@@ -65,6 +72,7 @@ class RecipeRoutesTest {
         return socket;
     }
 
+    /** Starts to wait for the lock "l", and returns once the lock has {@code position} waiters. */
     private Socket joinLine(String owner, int position) throws IOException {
         Socket socket = begin("/locks/l/acquire", "{'owner': '" + owner + "', 'leaseMs': 600000, 'waitMs': 600000}");
         served.awaitWaiters(position);
@@ -78,16 +86,18 @@ class RecipeRoutesTest {
 
     @Test
     void onlyTheHoldersTokenRenewsAndReleases() {
-        JsonNode held = post("/elections/l/campaign", ANN).json();
+        JsonNode held = post("/elections/l/campaign", ACQUIRE_AS_ANN).json();
         assertThat(get("/elections/l").get("holder")).isEqualTo(held);
-        assertThat(outcome("/locks/l/acquire", ANN)).isEqualTo("409 lock-held");
+        assertThat(outcome("/locks/l/acquire", ACQUIRE_AS_ANN)).isEqualTo("409 lock-held");
         assertThat(outcome("/locks/l/acquire", "{'owner': 'b', 'leaseMs': 100, 'waitMs': 20}"))
                 .isEqualTo("409 lock-held");
         assertThat(outcome("/locks/l/release", "{'token': 1}")).isEqualTo("409 lease-lost");
-        assertThat(outcome("/locks/l/renew", token(held, ", 'leaseMs': 90000"))).isEqualTo("204");
-        assertThat(outcome("/elections/l/resign", token(held, ""))).isEqualTo("204");
-        assertThat(outcome("/locks/l/renew", token(held, ", 'leaseMs': 90000"))).isEqualTo("409 lease-lost");
-        post("/locks/longer/acquire", ANN);
+        assertThat(outcome("/locks/l/renew", tokenBody(held, "leaseMs", 90000))).isEqualTo("204");
+        assertThat(outcome("/elections/l/resign", tokenBody(held))).isEqualTo("204");
+        assertThat(outcome("/locks/l/renew", tokenBody(held, "leaseMs", 90000))).isEqualTo("409 lease-lost");
+
+        // A held lock whose name starts with "l" must not be mistaken for "l".
+        post("/locks/longer/acquire", ACQUIRE_AS_ANN);
         assertThat(get("/locks/l")).isEqualTo(json("{'name': 'l', 'holder': null, 'waiting': 0, 'waiters': []}"));
     }
 
@@ -96,7 +106,7 @@ class RecipeRoutesTest {
         List<String> names = List.of("..", "<b>%\n", "a/../b", "a/acquire", "ü?#😀");
         for (String name : names) {
             String path = "/locks/" + URLEncoder.encode(name, UTF_8).replace(".", "%2E");
-            JsonNode held = post(path + "/acquire", ANN).json();
+            JsonNode held = post(path + "/acquire", ACQUIRE_AS_ANN).json();
             assertThat(get(path).get("holder")).as(name).isEqualTo(held);
         }
         assertThat(get("/locks").findValuesAsText("name")).isEqualTo(names);
@@ -107,15 +117,16 @@ class RecipeRoutesTest {
 
     @Test
     void waitersAreBoundedAndKeepTheirPlacesWhenAHoldersLeaseExpires() throws IOException {
-        JsonNode held = post("/locks/l/acquire", ANN).json();
+        JsonNode held = post("/locks/l/acquire", ACQUIRE_AS_ANN).json();
         try (Socket first = joinLine("b", 1);
                 Socket second = joinLine("c", 2);
                 Socket third = joinLine("d", 3)) {
+            // A token is the log index at which its owner began to wait. A waiter that rejoined would get a later one.
             long lastPlace = served.member.status().lastIndex();
             assertThat(get("/locks/l").get("waiters")).isEqualTo(json("['b', 'c', 'd']"));
             assertThat(outcome("/queues/jobs/take", WAITING_TAKE)).isEqualTo("503 overloaded");
             for (Socket next : List.of(first, second, third)) {
-                post("/locks/l/renew", token(held, ", 'leaseMs': 1"));
+                post("/locks/l/renew", tokenBody(held, "leaseMs", 1)); // lets the lease expire
                 long previous = held.get("token").asLong();
                 held = response(next);
                 assertThat(held.get("token").asLong()).isBetween(previous + 1, lastPlace);
@@ -125,6 +136,7 @@ class RecipeRoutesTest {
         assertThat(served.server.followers()).isZero();
     }
 
+    /** The second request can succeed only when the first one's lease has expired. */
     @Test
     void theServerDoesNotRenewALock() {
         String request = "{'owner': 'ann', 'leaseMs': 100, 'waitMs': 600000}";
@@ -134,11 +146,11 @@ class RecipeRoutesTest {
 
     @Test
     void aLockGrantedToADisconnectedWaiterPassesToTheNext() throws IOException {
-        JsonNode held = post("/locks/l/acquire", ANN).json();
+        JsonNode held = post("/locks/l/acquire", ACQUIRE_AS_ANN).json();
         Socket gone = joinLine("gone", 1);
         try (Socket next = joinLine("next", 2)) {
             gone.close();
-            post("/locks/l/release", token(held, ""));
+            post("/locks/l/release", tokenBody(held));
             assertThat(response(next).get("owner").asText()).isEqualTo("next");
         }
     }
@@ -157,7 +169,7 @@ class RecipeRoutesTest {
 
     @Test
     void closingTheServerEndsItsWaits() throws IOException {
-        post("/locks/l/acquire", ANN);
+        post("/locks/l/acquire", ACQUIRE_AS_ANN);
         try (Socket waiter = joinLine("b", 1)) {
             served.server.close();
             assertThat(response(waiter).get("type").asText()).isEqualTo("/problems/closed");
@@ -169,25 +181,27 @@ class RecipeRoutesTest {
     void itemsPassThroughEveryState() {
         assertThat(outcome("/queues/jobs/take", "{'leaseMs': 1, 'waitMs': 20}")).isEqualTo("204");
         IntStream.range(0, 4).forEach(i -> served.client.post("/queues/jobs/offer", Exchange.BYTES, "item " + i));
-        post("/queues/jobs/give-back", token(post("/queues/jobs/take", TAKE).json(), ", 'delayMs': 600000"));
+        JsonNode delayed = post("/queues/jobs/take", TAKE).json();
+        post("/queues/jobs/give-back", tokenBody(delayed, "delayMs", 600000));
         JsonNode taken = post("/queues/jobs/take", TAKE).json();
         post("/queues/jobs/limit-deliveries", "{'deliveryLimit': 1}");
         JsonNode dead = post("/queues/jobs/take", TAKE).json();
-        post("/queues/jobs/give-back", token(dead, ""));
+        post("/queues/jobs/give-back", tokenBody(dead));
         assertThat(get("/queues/jobs"))
                 .isEqualTo(
                         json(
                                 "{'name': 'jobs', 'ready': 1, 'taken': 1, 'delayed': 1, 'deadLetters': 1, 'deliveryLimit': 1}"));
         assertThat(get("/queues/jobs/dead-letters").findValuesAsText("payload")).containsExactly("item 2");
 
-        assertThat(outcome("/queues/jobs/renew", token(taken, ", 'leaseMs': 90000")))
+        assertThat(outcome("/queues/jobs/renew", tokenBody(taken, "leaseMs", 90000)))
                 .isEqualTo("204");
-        assertThat(outcome("/queues/jobs/done", token(taken, ""))).isEqualTo("204");
-        assertThat(outcome("/queues/jobs/done", token(taken, ""))).isEqualTo("409 lease-lost");
+        assertThat(outcome("/queues/jobs/done", tokenBody(taken))).isEqualTo("204");
+        assertThat(outcome("/queues/jobs/done", tokenBody(taken))).isEqualTo("409 lease-lost");
         assertThat(outcome("/queues/jobs/requeue", "{'id': " + dead.get("id") + "}"))
                 .isEqualTo("204");
         assertThat(outcome("/queues/jobs/discard", "{'id': " + dead.get("id") + "}"))
                 .isEqualTo("404 not-found");
+        // Two items are ready, and one is still delayed.
         assertThat(served.jobs.status()).isEqualTo(new QueueStatus(2, 0, 1, 0, 1));
     }
 
@@ -207,24 +221,28 @@ class RecipeRoutesTest {
     @Test
     void aRetryTakesEffectOnceAndAnyOtherUseOfItsKeyIsRejected() {
         String session = post("/sessions", "").json().get("session").asText();
-        String[][] writes = {
-            {"/counters/visits/add", "{'delta': 1}"},
-            {"/counters/visits/add", "{'delta': 2}"},
-            {"/queues/jobs/offer", "{'payload': 'a'}"},
-            {"/queues/jobs/take", TAKE},
-            {"/locks/l/acquire", ANN},
-            {"/transaction", "{'delete': ['k']}"}
-        };
-        for (int i = 0; i < writes.length; i++) {
-            String[] key = {SessionEndpoints.HEADER, session + "/" + (i + 1)};
-            JsonNode first = post(writes[i][0], writes[i][1], key).json();
-            for (int j = 0; j < writes.length; j++) {
-                assertThat(outcome(writes[j][0], writes[j][1], key))
-                        .as("%d after %d", j, i)
-                        .isEqualTo(i == j ? "200" : "422 key-reused");
+        record Write(String path, String body) {}
+        List<Write> writes = List.of(
+                new Write("/counters/visits/add", "{'delta': 1}"),
+                new Write("/counters/visits/add", "{'delta': 2}"),
+                new Write("/queues/jobs/offer", "{'payload': 'a'}"),
+                new Write("/queues/jobs/take", TAKE),
+                new Write("/locks/l/acquire", ACQUIRE_AS_ANN),
+                new Write("/transaction", "{'delete': ['k']}"));
+
+        for (int number = 1; number <= writes.size(); number++) {
+            Write original = writes.get(number - 1);
+            String[] key = {SessionEndpoints.HEADER, session + "/" + number};
+            JsonNode first = post(original.path(), original.body(), key).json();
+
+            for (Write later : writes) {
+                String expected = later.equals(original) ? "200" : "422 key-reused";
+                assertThat(outcome(later.path(), later.body(), key))
+                        .as("%s after %s", later, original)
+                        .isEqualTo(expected);
             }
             assertThat(served.client.send("PUT", "/map/k", "v", key).status()).isEqualTo(422);
-            assertThat(post(writes[i][0], writes[i][1], key).json()).isEqualTo(first);
+            assertThat(post(original.path(), original.body(), key).json()).isEqualTo(first);
         }
         assertThat(get("/counters/visits").get("value").asLong()).isEqualTo(3);
     }
@@ -282,12 +300,18 @@ class RecipeRoutesTest {
                 HttpServer server = RecipeServer.OPTIONS.start(host, ":0")) {
             List.of("a", "b", "raw").forEach(host::start);
             Client client = new Client(server);
-            assertThat(Stream.of("/groups/a", "/groups/b", "/groups/a", "/groups/raw", "")
-                            .map(group -> client.postJson(group + "/locks/l/acquire", ANN.replace('\'', '"'))
-                                    .json()
-                                    .path("type")
-                                    .asText()))
-                    .containsExactly("", "", "/problems/lock-held", "/problems/not-served", "/problems/not-found");
+
+            assertThat(acquireProblem(client, "/groups/a")).isEmpty();
+            assertThat(acquireProblem(client, "/groups/b")).isEmpty();
+            assertThat(acquireProblem(client, "/groups/a")).isEqualTo("/problems/lock-held");
+            assertThat(acquireProblem(client, "/groups/raw")).isEqualTo("/problems/not-served");
+            assertThat(acquireProblem(client, "")).isEqualTo("/problems/not-found");
         }
+    }
+
+    /** Tries to acquire the lock "l" below a path. Returns the problem's type, which is empty after a success. */
+    private static String acquireProblem(Client client, String groupPath) {
+        Client.Response response = client.postJson(groupPath + "/locks/l/acquire", ACQUIRE_AS_ANN.replace('\'', '"'));
+        return response.json().path("type").asText();
     }
 }

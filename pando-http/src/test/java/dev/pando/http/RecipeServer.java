@@ -36,8 +36,9 @@ final class RecipeServer implements AutoCloseable {
     }
 
     static RaftOptions register(RaftOptions options) {
-        return ReplicatedCounter.register(
-                ReplicatedQueue.register(ReplicatedLock.register(options, "locks"), "jobs"), "visits");
+        RaftOptions withLocks = ReplicatedLock.register(options, "locks");
+        RaftOptions withQueue = ReplicatedQueue.register(withLocks, "jobs");
+        return ReplicatedCounter.register(withQueue, "visits");
     }
 
     /** Sends a request without waiting for its response. */
@@ -48,8 +49,14 @@ final class RecipeServer implements AutoCloseable {
     }
 
     void awaitWaiters(int count) {
-        await(() ->
-                locks.list("", null, 100).stream().mapToInt(LockStatus::waiting).sum() == count);
+        await(() -> waitersOfAllLocks() == count);
+    }
+
+    private int waitersOfAllLocks() {
+        int maxLocks = 100;
+        return locks.list("", null, maxLocks).stream()
+                .mapToInt(LockStatus::waiting)
+                .sum();
     }
 
     /** Waits for a condition on the replicated state, which is checked after each commit. */

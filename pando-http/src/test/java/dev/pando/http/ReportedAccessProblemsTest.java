@@ -36,7 +36,10 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Situations that users reported in the issue trackers of other systems. Each test's name ends with its report. */
+/**
+ * Problems with access control that users reported for other systems, and that Pando must not have. Each test's name
+ * ends with the system and the number of its report. {@link TeamServer} explains the policy's notation.
+ */
 @Tag("slow")
 @Tag("real-clock")
 class ReportedAccessProblemsTest {
@@ -133,6 +136,7 @@ class ReportedAccessProblemsTest {
 
     @Test
     void aTokenRotatesWithoutARestartAsAskedInConsul7663() throws Exception {
+        // A second secret for the same principal, token:a.
         String next = tokenLine("next").replace("token next", "token a");
         try (HttpServer server = teams.http.start(member, ":0")) {
             Client client = anonymous(server);
@@ -165,7 +169,7 @@ class ReportedAccessProblemsTest {
         TestAuthority next = new TestAuthority("next");
         try (HttpServer server = teams.http.start(member, ":0");
                 Client.Stream watch = client(server, "b").follow("/map?map=b-map")) {
-            next.member().in(dir, "member", next);
+            next.member().in(dir, "member", next); // overwrites the server's certificate and its trusted CA
 
             assertThat(watch.next().data().toString()).contains("no longer trusted");
             Client renewed = new Client(server, HttpsTest.trusting(next, next.issue("URI:spiffe://test/b")));
@@ -221,13 +225,16 @@ class ReportedAccessProblemsTest {
         Files.move(link, dir.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
     }
 
+    /** Starts a server whose audit log goes to {@link #auditLines}. */
     private HttpServer auditedServer() throws Exception {
         AuditLog audit = new AuditLog(InstantSource.system(), auditLines::add);
         AccessControl control = AccessControl.byFile(AccessFile.open(dir.resolve("access")), audit);
         auditLines.clear();
         return new HttpServer(
                 resources -> new MemberApi(
-                        resources.contextOf(member, Optional.empty(), teams.maps, ServedRecipes.NONE), List.of()),
+                        resources.contextOf(
+                                member, Optional.empty(), teams.http.settings().maps(), ServedRecipes.NONE),
+                        List.of()),
                 control,
                 Permission.NO_GROUP,
                 member.closed(),

@@ -15,13 +15,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tries every route of a member and of a host with each role, over TLS. */
+/**
+ * Tries every route of a member and of a host as each of several callers, over TLS. All requests address team a's state
+ * machines (see {@link TeamServer}). One caller is named after each role, and has it on whole groups. The caller "own"
+ * administers only team a's state machines, "other" only what belongs to team b, and "anonymous" has no credential.
+ */
 @Tag("slow")
 @Tag("real-clock")
 class RouteMatrixTest {
+    /** In ascending order: each role includes those before it. */
     private static final List<String> ROLES = List.of("none", "monitor", "read", "write", "admin");
 
-    /** The lowest role; whether it is needed on any, one or all state machines; a method; paths. */
+    /**
+     * Each line has the lowest role that is admitted ("open" needs none), its scope, a method, and paths. The scope
+     * tells where the role is needed: on "any" state machine, on the "one" that the request addresses, or on "all".
+     */
     private static final String EXPECTED = """
             open any GET / /{file} /openapi.json /problems/{name} /health/live /health/ready
             monitor any GET /status /events /members /members/{id} /metrics /groups /fleet
@@ -67,7 +75,7 @@ class RouteMatrixTest {
 
     private static String policy(String groups, String ofOtherTeam) {
         return ROLES.stream()
-                        .skip(1)
+                        .filter(role -> !role.equals("none"))
                         .map(role -> "grant spiffe://test/" + role + " " + role + " " + groups + "\n")
                         .collect(Collectors.joining())
                 + "grant spiffe://test/own admin " + groups + "/a-*\n"
@@ -86,7 +94,7 @@ class RouteMatrixTest {
         try (TeamServer teams = new TeamServer(dir, policy("*", "*/b-*"));
                 HttpServer server = teams.http.start(teams.member(), ":0")) {
             connect(server);
-            server.routes().forEach(route -> tryAll("", route, expected(route)));
+            server.routes().forEach(route -> tryAsEveryCaller("", route, expected(route)));
         }
         assertThat(mistakes).isEmpty();
     }
@@ -98,12 +106,12 @@ class RouteMatrixTest {
                 Member plain = Raft.options().ephemeral().start(":0");
                 HttpServer ofMember = HttpServer.start(plain, ":0")) {
             connect(server);
-            server.routes().forEach(route -> tryAll("", route, expected(route)));
+            server.routes().forEach(route -> tryAsEveryCaller("", route, expected(route)));
             for (Route route : ofMember.routes()) {
                 if (route.path().startsWith("/health/")) {
-                    tryAll("/groups/a-group", route, new Expected("monitor", "any"));
+                    tryAsEveryCaller("/groups/a-group", route, new Expected("monitor", "any"));
                 } else if (!route.isOpen()) {
-                    tryAll("/groups/a-group", route, expected(route));
+                    tryAsEveryCaller("/groups/a-group", route, expected(route));
                 }
             }
         }
@@ -116,30 +124,26 @@ class RouteMatrixTest {
     }
 
     /** The bodies are invalid, so that an admitted admin request changes nothing. */
-    private void tryAll(String prefix, Route route, Expected expected) {
+    private void tryAsEveryCaller(String prefix, Route route, Expected expected) {
         String path = prefix
                 + route.path()
                         .replace("/queues/{name}", "/queues/a-queue")
                         .replace("/counters/{name}", "/counters/a-counter")
                         .replace("{group}", "a-group")
                         .replaceAll("\\{\\w+}", "x");
-        String body = route.method().startsWith("P") ? "[]" : "";
+        boolean hasBody = route.method().equals("POST") || route.method().equals("PUT");
+        String body = hasBody ? "[]" : "";
         clients.forEach((caller, client) -> {
             Client.Response response = client.send(route.method(), path, body, "Content-Type", Exchange.JSON);
-            String wanted = outcome(caller, expected, !prefix.isEmpty());
-            String found =
-                    switch (response.status()) {
-                        case 401 -> "401 " + response.header("WWW-Authenticate");
-                        case 403 -> "403 " + response.json().path("role").asText();
-                        default -> response.status() < 500 ? "admitted" : response.text();
-                    };
+            String wanted = expectedOutcome(caller, expected, !prefix.isEmpty());
+            String found = actualOutcome(response);
             if (!found.equals(wanted)) {
                 mistakes.add(caller + " " + route.method() + " " + path + ": " + found + ", not " + wanted);
             }
         });
     }
 
-    private static String outcome(String caller, Expected expected, boolean isInGroup) {
+    private static String expectedOutcome(String caller, Expected expected, boolean isInGroup) {
         if (expected.role().equals("open")) {
             return "admitted";
         }
@@ -153,5 +157,13 @@ class RouteMatrixTest {
                     default -> ROLES.indexOf(caller) >= ROLES.indexOf(expected.role());
                 };
         return isAllowed ? "admitted" : "403 " + expected.role();
+    }
+
+    private static String actualOutcome(Client.Response response) {
+        return switch (response.status()) {
+            case 401 -> "401 " + response.header("WWW-Authenticate");
+            case 403 -> "403 " + response.json().path("role").asText();
+            default -> response.status() < 500 ? "admitted" : response.text();
+        };
     }
 }

@@ -16,11 +16,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A member or a host with TLS and a policy. Teams a and b each have a map, a lock table, a queue and a counter. */
+/**
+ * Starts a member or a host with TLS and an access policy, for two teams. Team a has the state machines {@code a-map},
+ * {@code a-locks}, {@code a-queue} and {@code a-counter}, and team b has the like. A request that selects no map or
+ * lock table goes to team a's.
+ *
+ * <p>A policy's grants have the form {@code grant PRINCIPAL ROLE GROUP/MACHINE}, with {@code *} as a wildcard. A grant
+ * without a state machine covers the whole group.
+ */
 final class TeamServer implements AutoCloseable {
     static final TestAuthority CA = new TestAuthority("authority");
 
-    final List<ServedMap> maps = List.of(new ServedMap("a-map"), new ServedMap("b-map"));
+    private final List<ServedMap> maps = List.of(new ServedMap("a-map"), new ServedMap("b-map"));
     final HttpOptions http;
 
     private final Path policy;
@@ -46,10 +53,15 @@ final class TeamServer implements AutoCloseable {
                 .accessFile(policy);
     }
 
+    /** @param group empty for a member without a host */
     private RaftOptions withRecipes(RaftOptions given, String group) {
         RaftOptions options = given;
         for (ServedMap map : maps) {
-            options = group.isEmpty() ? map.register(options) : map.registerForGroup(options, group);
+            if (group.isEmpty()) {
+                options = map.register(options);
+            } else {
+                options = map.registerForGroup(options, group);
+            }
         }
         for (String team : List.of("a", "b")) {
             options = ReplicatedLock.register(options, team + "-locks");
@@ -59,6 +71,7 @@ final class TeamServer implements AutoCloseable {
         return options;
     }
 
+    /** Starts a member, which {@link #close} stops. */
     Member member() {
         Member member = withRecipes(secured(), "").start("127.0.0.1:0");
         closers.add(member::close);
@@ -87,6 +100,7 @@ final class TeamServer implements AutoCloseable {
         return new Client(server, HttpsTest.trusting(CA, null));
     }
 
+    /** Returns the policy's line that declares the principal {@code token:NAME}. */
     static String tokenLine(String name) {
         return "token " + name + " sha256:" + Policy.sha256(secret(name)) + "\n";
     }
@@ -95,6 +109,7 @@ final class TeamServer implements AutoCloseable {
         return "0123456789abcdef-" + name;
     }
 
+    /** Returns the name and value of the header that sends the {@link #secret} of a name. */
     static String[] bearer(String name) {
         return new String[] {"Authorization", "Bearer " + secret(name)};
     }

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What teams see of each other over HTTP, and how their credentials are checked, audited and withdrawn. */
+/**
+ * What teams see of each other over HTTP, and how their credentials are checked, audited and withdrawn.
+ * {@link TeamServer} describes the teams and the policy's notation.
+ */
 @Tag("slow")
 @Tag("real-clock")
 class TeamsTest {
@@ -60,28 +63,33 @@ class TeamsTest {
             assertThat(b.get("/map/k?map=").status()).isEqualTo(403);
             assertThat(b.get("/locks?locks=b-locks").text()).contains("bob");
             assertThat(a.get("/locks").text()).doesNotContain("bob");
-            for (String path : List.of("/status", "/queues", "/counters", "/queues/b-missing")) {
-                assertThat(b.get(path).text()).contains("b-").doesNotContainPattern("a-(map|locks|queue|counter)");
-            }
-            assertThat(OpenApi.of(b).violations("Status", b.get("/status").json()))
-                    .isEmpty();
-            try (Client.Stream ofA = a.follow("/status");
-                    Client.Stream ofB = b.follow("/status")) {
-                assertThat(ofA.next().data().toString()).contains("a-map").doesNotContain("b-map");
-                assertThat(ofB.next().data().toString()).contains("b-map").doesNotContain("a-map");
-            }
-
-            String[] key = {
-                "Idempotency-Key",
-                a.send("POST", "/sessions", "").json().path("session").asText() + "/1"
-            };
-            String take = "{\"leaseMs\": 600000}";
-            a.postJson("/queues/a-queue/offer", "{\"payload\": \"private\"}");
-            assertThat(a.postJson("/queues/a-queue/take", take, key).text()).contains("private");
-            assertThat(b.postJson("/queues/a-queue/take", take, key).status()).isEqualTo(403);
-            assertThat(b.postJson("/queues/b-queue/take", take, key).status()).isEqualTo(422);
-            assertThat(b.send("PUT", "/map/k?map=b-map", "x", key).status()).isEqualTo(422);
+            assertListingsHideTheOtherTeam(a, b);
+            assertStolenKeyRevealsNoResult(a, b);
         }
+    }
+
+    private static void assertListingsHideTheOtherTeam(Client a, Client b) {
+        for (String path : List.of("/status", "/queues", "/counters", "/queues/b-missing")) {
+            assertThat(b.get(path).text()).contains("b-").doesNotContainPattern("a-(map|locks|queue|counter)");
+        }
+        assertThat(OpenApi.of(b).violations("Status", b.get("/status").json())).isEmpty();
+        try (Client.Stream ofA = a.follow("/status");
+                Client.Stream ofB = b.follow("/status")) {
+            assertThat(ofA.next().data().toString()).contains("a-map").doesNotContain("b-map");
+            assertThat(ofB.next().data().toString()).contains("b-map").doesNotContain("a-map");
+        }
+    }
+
+    /** A retry gets the recorded result, so team b tries team a's {@code Idempotency-Key}. */
+    private static void assertStolenKeyRevealsNoResult(Client a, Client b) {
+        String session = a.send("POST", "/sessions", "").json().path("session").asText();
+        String[] key = {"Idempotency-Key", session + "/1"};
+        String take = "{\"leaseMs\": 600000}";
+        a.postJson("/queues/a-queue/offer", "{\"payload\": \"private\"}");
+        assertThat(a.postJson("/queues/a-queue/take", take, key).text()).contains("private");
+        assertThat(b.postJson("/queues/a-queue/take", take, key).status()).isEqualTo(403);
+        assertThat(b.postJson("/queues/b-queue/take", take, key).status()).isEqualTo(422);
+        assertThat(b.send("PUT", "/map/k?map=b-map", "x", key).status()).isEqualTo(422);
     }
 
     @Test
@@ -98,11 +106,16 @@ class TeamsTest {
             assertThat(a.get("/groups").json().findValuesAsText("name")).containsExactly("a-1");
             assertThat(a.get("/status").json().at("/groups/total").asInt()).isEqualTo(1);
             assertThat(a.get("/fleet").json().at("/listing/groups").asInt()).isLessThan(2); // 0 if the listing is late
+            // The denial is the same for a group that exists (b-1) and one that does not (b-2).
             assertThat(a.get("/groups/b-1/keys").text().replace("b-1", "b-2"))
                     .isEqualTo(a.get("/groups/b-2/keys").text());
         }
     }
 
+    /**
+     * A gateway forwards its users' tokens over a connection with its own, privileged certificate. A request with a
+     * token must get only that token's rights (compare etcd's CVE-2018-16886).
+     */
     @Test
     void etcdCve201816886AGatewaysCertificateLendsNoRights() throws Exception {
         String shard = ShardedMap.groupOf("b-map", 2, "k");
@@ -137,6 +150,7 @@ class TeamsTest {
             a.postJson("/locks/l/acquire", acquire);
             var wait = CompletableFuture.supplyAsync(() -> a.postJson("/locks/l/acquire", acquire));
 
+            // Removes team a's grant and token, and denies team b's certificate.
             teams.changePolicy(
                     "grant spiffe://test/ops admin *\ndeny spiffe://test/b\ngrant token:b read *\n" + tokenLine("b"));
 
@@ -184,6 +198,7 @@ class TeamsTest {
         }
     }
 
+    /** The server finds the policy of a proxied member through the identity of its {@code closed()} future. */
     @Test
     void aWrappedMemberKeepsItsPolicyOrIsRejected() throws Exception {
         try (TeamServer teams = new TeamServer(dir, POLICY)) {
@@ -215,7 +230,11 @@ class TeamsTest {
                 Member member = teams.member();
                 HttpServer server = new HttpServer(
                         resources -> new MemberApi(
-                                resources.contextOf(member, Optional.empty(), teams.maps, ServedRecipes.NONE),
+                                resources.contextOf(
+                                        member,
+                                        Optional.empty(),
+                                        teams.http.settings().maps(),
+                                        ServedRecipes.NONE),
                                 List.of()),
                         control,
                         Permission.NO_GROUP,

@@ -16,13 +16,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What all writes have in common. The routes come from the server, and their bodies from its OpenAPI document. */
+/**
+ * Checks that all write routes treat JSON and {@code Idempotency-Key} alike. The routes come from the server, and their
+ * bodies from its OpenAPI document, so a new route is covered automatically. A body is a template: it has single
+ * quotes, and {@code #} in place of each integer.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class UniformRoutesTest {
+    /** A well-formed id that no member has. */
     private static final String NO_MEMBER = "1".repeat(32);
 
-    /** The bodies whose fields depend on each other. {@code #} marks an integer. */
+    /** The templates that cannot be generated, because their fields depend on each other. */
     private static final Map<String, String> BODIES = Map.of(
             "/log", "{'payload': 'x'}",
             "/queues/{name}/offer", "{'payload': 'x'}",
@@ -31,7 +36,9 @@ final class UniformRoutesTest {
             "/transaction", "{'if': [{'key': 'k', 'version': #}], 'put': [{'key': 'k', 'value': '', 'ttlMs': #}]}");
 
     private final RecipeServer served = new RecipeServer(RecipeServer.OPTIONS);
+    /** A member without state machines, for the raw appends of {@code POST /log}. */
     private final Member plain = Raft.options().ephemeral().start(":0");
+
     private final HttpServer ofPlain = HttpServer.start(plain, ":0");
     private final JsonNode api = OpenApi.of(served.client).document();
 
@@ -66,10 +73,16 @@ final class UniformRoutesTest {
         JsonNode schema = resolved(content.path(Exchange.JSON).path("schema"));
         for (Map.Entry<String, JsonNode> field : schema.path("properties").properties()) {
             String type = resolved(field.getValue()).findValues("type").toString();
-            String other = type.contains("boolean") ? "false" : "'x'";
-            fields.add("'" + field.getKey() + "': " + (type.contains("integer") ? "#" : other));
+            fields.add("'" + field.getKey() + "': " + sampleValue(type));
         }
         return BODIES.getOrDefault(route.path(), "{" + String.join(", ", fields) + "}");
+    }
+
+    private static String sampleValue(String type) {
+        if (type.contains("integer")) {
+            return "#";
+        }
+        return type.contains("boolean") ? "false" : "'x'";
     }
 
     private Client client(Route route) {
@@ -98,28 +111,33 @@ final class UniformRoutesTest {
             for (int at = body.indexOf('#'); at >= 0; at = body.indexOf('#', at + 1)) {
                 fields++;
                 String format = body.substring(0, at) + "%s" + body.substring(at + 1);
-                for (String valid : List.of("100.0", "1e2", "'100'")) {
-                    Client.Response response = send(route, format.formatted(valid));
-                    assertThat(response.text()).as("%s %s", route.path(), valid).doesNotContain("integer", "JSON");
-                    assertThat(response.status()).isNotEqualTo(500);
-                }
-                for (String invalid : List.of(
-                        "100.5",
-                        "100.00000000000000001",
-                        "9223372036854775808.0",
-                        "1e999999999",
-                        "1e-999999999",
-                        "1e99999999999",
-                        "'1e2'",
-                        "true",
-                        "[100]")) {
-                    assertThat(send(route, format.formatted(invalid)).status())
-                            .as("%s %s", route.path(), format.formatted(invalid))
-                            .isEqualTo(400);
-                }
+                assertIntegerForms(route, format);
             }
         }
-        assertThat(fields).isGreaterThan(25);
+        assertThat(fields).as("integer fields that were found and tried").isGreaterThan(25);
+    }
+
+    /** @param format a body with {@code %s} in place of the integer to vary */
+    private void assertIntegerForms(Route route, String format) {
+        for (String valid : List.of("100.0", "1e2", "'100'")) {
+            Client.Response response = send(route, format.formatted(valid));
+            assertThat(response.text()).as("%s %s", route.path(), valid).doesNotContain("integer", "JSON");
+            assertThat(response.status()).isNotEqualTo(500);
+        }
+        for (String invalid : List.of(
+                "100.5",
+                "100.00000000000000001",
+                "9223372036854775808.0",
+                "1e999999999",
+                "1e-999999999",
+                "1e99999999999",
+                "'1e2'",
+                "true",
+                "[100]")) {
+            assertThat(send(route, format.formatted(invalid)).status())
+                    .as("%s %s", route.path(), format.formatted(invalid))
+                    .isEqualTo(400);
+        }
     }
 
     @Test
@@ -138,10 +156,11 @@ final class UniformRoutesTest {
             if (body.isEmpty()) {
                 continue;
             }
-            String open = body.substring(0, body.length() - 1);
-            String duplicate = open + ", " + body.substring(1);
+            String unclosed = body.substring(0, body.length() - 1);
+            String duplicate = unclosed + ", " + body.substring(1);
             assertThat(send(route, duplicate).text()).as(route.path()).contains("Duplicate field");
-            for (String invalid : List.of(duplicate, open + ", 'other': 1}", body + "{}", "[" + body + "]", open)) {
+            for (String invalid :
+                    List.of(duplicate, unclosed + ", 'other': 1}", body + "{}", "[" + body + "]", unclosed)) {
                 assertThat(send(route, invalid).status())
                         .as("%s %s", route.path(), invalid)
                         .isEqualTo(400);
@@ -159,6 +178,7 @@ final class UniformRoutesTest {
 
             Client.Response first = send(route, body(route), key);
 
+            // No request has an empty payload, so this is true exactly if the request has used number 1.
             boolean isUsed = member.clientSession(session)
                     .isReused(1, List.of(new byte[0]))
                     .join();

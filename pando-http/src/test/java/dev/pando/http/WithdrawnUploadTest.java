@@ -52,7 +52,9 @@ class WithdrawnUploadTest {
     private void begin(String type, int lines) throws IOException {
         send("POST /log HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nExpect: 100-continue\r\nContent-Type: "
                 + type + "\r\nContent-Length: " + lines * LINE.length() + "\r\n\r\n");
-        assertThat(socket.getInputStream().readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 100");
+        String continueStatus = "HTTP/1.1 100";
+        byte[] received = socket.getInputStream().readNBytes(continueStatus.length());
+        assertThat(received).asString(US_ASCII).isEqualTo(continueStatus);
     }
 
     private String finishWithoutTheRole() throws IOException {
@@ -63,7 +65,7 @@ class WithdrawnUploadTest {
 
     @Test
     void aBufferedBodyHasNoEffect() throws IOException {
-        begin(Exchange.JSON, 1);
+        begin(Exchange.JSON, /* lines= */ 1);
 
         assertThat(finishWithoutTheRole()).contains("HTTP/1.1 403", "\"mayHaveTakenEffect\":false");
         assertThat(client.get("/log").text()).doesNotContain("\"a\"");
@@ -71,7 +73,8 @@ class WithdrawnUploadTest {
 
     @Test
     void aStreamReportsTheLinesThatWereCommitted() throws IOException {
-        begin("application/x-ndjson", 2);
+        begin("application/x-ndjson", /* lines= */ 2);
+        // Sends the first line while the caller has the role, and waits for its commit.
         try (Client.Stream log = client.follow("/log?from=1")) {
             send(LINE);
             String payload = "";

@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** The HTTP server of a witness: a member that votes, but runs no state machines and serves no data. */
 @Tag("slow")
 @Tag("real-clock")
 class WitnessRoutesTest {

@@ -51,17 +51,20 @@ final class ConsoleAccessTest {
             page.locator("dialog input").fill(TOKEN);
             page.keyboard().press("Enter");
 
-            assertThat(page.locator("#keys .key")).hasText("in a-one");
+            // A writer of the maps "a-*" sees only those, and neither the log nor the admin buttons.
+assertThat(page.locator("#keys .key")).hasText("in a-one");
             page.locator("#keys select").selectOption("a-two");
             assertThat(page.locator("#keys .key")).hasText("in a-two");
             assertThat(page.locator("#caller")).containsText("token:ann");
             assertThat(page.locator("#log:visible, #members button:visible")).hasCount(0);
             assertThat(page.content()).doesNotContain("b-map");
 
-            TestAuthority.write(policy, TOKEN_LINE + "grant token:ann admin *");
+            // The open page follows a promotion to administrator.
+TestAuthority.write(policy, TOKEN_LINE + "grant token:ann admin *");
             assertThat(page.locator("#log:visible, #add-member:visible")).hasCount(2);
 
-            TestAuthority.write(policy, TOKEN_LINE);
+            // The token stays valid, but has no grant.
+TestAuthority.write(policy, TOKEN_LINE);
             assertThat(page.locator("#verdict")).containsText("lacks the role 'monitor'");
             assertThat(page.locator("#keys")).isHidden();
         }

@@ -18,12 +18,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The overview of a live fleet. */
+/**
+ * The console's overview of four real hosts, while they form a fleet (start to manage their groups together), move all
+ * replicas off one host, and lose two others. Playwright's assertions wait until the page matches.
+ */
 @Tag("browser")
 @Tag("real-clock")
 @ExtendWith(SharedChromium.class)
 final class ConsoleOfFleetTest {
-    private static final List<String> SHARDS = ShardedMap.groups("data", 27);
+    private static final int SHARD_COUNT = 27;
+
+/** The shards, and the group "elsewhere", whose only replica is on host 1. */
+private static final int ALL_GROUPS = SHARD_COUNT + 1;
+
+private static final int REPLICAS = 3; private static final int GROUPS_PER_PAGE = 25; private static final int UNAVAILABLE_GROUPS_SHOWN = 10; private static final int PHONE_WIDTH = 390;
+private static final List<String> SHARDS = ShardedMap.groups("data", SHARD_COUNT);
 
     @Test
     void theOverviewFollowsAFleetFromItsFormationToTheLossOfItsQuorum(@TempDir Path dir, Chromium chromium) {
@@ -36,17 +45,17 @@ final class ConsoleOfFleetTest {
             drain(fleet, page);
             loseHosts(fleet, page);
 
-            page.setViewportSize(390, 800);
-            page.waitForFunction("() => document.documentElement.scrollWidth === 390");
+            page.setViewportSize(PHONE_WIDTH, 800);
+            page.waitForFunction("() => document.documentElement.scrollWidth === " + PHONE_WIDTH);
             assertThat(chromium.errors()).isEmpty();
         }
     }
 
     private static void form(ServedFleet fleet, Page page) {
         fleet.host(1).start("elsewhere");
-        fleet.groups().create(SHARDS, 3);
+        fleet.groups().create(SHARDS, REPLICAS);
 
-        assertThat(page.locator("#all-groups")).hasText("28");
+        assertThat(page.locator("#all-groups")).hasText(String.valueOf(ALL_GROUPS));
         assertThat(row(page, fleet.host(1))).containsText("south");
         assertThat(page.locator("#hosts td:text-is('Controller')")).hasCount(1);
         assertThat(page.locator("#hosts td:text-is('Voter')")).hasCount(2);
@@ -56,15 +65,16 @@ final class ConsoleOfFleetTest {
         assertThat(page.locator("#troubles")).isHidden();
 
         Locator names = page.locator("#groups tbody th");
-        assertThat(names).hasText(SHARDS.subList(0, 25).toArray(String[]::new));
+        assertThat(names).hasText(SHARDS.subList(0, GROUPS_PER_PAGE).toArray(String[]::new));
         page.getByText("Next").click();
-        assertThat(names).hasText(SHARDS.subList(25, 27).toArray(String[]::new));
+        assertThat(names).hasText(SHARDS.subList(GROUPS_PER_PAGE, SHARD_COUNT).toArray(String[]::new));
     }
 
     private static void drain(ServedFleet fleet, Page page) {
         Host drained = fleet.host(3);
         List<HostedGroup> moved = drained.groups();
-        fleet.hold(moved.get(moved.size() - 1).name());
+        // Stalls the last move, so that the page shows a drain that is partly done.
+fleet.hold(moved.get(moved.size() - 1).name());
         CompletableFuture<?> drain =
                 CompletableFuture.runAsync(() -> fleet.groups().drain(drained.address()));
 
@@ -87,10 +97,10 @@ final class ConsoleOfFleetTest {
                 .hasText("Unreachable: " + fleet.host(1).address() + ".");
 
         fleet.host(2).close();
-        assertThat(page.locator("#verdict h1")).hasText("28 groups cannot serve");
+        assertThat(page.locator("#verdict h1")).hasText(ALL_GROUPS + " groups cannot serve");
         assertThat(page.locator("#verdict .also")).containsText("The fleet has no controller");
         assertThat(page.locator("#unavailable tbody th"))
-                .hasText(SHARDS.subList(0, 10).toArray(String[]::new));
+                .hasText(SHARDS.subList(0, UNAVAILABLE_GROUPS_SHOWN).toArray(String[]::new));
         assertThat(page.locator("#troubles tbody tr").first()).containsText("pando groups rebuild-fleet");
         assertThat(page.locator("#troubles code:has-text('pando recover')")).hasCount(1);
         assertThat(page.locator("#hosts tbody tr")).hasCount(4);

@@ -15,12 +15,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console of a real member that serves locks, a queue and a counter. */
+/**
+ * The console of a real member that serves the locks, queue and counter of {@link BusyRecipes}. Names contain HTML and
+ * URL syntax, which the page must show as text.
+ */
 @Tag("browser")
 @Tag("real-clock")
 @ExtendWith(SharedChromium.class)
 final class ConsoleRecipesTest {
-    private final Chromium chromium;
+    private static final int PHONE_WIDTH = 360;
+
+private final Chromium chromium;
 
     private final BusyRecipes served = new BusyRecipes("<i>a/b?");
     private final Page page;
@@ -50,7 +55,8 @@ final class ConsoleRecipesTest {
                 "#locks tbody tr:first-child > *", "jobs/backup", "worker-1", "worker-3, worker-2", "2", "" + token);
 
         served.locks.unlock("jobs/backup", token);
-        IntStream.range(10, 29).forEach(i -> served.locks.tryLock("z<b>&" + i, "<img>\n", BusyRecipes.LEASE));
+        // With the two existing locks, these 19 make one more than a page of 20.
+IntStream.range(10, 29).forEach(i -> served.locks.tryLock("z<b>&" + i, "<img>\n", BusyRecipes.LEASE));
         assertCells("#locks tbody tr:first-child td:not(.number)", "worker-3", "worker-2");
         assertCells("#locks tbody tr:last-child th", "z<b>&27"); // an earlier reload may show only some of the locks
         page.locator("#locks .pager").getByText("Next").click();
@@ -62,15 +68,16 @@ final class ConsoleRecipesTest {
     @Test
     void queuesDeadLettersAndCountersAreExactAndFitAPhone() {
         served.counter.compareAndSet(served.counter.get(), Long.MAX_VALUE);
-        page.setViewportSize(360, 800);
+        page.setViewportSize(PHONE_WIDTH, 800);
         page.navigate(served.server.uri().toString());
         assertCells("#counters td", "9,223,372,036,854,775,807");
-        assertCells("#queues tbody tr > *", "<i>a/b?", "6", "3", "1", "2", "2");
+        // The columns: name, ready, taken, delayed, dead letters, delivery limit.
+assertCells("#queues tbody tr > *", "<i>a/b?", "6", "3", "1", "2", "2");
 
         page.locator("#queues td button").press("Enter");
         assertCells("#dead-letters h2", "Dead letters of <i>a/b?");
         assertCells("#dead-letters tbody th", "Reminder to <user1@example.com>", "Reminder to <user2@example.com>");
-        assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(360);
+        assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(PHONE_WIDTH);
         served.queue.deadLetters(0, 10).forEach(item -> served.queue.discard(item.id()));
         assertCells("#dead-letters .footing p", "This queue has no dead letters.");
 

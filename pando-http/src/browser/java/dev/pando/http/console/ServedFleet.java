@@ -13,13 +13,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Hosts in zones on loopback, the first with a server. Their first change forms a fleet. */
+/**
+ * One host on loopback for each given zone, and an HTTP server for the first. The hosts are standalone until the first
+ * change through {@link #groups} makes them a fleet, which manages its groups together.
+ */
 final class ServedFleet implements AutoCloseable {
     private final List<Host> hosts = new ArrayList<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private final HttpServer server;
     private final PandoClient client;
-    private volatile String held = "";
+    /** Empty until {@link #hold} is called. */
+    private volatile String heldGroup = "";
 
     ServedFleet(Path dir, String... zones) {
         for (String zone : zones) {
@@ -35,7 +39,7 @@ final class ServedFleet implements AutoCloseable {
     }
 
     private RaftOptions optionsOf(String group) {
-        if (group.equals(held)) {
+        if (group.equals(heldGroup)) {
             released.join();
         }
         return Raft.options();
@@ -43,7 +47,7 @@ final class ServedFleet implements AutoCloseable {
 
     /** Keeps new replicas of a group from starting until {@link #release}, so that an operation stays running. */
     void hold(String group) {
-        held = group;
+        heldGroup = group;
     }
 
     void release() {
