@@ -1,6 +1,7 @@
 package dev.pando.http;
 
 import dev.pando.RaftOptions;
+import dev.pando.http.streams.WatchedMap;
 import dev.pando.recipes.ReplicatedMap;
 import java.util.Objects;
 

@@ -3,6 +3,7 @@ package dev.pando.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.http.request.Exchange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A plain HTTP client that knows only the server's address. */
-final class Client {
+public final class Client {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -26,7 +26,7 @@ final class Client {
     private final URI base;
     private final HttpClient http;
 
-    Client(HttpServer server) {
+    public Client(HttpServer server) {
         this(server, HTTP);
     }
 
@@ -36,22 +36,22 @@ final class Client {
     }
 
     /** @param headers alternating names and values */
-    Response get(String path, String... headers) {
+    public Response get(String path, String... headers) {
         return send("GET", path, "", headers);
     }
 
-    Response post(String path, String contentType, String body, String... headers) {
+    public Response post(String path, String contentType, String body, String... headers) {
         List<String> all = new ArrayList<>(List.of(headers));
         all.add("Content-Type");
         all.add(contentType);
         return send("POST", path, body, all.toArray(String[]::new));
     }
 
-    Response postJson(String path, String body, String... headers) {
+    public Response postJson(String path, String body, String... headers) {
         return post(path, "application/json", body, headers);
     }
 
-    Response send(String method, String path, String body, String... headers) {
+    public Response send(String method, String path, String body, String... headers) {
         try {
             HttpResponse<byte[]> response = http.send(request(method, path, body, headers), BodyHandlers.ofByteArray());
             return new Response(response);
@@ -63,7 +63,7 @@ final class Client {
     }
 
     /** Opens an event stream, which the caller must close. */
-    Stream follow(String path, String... headers) {
+    public Stream follow(String path, String... headers) {
         List<String> all = new ArrayList<>(List.of(headers));
         all.add("Accept");
         all.add("text/event-stream");
@@ -84,7 +84,7 @@ final class Client {
         return (headers.length == 0 ? request : request.headers(headers)).build();
     }
 
-    static JsonNode json(String text) {
+    public static JsonNode json(String text) {
         try {
             return MAPPER.readTree(text);
         } catch (IOException e) {
@@ -93,30 +93,30 @@ final class Client {
     }
 
     /** A response with all of its body. */
-    record Response(HttpResponse<byte[]> response) {
-        int status() {
+    public record Response(HttpResponse<byte[]> response) {
+        public int status() {
             return response.statusCode();
         }
 
-        String text() {
+        public String text() {
             return new String(response.body(), StandardCharsets.UTF_8);
         }
 
-        JsonNode json() {
+        public JsonNode json() {
             return Client.json(text());
         }
 
-        List<JsonNode> lines() {
+        public List<JsonNode> lines() {
             return text().lines().map(Client::json).toList();
         }
 
-        String header(String name) {
+        public String header(String name) {
             return response.headers().firstValue(name).orElse("");
         }
     }
 
     /** Server-Sent Events. */
-    static final class Stream implements AutoCloseable {
+    public static final class Stream implements AutoCloseable {
         private final HttpResponse<InputStream> response;
         private final BufferedReader lines;
 
@@ -125,12 +125,12 @@ final class Client {
             this.lines = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
         }
 
-        int status() {
+        public int status() {
             return response.statusCode();
         }
 
         /** Waits for the next event, skipping comments. */
-        Event next() {
+        public Event next() {
             String id = "";
             String type = "message";
             for (String line = line(); ; line = line()) {
@@ -147,7 +147,7 @@ final class Client {
         }
 
         /** Waits for the next id. After {@link #next}, that is the checkpoint with which a browser would reconnect. */
-        String nextId() {
+        public String nextId() {
             String line = line();
             while (!line.startsWith("id: ")) {
                 line = line();
@@ -156,7 +156,7 @@ final class Client {
         }
 
         /** Waits for the next raw line. */
-        String line() {
+        public String line() {
             try {
                 String line = lines.readLine();
                 if (line == null) {
@@ -178,5 +178,10 @@ final class Client {
         }
     }
 
-    record Event(String id, String type, JsonNode data) {}
+    public record Event(String id, String type, JsonNode data) {}
+
+    /** Returns a response's status and the name of its problem, as in "404 not-found". */
+    public static String problem(Response response) {
+        return response.status() + " " + response.json().path("type").asText().replace("/problems/", "");
+    }
 }

@@ -11,15 +11,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** A one-member cluster on disk with small log segments, and its server. Start another on the directory to restart. */
-final class DurableServer implements AutoCloseable {
+public final class DurableServer implements AutoCloseable {
     private static final int SEGMENT_BYTES = 8 << 10;
 
-    final Member member;
-    final Client client;
+    public final Member member;
+    public final Client client;
     private final HttpServer server;
     private final boolean hasMap;
 
-    DurableServer(Path dir, boolean hasMap, int level) {
+    public DurableServer(Path dir, boolean hasMap, int level) {
         ServedMap map = new ServedMap("settings");
         RaftOptions plain = Raft.options()
                 .dataDir(dir)
@@ -35,7 +35,7 @@ final class DurableServer implements AutoCloseable {
     }
 
     /** Writes until all current entries are compacted. */
-    void compact() {
+    public void compact() {
         long head = member.log().head();
         while (member.status().vitals().storage().firstIndex() <= head) {
             if (hasMap) {

@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import static dev.pando.http.Client.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +13,11 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.Status;
 import dev.pando.Vitals;
+import dev.pando.http.context.ServedRecipes;
+import dev.pando.http.context.ServerResources;
+import dev.pando.http.host.GroupApis;
+import dev.pando.http.json.Json;
+import dev.pando.http.request.Route;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -396,10 +402,6 @@ class HostRoutesTest {
             names.add("…");
         }
         return names;
-    }
-
-    static String problem(Client.Response response) {
-        return response.status() + " " + response.json().path("type").asText().replace("/problems/", "");
     }
 
     private static String detail(Client.Response response) {

@@ -7,6 +7,7 @@ import dev.pando.Log;
 import dev.pando.Member;
 import dev.pando.OverloadedException;
 import dev.pando.Raft;
+import dev.pando.http.endpoints.LineAppends;
 import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,18 +5,20 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Error;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import dev.pando.http.json.Json;
+import dev.pando.http.request.Exchange;
 import java.util.List;
 
 /** The OpenAPI document that a server publishes. */
-record OpenApi(JsonNode document) {
+public record OpenApi(JsonNode document) {
     private static final SchemaRegistry SCHEMAS = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
 
-    static OpenApi of(Client client) {
+    public static OpenApi of(Client client) {
         return new OpenApi(client.get("/openapi.json").json());
     }
 
     /** Validates a value against the named schema. */
-    List<String> violations(String schema, JsonNode value) {
+    public List<String> violations(String schema, JsonNode value) {
         ObjectNode root = Json.object();
         root.put("$ref", "#/components/schemas/" + schema);
         root.set("components", document.get("components"));

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.pando.Member;
 import dev.pando.Raft;
+import dev.pando.http.access.InvalidTokenTracker;
+import dev.pando.http.request.Route;
 import dev.pando.recipes.ReplicatedMap;
 import java.util.List;
 import java.util.Map;

@@ -16,17 +16,17 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** A member that serves the lock table {@code locks}, the queue {@code jobs} and the counter {@code visits}. */
-final class RecipeServer implements AutoCloseable {
-    static final HttpOptions OPTIONS =
+public final class RecipeServer implements AutoCloseable {
+    public static final HttpOptions OPTIONS =
             HttpServer.options().locks("locks").queues(List.of("jobs")).counters(List.of("visits"));
 
-    final Member member;
-    final HttpServer server;
-    final Client client;
-    final ReplicatedLock locks;
-    final ReplicatedQueue jobs;
+    public final Member member;
+    public final HttpServer server;
+    public final Client client;
+    public final ReplicatedLock locks;
+    public final ReplicatedQueue jobs;
 
-    RecipeServer(HttpOptions options) {
+    public RecipeServer(HttpOptions options) {
         ServedMap map = new ServedMap("settings");
         member = map.register(register(Raft.options().ephemeral())).start(":0");
         server = options.map(map).start(member, ":0");
@@ -35,20 +35,20 @@ final class RecipeServer implements AutoCloseable {
         jobs = ReplicatedQueue.of(member, "jobs");
     }
 
-    static RaftOptions register(RaftOptions options) {
+    public static RaftOptions register(RaftOptions options) {
         RaftOptions withLocks = ReplicatedLock.register(options, "locks");
         RaftOptions withQueue = ReplicatedQueue.register(withLocks, "jobs");
         return ReplicatedCounter.register(withQueue, "visits");
     }
 
     /** Sends a request without waiting for its response. */
-    static void send(Socket socket, String path, String json) throws IOException {
+    public static void send(Socket socket, String path, String json) throws IOException {
         String head = "POST " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
                 + "Content-Type: application/json\r\nContent-Length: " + json.length() + "\r\n\r\n";
         socket.getOutputStream().write((head + json).getBytes(UTF_8));
     }
 
-    void awaitWaiters(int count) {
+    public void awaitWaiters(int count) {
         await(() -> waitersOfAllLocks() == count);
     }
 

@@ -16,6 +16,8 @@ import dev.pando.access.AccessControlled;
 import dev.pando.access.AccessFile;
 import dev.pando.access.AuditLog;
 import dev.pando.access.Permission;
+import dev.pando.http.context.ServedRecipes;
+import dev.pando.http.endpoints.MemberApi;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.testsupport.RealClock;
 import dev.pando.transport.testing.TestAuthority;

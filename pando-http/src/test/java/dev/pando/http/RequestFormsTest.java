@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.http.request.Exchange;
+import dev.pando.http.request.Route;
 import dev.pando.testsupport.RealClock;
 import dev.pando.transport.testing.TestAuthority;
 import java.io.IOException;

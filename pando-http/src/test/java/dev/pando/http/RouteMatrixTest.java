@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Member;
 import dev.pando.Raft;
+import dev.pando.http.request.Exchange;
+import dev.pando.http.request.Route;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,12 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Members in this process, each with a server of its own, on loopback. */
-final class ServedCluster implements AutoCloseable {
+public final class ServedCluster implements AutoCloseable {
     private final List<Member> members = new ArrayList<>();
     private final List<HttpServer> servers = new ArrayList<>();
 
     /** @param hasMap whether the log belongs to a map, called {@code settings} */
-    ServedCluster(int size, boolean hasMap) {
+    public ServedCluster(int size, boolean hasMap) {
         for (int i = 0; i < size; i++) {
             ServedMap map = new ServedMap("settings");
             RaftOptions plain = Raft.options().ephemeral().electionTimeout(RealClock.ELECTION_TIMEOUT);
@@ -30,15 +30,15 @@ final class ServedCluster implements AutoCloseable {
         }
     }
 
-    Member member(int number) {
+    public Member member(int number) {
         return members.get(number);
     }
 
-    HttpServer server(int number) {
+    public HttpServer server(int number) {
         return servers.get(number);
     }
 
-    Client client(int number) {
+    public Client client(int number) {
         return new Client(servers.get(number));
     }
 

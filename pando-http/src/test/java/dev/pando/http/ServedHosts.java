@@ -15,17 +15,17 @@ import java.util.function.UnaryOperator;
  * Hosts on loopback, each with a server. A group has the map {@code data} unless its name starts with {@code raw}, and
  * fails to start if its name is in {@link #broken}.
  */
-final class ServedHosts implements AutoCloseable {
+public final class ServedHosts implements AutoCloseable {
     final List<String> broken = new CopyOnWriteArrayList<>();
 
     private final List<Host> hosts = new ArrayList<>();
     private final List<HttpServer> servers = new ArrayList<>();
 
-    ServedHosts(Path dir, int count, int shards) {
+    public ServedHosts(Path dir, int count, int shards) {
         this(dir, count, shards, UnaryOperator.identity());
     }
 
-    ServedHosts(Path dir, int count, int shards, UnaryOperator<HttpOptions> adjust) {
+    public ServedHosts(Path dir, int count, int shards, UnaryOperator<HttpOptions> adjust) {
         for (int i = 0; i < count; i++) {
             ServedMap map = new ServedMap("data");
             Host host = Raft.options()
@@ -45,7 +45,7 @@ final class ServedHosts implements AutoCloseable {
     }
 
     /** Starts a group on the first of the given hosts, and joins it on the others. Returns its first member. */
-    Member create(String group, int first, int... others) {
+    public Member create(String group, int first, int... others) {
         Member member = host(first).start(group);
         for (int other : others) {
             host(other).join(group, host(first).address());
@@ -53,7 +53,7 @@ final class ServedHosts implements AutoCloseable {
         return member;
     }
 
-    Host host(int number) {
+    public Host host(int number) {
         return hosts.get(number);
     }
 
@@ -61,7 +61,7 @@ final class ServedHosts implements AutoCloseable {
         return servers.get(number);
     }
 
-    Client client(int number) {
+    public Client client(int number) {
         return new Client(servers.get(number));
     }
 

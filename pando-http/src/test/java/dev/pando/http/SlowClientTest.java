@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Member;
 import dev.pando.Raft;
+import dev.pando.http.connection.Connections;
+import dev.pando.http.request.MinimumRate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

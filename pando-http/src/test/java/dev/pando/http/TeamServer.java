@@ -24,17 +24,17 @@ import java.util.List;
  * <p>A policy's grants have the form {@code grant PRINCIPAL ROLE GROUP/MACHINE}, with {@code *} as a wildcard. A grant
  * without a state machine covers the whole group.
  */
-final class TeamServer implements AutoCloseable {
+public final class TeamServer implements AutoCloseable {
     static final TestAuthority CA = new TestAuthority("authority");
 
     private final List<ServedMap> maps = List.of(new ServedMap("a-map"), new ServedMap("b-map"));
-    final HttpOptions http;
+    public final HttpOptions http;
 
     private final Path policy;
     private final TlsOptions tls;
     private final List<Runnable> closers = new ArrayList<>();
 
-    TeamServer(Path dir, String statements) {
+    public TeamServer(Path dir, String statements) {
         policy = TestAuthority.write(dir.resolve("access"), statements);
         tls = CA.member().in(dir, "member", CA);
         http = HttpServer.options()
@@ -72,7 +72,7 @@ final class TeamServer implements AutoCloseable {
     }
 
     /** Starts a member, which {@link #close} stops. */
-    Member member() {
+    public Member member() {
         Member member = withRecipes(secured(), "").start("127.0.0.1:0");
         closers.add(member::close);
         return member;
@@ -92,16 +92,16 @@ final class TeamServer implements AutoCloseable {
     }
 
     /** Returns a client whose principal is {@code spiffe://test/NAME}. */
-    static Client client(HttpServer server, String name) throws Exception {
+    public static Client client(HttpServer server, String name) throws Exception {
         return new Client(server, HttpsTest.trusting(CA, CA.issue("URI:spiffe://test/" + name)));
     }
 
-    static Client anonymous(HttpServer server) throws Exception {
+    public static Client anonymous(HttpServer server) throws Exception {
         return new Client(server, HttpsTest.trusting(CA, null));
     }
 
     /** Returns the policy's line that declares the principal {@code token:NAME}. */
-    static String tokenLine(String name) {
+    public static String tokenLine(String name) {
         return "token " + name + " sha256:" + Policy.sha256(secret(name)) + "\n";
     }
 
@@ -110,7 +110,7 @@ final class TeamServer implements AutoCloseable {
     }
 
     /** Returns the name and value of the header that sends the {@link #secret} of a name. */
-    static String[] bearer(String name) {
+    public static String[] bearer(String name) {
         return new String[] {"Authorization", "Bearer " + secret(name)};
     }
 

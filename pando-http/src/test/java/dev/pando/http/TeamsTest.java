@@ -14,6 +14,8 @@ import dev.pando.StartException;
 import dev.pando.access.AccessControl;
 import dev.pando.access.AuditLog;
 import dev.pando.access.Permission;
+import dev.pando.http.context.ServedRecipes;
+import dev.pando.http.endpoints.MemberApi;
 import dev.pando.recipes.ShardedMap;
 import dev.pando.testsupport.RealClock;
 import dev.pando.transport.testing.TestAuthority;

@@ -180,7 +180,7 @@ final class DelayMutants {
             Mutant.of(
                     "delay-wrong-token-is-rejected-at-once",
                     "A client that guesses tokens is not slowed down.",
-                    HTTP.edit("Router", "INVALID_TOKEN_DELAY_MS = 1_000", "INVALID_TOKEN_DELAY_MS = 0")),
+                    HTTP.edit("server/Router", "INVALID_TOKEN_DELAY_MS = 1_000", "INVALID_TOKEN_DELAY_MS = 0")),
             Mutant.of(
                     "delay-lock-is-released-while-its-command-runs",
                     "The CLI releases a lost lock without waiting for the end of the command.",

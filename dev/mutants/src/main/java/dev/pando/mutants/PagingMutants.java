@@ -59,14 +59,14 @@ final class PagingMutants {
                     "paging-http-short-page-is-the-last",
                     "A page of keys that reaches the size limit reports that no more follow.",
                     HTTP.edit(
-                            "MapEndpoints",
+                            "endpoints/MapEndpoints",
                             "page.cursor().isPresent()",
                             "page.cursor().isPresent() && entries.size() == exchange.pageLimit()")),
             Mutant.of(
                     "paging-http-log-ends-after-one-chunk",
                     "A range of the log ends after its first chunk.",
                     HTTP.edit(
-                            "EntryStream",
+                            "streams/EntryStream",
                             "ByteBuffer.wrap(read), next > lastIndex",
                             "ByteBuffer.wrap(read), next > lastIndex || !isAhead")),
             Mutant.of(

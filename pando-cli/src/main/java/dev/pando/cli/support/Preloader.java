@@ -13,7 +13,7 @@ public enum Preloader {
             "org.eclipse.jetty.http.HttpGenerator",
             "org.eclipse.jetty.server.Server",
             "org.eclipse.jetty.util.resource.FileSystemPool",
-            "dev.pando.http.Json");
+            "dev.pando.http.json.Json");
 
     @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list
     final List<String> classNames;

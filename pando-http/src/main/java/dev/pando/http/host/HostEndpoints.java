@@ -1,0 +1,153 @@
+package dev.pando.http.host;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Host;
+import dev.pando.HostedGroup;
+import dev.pando.Status.MemberStatus;
+import dev.pando.http.json.Json;
+import dev.pando.http.problem.Problem;
+import dev.pando.http.problem.ProblemException;
+import dev.pando.http.request.Exchange;
+import dev.pando.http.request.Route;
+import dev.pando.http.status.StatusJson;
+import dev.pando.internal.argument.GroupNames;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The endpoints for a host's status, its list of groups and its health probes. None of them wakes an idle group. */
+final class HostEndpoints {
+    private static final long DEFAULT_PAGE_GROUPS = 100;
+    private static final long MAX_PAGE_GROUPS = 1_000;
+
+    private final Host host;
+    private final GroupApis groups;
+
+    /** What one host has of the groups that run on this one. */
+    private static final class Share {
+        private int replicas;
+        private int leaders;
+        private int unreachable;
+    }
+
+    HostEndpoints(Host host, GroupApis groups) {
+        this.host = host;
+        this.groups = groups;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.guarded("GET", "/status", this::status).onExecutor(),
+                Route.guarded("GET", "/groups", this::list, "contains", "trouble", "after", "limit")
+                        .onExecutor(),
+                Route.guarded("GET", "/groups/{group}", this::group).onExecutor(),
+                Route.open("GET", "/health/live", this::live),
+                Route.open("GET", "/health/ready", this::ready));
+    }
+
+    private void live(Exchange exchange) {
+        checkRunning();
+        exchange.respond(Json.object().put("status", "live"));
+    }
+
+    /**
+     * One group's trouble must not take the host away from the others, but wrong options must stop a rolling update. The
+     * endpoint needs no authentication, so it withholds the causes, which name groups and files.
+     */
+    private void ready(Exchange exchange) {
+        checkRunning();
+        if (isFenced()) {
+            throw new ProblemException(Problem.NOT_READY, "The host is fenced. Its log and /fleet give the cause.");
+        }
+        List<HostedGroup> all = host.groups();
+        long failed = all.stream()
+                .filter(group -> group.state() == HostedGroup.State.FAILED)
+                .count();
+        if (2 * failed > all.size()) {
+            throw new ProblemException(
+                    Problem.NOT_READY,
+                    failed + " of this host's " + all.size() + " replica(s) have failed. The host's log and"
+                            + " /groups?trouble=true give the causes.");
+        }
+        exchange.respond(Json.object().put("status", "ready"));
+    }
+
+    /** The status reads every running member, and a fenced host has none. */
+    private boolean isFenced() {
+        return host.groups().stream().noneMatch(group -> group.state() == HostedGroup.State.RUNNING)
+                && host.status().recovery().isFenced();
+    }
+
+    private void checkRunning() {
+        if (host.closed().isDone()) {
+            throw new ProblemException(Problem.CLOSED, "The host has stopped.");
+        }
+    }
+
+    private void status(Exchange exchange) {
+        List<GroupSummary> all = host.groups().stream()
+                .filter(group -> exchange.rights().seesGroup(group.name()))
+                .map(group -> GroupSummary.of(host, group, exchange.rights()))
+                .toList();
+        ObjectNode node = Json.object().put("address", host.address());
+        ObjectNode counts = node.putObject("groups").put("total", all.size());
+        for (HostedGroup.State state : HostedGroup.State.values()) {
+            counts.put(
+                    state.name().toLowerCase(Locale.ROOT),
+                    all.stream().filter(group -> group.state() == state).count());
+        }
+        counts.put("leading", all.stream().filter(GroupSummary::leads).count());
+        counts.put("inTrouble", all.stream().filter(GroupSummary::isInTrouble).count());
+        List<String> connected = host.status().connectedHosts();
+        ArrayNode hosts = node.putArray("hosts");
+        shares(all).forEach((address, share) -> hosts.addObject()
+                .put("address", address)
+                .put("connected", address.equals(host.address()) || connected.contains(address))
+                .put("replicas", share.replicas)
+                .put("leaders", share.leaders)
+                .put("unreachable", share.unreachable));
+        StatusJson.addAccess(node, exchange.rights());
+        exchange.respond(node);
+    }
+
+    private Map<String, Share> shares(List<GroupSummary> all) {
+        Map<String, Share> shares = new TreeMap<>();
+        shares.put(host.address(), new Share());
+        for (GroupSummary group : all) {
+            for (MemberStatus member : group.members()) {
+                Share share = shares.computeIfAbsent(member.address(), address -> new Share());
+                share.replicas++;
+                share.leaders += member.role().equals("leader") ? 1 : 0;
+                share.unreachable += member.state().equals("unreachable") ? 1 : 0;
+            }
+        }
+        return shares;
+    }
+
+    private void list(Exchange exchange) {
+        String part = exchange.query("contains").orElse("").toLowerCase(Locale.ROOT);
+        String after = exchange.query("after").orElse("");
+        Optional<Boolean> trouble = exchange.query("trouble").map(given -> exchange.queryFlag("trouble"));
+        long limit = exchange.queryNumber("limit", 1, MAX_PAGE_GROUPS).orElse(DEFAULT_PAGE_GROUPS);
+        List<GroupSummary> found = host.groups().stream()
+                .dropWhile(group -> GroupNames.ORDER.compare(group.name(), after) <= 0)
+                .filter(group -> group.name().toLowerCase(Locale.ROOT).contains(part))
+                .filter(group -> exchange.rights().seesGroup(group.name()))
+                .map(group -> GroupSummary.of(host, group, exchange.rights()))
+                .filter(group -> trouble.isEmpty() || trouble.get() == group.isInTrouble())
+                .limit(limit + 1)
+                .toList();
+        ObjectNode node = Json.object();
+        ArrayNode page = node.putArray("groups");
+        found.stream().limit(limit).forEach(group -> page.add(group.json()));
+        exchange.respond(node.put("more", found.size() > limit));
+    }
+
+    private void group(Exchange exchange) {
+        exchange.respond(GroupSummary.of(host, groups.find(exchange.parameter()), exchange.rights())
+                .json());
+    }
+}

@@ -1,0 +1,31 @@
+package dev.pando.http.request;
+
+import dev.pando.AccessRole;
+import java.util.Optional;
+
+/** What a caller needs to use a route: a role, on the state machines of a scope. {@link RouteRules} lists them. */
+public record Rule(AccessRole role, Scope scope) {
+    public enum Scope {
+        /** Any state machine of the group or, for a host's own routes, of any group. The endpoint filters its response. */
+        ANY_MACHINE,
+        /** The group as a whole, with all its state machines. */
+        WHOLE_GROUP,
+        /** The map that the query selects; for a sharded map, in the key's shard. */
+        MAP,
+        /** The lock table that the query selects. */
+        LOCKS,
+        /** The state machine that the path parameter names. */
+        NAMED_MACHINE,
+        /** Any state machine of the group that the path parameter names. */
+        NAMED_GROUP
+    }
+
+    /** Returns the query parameter that selects the state machine, if the scope has one. */
+    public Optional<String> selector() {
+        return switch (scope) {
+            case MAP -> Optional.of("map");
+            case LOCKS -> Optional.of("locks");
+            case ANY_MACHINE, WHOLE_GROUP, NAMED_MACHINE, NAMED_GROUP -> Optional.empty();
+        };
+    }
+}

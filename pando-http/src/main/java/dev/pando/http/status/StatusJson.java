@@ -1,0 +1,199 @@
+package dev.pando.http.status;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.AccessRole;
+import dev.pando.AccessStatus;
+import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.MachinesStatus.Versions;
+import dev.pando.Member;
+import dev.pando.Peer;
+import dev.pando.Roster;
+import dev.pando.Status;
+import dev.pando.Status.MemberStatus;
+import dev.pando.core.membership.MemberId;
+import dev.pando.http.access.Rights;
+import dev.pando.http.context.ServedRecipes;
+import dev.pando.http.context.ServerContext;
+import dev.pando.http.json.Json;
+import dev.pando.http.streams.WatchedMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Encodes a cluster's status and membership as JSON. */
+public final class StatusJson {
+    /** Replaces the text of a failure, which may quote a command. */
+    public static final String WITHHELD = "The details need the role 'read'.";
+
+    private StatusJson() {}
+
+    /** Encodes a status, which may be the leader's, together with the details of the member that serves it. */
+    public static ObjectNode status(Status status, ServerContext service, Rights rights) {
+        Member member = service.member();
+        ObjectNode node = Json.object();
+        node.put("clusterId", status.cluster().toString());
+        node.put("self", member.self().id().toString());
+        node.put("term", status.term());
+        node.put("leader", status.leader().map(MemberId::toString).orElse(null));
+        node.put("commitIndex", status.commitIndex());
+        node.put("appliedIndex", status.appliedIndex());
+        node.put("lastIndex", status.lastIndex());
+        node.put("syncs", member.log().syncs());
+        node.put("canCommit", status.canCommit());
+        node.put("spareVoters", status.spareVoters());
+        node.put("rosterIndex", status.rosterIndex());
+        node.put("protocolLevel", status.protocolLevel());
+        members(node, status);
+        node.put("obstacle", status.obstacle());
+        node.set("vitals", Json.known(status.vitals()));
+        node.putNull("machines");
+        status.machines().ifPresent(machines -> {
+            ObjectNode each = node.putObject("machines");
+            each.put("appliedIndex", machines.appliedIndex());
+            each.put("haltedIndex", machines.haltedIndex());
+            each.put("trouble", shown(machines.trouble(), rights.hasOnWholeGroup(AccessRole.READ)));
+            ArrayNode details = each.putArray("details");
+            machines.details().stream()
+                    .filter(machine -> rights.hasOnMachine(AccessRole.MONITOR, machine.name()))
+                    .forEach(machine -> details.add(machine(status, member.group(), machine, rights)));
+        });
+        addRecipes(node, service, rights);
+        addAccess(node, rights);
+        ArrayNode peers = node.putArray("peers");
+        member.options().ifPresent(options -> options.peers().forEach(peers::add));
+        node.putNull("joinFlags");
+        if (member.group().isPresent()) { // `pando join` cannot join a host's group
+            return node.put("group", member.group().get());
+        }
+        member.options().flatMap(JoinFlags::of).ifPresent(flags -> flags.forEach(node.putArray("joinFlags")::add));
+        return node;
+    }
+
+    private static String shown(String trouble, boolean mayRead) {
+        return mayRead || trouble.isEmpty() ? trouble : WITHHELD;
+    }
+
+    /** Adds the served recipes that the caller may read. */
+    private static void addRecipes(ObjectNode node, ServerContext service, Rights rights) {
+        Predicate<String> isReadable = name -> rights.hasOnMachine(AccessRole.READ, name);
+        List<String> maps = service.maps().stream().map(WatchedMap::name).toList();
+        ServedRecipes recipes = service.recipes();
+        node.put("map", maps.stream().findFirst().filter(isReadable).orElse(null));
+        node.put(
+                "locks", recipes.locks().stream().findFirst().filter(isReadable).orElse(null));
+        maps.stream().filter(isReadable).forEach(node.putArray("maps")::add);
+        recipes.locks().stream().filter(isReadable).forEach(node.putArray("lockTables")::add);
+        recipes.queues().stream().filter(isReadable).forEach(node.putArray("queues")::add);
+        recipes.counters().stream().filter(isReadable).forEach(node.putArray("counters")::add);
+    }
+
+    public static ObjectNode access(AccessStatus policy) {
+        return Json.object()
+                .put("mode", policy.mode().toString())
+                .put("hash", policy.hash())
+                .put("problem", policy.problem())
+                .put("denials", policy.denials());
+    }
+
+    /** Adds the policy of the server that responds, and the caller's roles on the whole group or host. */
+    public static void addAccess(ObjectNode node, Rights rights) {
+        node.set("access", access(rights.policy()));
+        ArrayNode roles =
+                node.putObject("caller").put("principal", rights.principal()).putArray("roles");
+        for (AccessRole role : AccessRole.values()) {
+            if (rights.hasOnWholeGroup(role)) {
+                roles.add(role.toString());
+            }
+        }
+    }
+
+    private static ObjectNode machine(Status status, Optional<String> group, MachineStatus machine, Rights rights) {
+        ObjectNode node = Json.object()
+                .put("name", machine.name())
+                .put("kind", machine.kind())
+                .put("state", machine.state())
+                .put("haltedIndex", machine.haltedIndex())
+                .put("trouble", shown(machine.trouble(), rights.hasOnMachine(AccessRole.READ, machine.name())))
+                .put("remedy", machine.remedy())
+                .put(
+                        "skipCommand",
+                        machine.remedy().equals("skip") ? skipCommand(status, group, machine.haltedIndex()) : null);
+        addVersions(node, machine.versions());
+        return node;
+    }
+
+    private static void addVersions(ObjectNode machine, Versions versions) {
+        if (!versions.equals(Versions.NONE)) {
+            ObjectNode node = machine.putObject("versions");
+            node.put("supported", versions.supported());
+            node.put("active", versions.active());
+            ArrayNode awaited = node.putArray("awaited");
+            versions.awaited().forEach(member -> awaited.add(member.toString()));
+        }
+    }
+
+    private static String skipCommand(Status status, Optional<String> group, long index) {
+        String via = status.members().stream()
+                .filter(member -> member.id().equals(status.self()))
+                .map(MemberStatus::address)
+                .findAny()
+                .orElse("HOST:PORT");
+        return "pando skip " + index + group.map(name -> " --group " + name).orElse("") + " --via " + via;
+    }
+
+    public static ObjectNode members(Status status) {
+        ObjectNode node = Json.object();
+        node.put("clusterId", status.cluster().toString());
+        node.put("term", status.term());
+        node.put("leader", status.leader().map(MemberId::toString).orElse(null));
+        node.put("rosterIndex", status.rosterIndex());
+        members(node, status);
+        return node;
+    }
+
+    private static void members(ObjectNode node, Status status) {
+        ArrayNode array = node.putArray("members");
+        for (MemberStatus member : status.members()) {
+            ObjectNode each = member(member);
+            AccessStatus policy = member.id().equals(status.self())
+                    ? status.access()
+                    : status.peerAccess().get(member.id());
+            if (policy != null && !status.peerAccess().isEmpty()) {
+                each.set("access", access(policy));
+            }
+            array.add(each);
+        }
+    }
+
+    public static ObjectNode member(MemberStatus member) {
+        ObjectNode node = Json.object();
+        node.put("id", member.id().toString());
+        node.put("address", member.address());
+        node.put("role", member.role());
+        node.put("witness", member.isWitness());
+        node.put("state", member.state());
+        Json.putKnown(node, "matchIndex", member.matchIndex());
+        Json.putKnown(node, "lag", member.lag());
+        Json.putKnown(node, "lastContactMs", member.lastContactMs());
+        Json.putKnown(node, "roundTripMicros", member.roundTripMicros());
+        Json.putKnown(node, "protocolLevel", member.protocolLevel());
+        return node;
+    }
+
+    static void roster(ObjectNode node, Roster roster) {
+        node.put("rosterIndex", roster.index());
+        ObjectNode addresses = Json.object();
+        peers(node.putArray("voters"), roster.voters(), addresses);
+        peers(node.putArray("learners"), roster.learners(), addresses);
+        peers(node.putArray("replicas"), roster.replicas(), addresses);
+        node.set("addresses", addresses);
+    }
+
+    private static void peers(ArrayNode ids, List<Peer> peers, ObjectNode addresses) {
+        for (Peer peer : peers) {
+            ids.add(peer.id().toString());
+            addresses.put(peer.id().toString(), peer.address());
+        }
+    }
+}
