@@ -82,5 +82,5 @@ final class ConnectionMutants {
             Mutant.of(
                     "accepted-connection-ignores-raised-level",
                     "An accepted connection opens although the protocol level rose during its handshake.",
-                    RAFT.edit("runtime/peer/PeerConnections", "level < committedLevel.getAsInt()", "false")));
+                    RAFT.edit("runtime/peer/PeerConnections", "level < connector.committedLevel()", "false")));
 }

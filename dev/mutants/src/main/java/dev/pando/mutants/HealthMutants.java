@@ -60,7 +60,7 @@ final class HealthMutants {
             Mutant.of(
                     "health-halt-has-no-limit",
                     "A halt on all voters lets the log grow without limit.",
-                    RAFT.edit("runtime/health/HaltLimit", "health.isLogAtLimit() && !mayTransferSoon(own)", "false")),
+                    RAFT.edit("runtime/health/HaltLimit", "!mayTransferSoon()", "false")),
             Mutant.of(
                     "health-halted-follower-keeps-its-log",
                     "A halted follower never compacts its log.",

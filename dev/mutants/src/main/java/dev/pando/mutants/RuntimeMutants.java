@@ -35,10 +35,10 @@ final class RuntimeMutants {
                     "s16-runtime-reports-before-the-write",
                     "The runtime reports a write to the Raft core as durable when the write starts.",
                     RAFT.edit("runtime/log/AsyncLogWriter", """
-                            onWritten.accept(persists);
+                            listener.wrote(persists);
                             node.executeHere(() -> written(batch, persists));
                             """, """
-                            onWritten.accept(persists);
+                            listener.wrote(persists);
                             """),
                     RAFT.edit("runtime/log/AsyncLogWriter", "return () -> write(batch, persists);", """
                             node.execute(() -> written(batch, persists));
@@ -56,10 +56,10 @@ final class RuntimeMutants {
                     "Entries are applied from disk where they are about to be replaced.",
                     RAFT.edit(
                             "runtime/log/Applier",
-                            "long to = Math.min(committed, durable.getAsLong());",
+                            "long to = Math.min(committed, log.durableIndex());",
                             "long to = committed;")),
             Mutant.of(
                     "s23-failed-store-goes-unnoticed",
                     "A member keeps running after its storage has failed.",
-                    RAFT.edit("runtime/log/AsyncLogWriter", "onFailure.accept(cause);", "")));
+                    RAFT.edit("runtime/log/AsyncLogWriter", "listener.writeFailed(cause);", "")));
 }

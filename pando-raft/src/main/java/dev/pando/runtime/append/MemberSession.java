@@ -21,9 +21,6 @@ import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,12 +38,9 @@ public final class MemberSession {
 
     private final AppendBatcher<PendingAppend<?>> batcher;
     private final Executor callbacks;
-    private final LongSupplier random;
     private final int retryTicks;
     private final Precheck precheck;
-    private final LongConsumer opener;
-    private final Consumer<Packet.Append> sender;
-    private final Consumer<List<CommittedCommands>> resultWaiters;
+    private final Route route;
 
     /** Appends without a sequence number. */
     private SendQueue<PendingAppend<?>> unsent = new SendQueue<>();
@@ -76,6 +70,21 @@ public final class MemberSession {
 
     private @Nullable RaftException closeCause;
 
+    /** Connects the session to the leader, which may be this member, and to the local state machines. */
+    public interface Route {
+        /** Returns 64 random bits, not 0. */
+        long newSessionId();
+
+        /** Asks the leader to open a session. */
+        void openSession(long session);
+
+        /** Sends an append to the leader. May call {@link MemberSession#rejected} before it returns. */
+        void send(Packet.Append append);
+
+        /** Passes committed commands, in log order, to the state machines, which complete them with their results. */
+        void awaitResults(List<CommittedCommands> committed);
+    }
+
     /** Checks an append before it gets a sequence number. */
     public interface Precheck {
         /** Returns why the payload must not be sent, or null if it may. */
@@ -104,29 +113,20 @@ public final class MemberSession {
     /**
      * @param batchExecutor see {@link AppendBatcher}
      * @param callbacks completes the callers' futures, off the node's loop
-     * @param random supplies 64 random bits, not 0
-     * @param opener asks the leader to open a session
-     * @param sender sends an append to the leader; may call {@link #rejected} before it returns
-     * @param resultWaiters receives committed commands that await their results, in log order
+     * @param retryTicks after how many ticks without progress the appends in flight are retried
      */
     public MemberSession(
             EventLoop loop,
             Executor batchExecutor,
             Executor callbacks,
-            LongSupplier random,
             int retryTicks,
             Precheck precheck,
-            LongConsumer opener,
-            Consumer<Packet.Append> sender,
-            Consumer<List<CommittedCommands>> resultWaiters) {
+            Route route) {
         this.batcher = new AppendBatcher<>(loop, batchExecutor, this::add);
         this.callbacks = callbacks;
-        this.random = random;
         this.retryTicks = retryTicks;
         this.precheck = precheck;
-        this.opener = opener;
-        this.sender = sender;
-        this.resultWaiters = resultWaiters;
+        this.route = route;
     }
 
     /** Returns the session id, or 0 before the first append. */
@@ -233,7 +233,7 @@ public final class MemberSession {
     private void settle(List<Runnable> completions, List<CommittedCommands> commands) {
         complete(completions);
         if (!commands.isEmpty()) {
-            resultWaiters.accept(commands);
+            route.awaitResults(commands);
         }
         sendPending();
     }
@@ -360,7 +360,7 @@ public final class MemberSession {
         ticksWithoutProgress = 0;
         window.rewind();
         if (session != 0 && !open) {
-            opener.accept(session);
+            route.openSession(session);
         }
     }
 
@@ -375,8 +375,8 @@ public final class MemberSession {
             return;
         }
         if (session == 0) {
-            session = random.getAsLong();
-            opener.accept(session);
+            session = route.newSessionId();
+            route.openSession(session);
         }
         while (open && ticksUntilRetry == 0) {
             Packet.Append packet = window.nextPacket(session, openedIndex, unsent);
@@ -384,7 +384,7 @@ public final class MemberSession {
                 return;
             }
             window.sent(packet); // first, because an immediate rejection may reset the window
-            sender.accept(packet);
+            route.send(packet);
         }
     }
 

@@ -4,68 +4,78 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.health.ClusterHealth;
-import java.util.function.Supplier;
 
 /**
- * Holds a declared version back until the members have shown that their code runs. A member whose new code halts in its
- * replay must be able to roll back, which an active version prevents. Runs on the node's event loop.
+ * During an upgrade, each member's new code <em>declares</em> a higher version of a state machine. Once the leader has
+ * <em>activated</em> that version, no member can return to its old code. But new code may fail while it replays the
+ * log, and must then be rolled back. {@link MachineVersions} therefore asks this class whether all members have
+ * replayed the log without a halt.
+ *
+ * <p>A command that needs the new version waits for the activation. This class also limits that wait. Runs on the
+ * node's event loop.
  */
 public final class ActivationCheck {
     /** For how many election timeouts a command waits for other members' replays. Later commands wait behind it. */
     private static final int WAIT_TIMEOUTS = 3;
 
+    private static final long UNSET = 0;
+
     private final NodeContext node;
     private final LogUsage usage;
-    private final Supplier<ClusterHealth> health;
+    private final ClusterHealth health;
 
-    /** The commit index at the first check since any member's code may have changed; 0 before that check. */
-    private long replayIndex;
+    /**
+     * How far all members must replay: the commit index at the first check since any member's code may have changed.
+     */
+    private long replayIndex = UNSET;
 
-    /** The commit index when a command began to wait, or 0; and the time from which its timeout counts. */
-    private long waitIndex;
+    /** The commit index when a command began to wait. */
+    private long waitIndex = UNSET;
 
+    /** The time from which the waiting command's timeout counts. */
     private long waitStartNanos;
 
-    public ActivationCheck(NodeContext node, LogUsage usage, Supplier<ClusterHealth> health) {
+    public ActivationCheck(NodeContext node, LogUsage usage, ClusterHealth health) {
         this.node = node;
         this.usage = usage;
         this.health = health;
     }
 
-    /** Notes that a member has stated its state machines, and so may have restarted. */
+    /** Starts the check again, because a member has sent its list of state machines, and so may run other code now. */
     public void onRegistration() {
-        replayIndex = 0;
-        waitIndex = 0;
+        replayIndex = UNSET;
+        waitIndex = UNSET;
     }
 
     /** Notes that a command waits for a version that all members declare. Returns whether it may keep waiting. */
     boolean continueWait() {
         long now = node.loop().nanoTime();
-        if (waitIndex == 0) {
+        if (waitIndex == UNSET) {
             waitIndex = node.commitIndex();
             waitStartNanos = now;
-        } else if (!health.get().hasRunTo(node.self(), waitIndex)) {
-            waitStartNanos = now; // every command waits for this member's own replay
+        } else if (!health.hasRunTo(node.self(), waitIndex)) {
+            waitStartNanos = now; // the timeout starts only after this member's own replay
         }
         return now - waitStartNanos < WAIT_TIMEOUTS * node.config().electionTimeoutNanos();
     }
 
     boolean isHalted(MemberId member) {
-        return health.get().isKnownHalted(member);
+        return health.isKnownHalted(member);
     }
 
     /** Returns whether all members have replayed a state machine's commands, if it has any. Called on the leader. */
     boolean haveAllReplayed(String name) {
-        if (usage.coversSnapshot() && !usage.isUsed(MachineIds.of(name))) {
+        boolean hasNoCommands = usage.coversSnapshot() && !usage.isUsed(MachineIds.of(name));
+        if (hasNoCommands) {
             return true;
         }
         if (!node.hasAppliedOwnTerm()) {
             return false;
         }
-        if (replayIndex == 0) {
+        if (replayIndex == UNSET) {
             replayIndex = node.commitIndex();
         }
         return node.configuration().fullMembers().stream()
-                .allMatch(server -> health.get().hasRunTo(server.id(), replayIndex));
+                .allMatch(server -> health.hasRunTo(server.id(), replayIndex));
     }
 }

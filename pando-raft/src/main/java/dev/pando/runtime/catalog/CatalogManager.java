@@ -11,12 +11,12 @@ import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.context.SeedWriteGate;
+import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * level 1 there is no catalog; the leader derives the first one from its log and snapshot. Runs on the node's event
  * loop.
  */
-public final class CatalogManager {
+public final class CatalogManager implements ProtocolLevelManager.Catalog {
     private final NodeContext node;
     private final MachineRegistry registry;
     private final MemberRegistrations members;
@@ -34,8 +34,7 @@ public final class CatalogManager {
     private final LogUsage usage;
     private final SeedWriteGate seedGate;
 
-    /** Spreads a state machine's start state, and returns whether all members have it. */
-    private final IntPredicate startState;
+    private final StartState startState;
 
     /** The applied index when this leader first considered the level in {@link #derivingTerm}. */
     private long derivingIndex;
@@ -46,6 +45,12 @@ public final class CatalogManager {
 
     private boolean isAgreeing;
 
+    /** The files with which a state machine starts. All members need the same ones before it enters the catalog. */
+    public interface StartState {
+        /** Spreads a state machine's start state, and returns whether all members have it. */
+        boolean agreeOn(int machine);
+    }
+
     public CatalogManager(
             NodeContext node,
             MachineRegistry registry,
@@ -53,7 +58,7 @@ public final class CatalogManager {
             MachineVersions versions,
             LogUsage usage,
             SeedWriteGate seedGate,
-            IntPredicate startState) {
+            StartState startState) {
         this.startState = startState;
         this.node = node;
         this.registry = registry;
@@ -103,7 +108,7 @@ public final class CatalogManager {
         Set<String> listed = wanted.stream().map(CatalogEntry::name).collect(Collectors.toSet());
         for (CatalogEntry own : registry.asCatalog()) {
             if (!listed.contains(own.name()) && !hasIdOf(own, wanted) && members.doAllHave(own)) {
-                boolean isAgreed = startState.test(MachineIds.of(own.name()));
+                boolean isAgreed = startState.agreeOn(MachineIds.of(own.name()));
                 if (isAgreed) {
                     wanted.add(own);
                 } else {
@@ -129,6 +134,7 @@ public final class CatalogManager {
     }
 
     /** Returns the catalog for a higher protocol level, or null if it cannot be derived yet. Called on the leader. */
+    @Override
     public @Nullable List<CatalogEntry> forLevel(int level) {
         List<CatalogEntry> catalog = currentOrDerived();
         return catalog == null ? null : versions.activate(catalog, level);

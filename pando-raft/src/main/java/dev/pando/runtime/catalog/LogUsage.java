@@ -2,9 +2,9 @@ package dev.pando.runtime.catalog;
 
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.runtime.context.MachinesLookup;
 import dev.pando.storage.SnapshotStore;
 import java.util.BitSet;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,13 +16,12 @@ public final class LogUsage {
     static final int RAW = 0;
 
     private final SnapshotStore snapshots;
-    private final Supplier<@Nullable MachineProgress> machines;
+    private final MachinesLookup<MachineProgress> machines;
 
     /** The ids in the entries that this member has applied since it started, or has appended as the leader. */
     private final BitSet seen = new BitSet();
 
-    /** @param machines supplies null if the member has no state machines */
-    public LogUsage(SnapshotStore snapshots, Supplier<@Nullable MachineProgress> machines) {
+    public LogUsage(SnapshotStore snapshots, MachinesLookup<MachineProgress> machines) {
         this.snapshots = snapshots;
         this.machines = machines;
     }
@@ -55,25 +54,25 @@ public final class LogUsage {
 
     /** Returns whether a state machine is known to be in use. */
     boolean isUsed(int machine) {
-        MachineProgress progress = machines.get();
+        MachineProgress progress = machines.find();
         return seen.get(machine) || (progress != null && progress.hasUsed(machine));
     }
 
     /** Returns whether {@link #isUsed} covers the snapshot. The state machines read it on their own loop. */
     boolean coversSnapshot() {
         SnapshotStore.Snapshot snapshot = snapshots.current();
-        MachineProgress progress = machines.get();
+        MachineProgress progress = machines.find();
         return snapshot == null
                 || (progress != null
                         && progress.appliedIndex() >= snapshot.point().index());
     }
 
     boolean isHalted() {
-        MachineProgress progress = machines.get();
+        MachineProgress progress = machines.find();
         return progress != null && progress.haltMessage(false) != null;
     }
 
     @Nullable MachineProgress progress() {
-        return machines.get();
+        return machines.find();
     }
 }

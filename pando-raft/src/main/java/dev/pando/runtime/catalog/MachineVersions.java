@@ -10,42 +10,45 @@ import dev.pando.core.membership.Server;
 import dev.pando.internal.evolution.CommandRandom;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.transport.Packet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.ToIntFunction;
 
 /**
- * Decides which version of each state machine the cluster can activate: the lowest that its members support. Learners
- * and read replicas count, but witnesses do not. An unreachable member holds every version back, because it may return
- * with other code. So does one that fails the {@link ActivationCheck}. Runs on the node's event loop.
+ * During a rolling upgrade, members run different code. Each member <em>declares</em> the highest version of a state
+ * machine that its code supports. The leader <em>activates</em> a version by recording it in the catalog, which is the
+ * list of state machines in the cluster's configuration. Commands may then use that version.
+ *
+ * <p>This class decides for the {@link CatalogManager} which version to activate: the lowest that the members declare.
+ * Learners and read replicas count, but witnesses do not. An unreachable member prevents every activation, because it
+ * may return with other code. So does a member that fails the {@link ActivationCheck}. Runs on the node's event loop.
  */
 public final class MachineVersions {
     private final NodeContext node;
     private final MemberRegistrations members;
     private final ActivationCheck check;
-    private final ToIntFunction<MemberId> connectionLevels;
+    private final PeerConnections peers;
 
     /** This member's state machines that declare a version. */
     private final List<Packet.MachineRef> declared;
 
-    /** @param connectionLevels returns the protocol level of the connection to a member, or 0 if there is none */
     public MachineVersions(
             NodeContext node,
             MachineRegistry registry,
             MemberRegistrations members,
             ActivationCheck check,
-            ToIntFunction<MemberId> connectionLevels) {
+            PeerConnections peers) {
         this.node = node;
         this.members = members;
         this.check = check;
-        this.connectionLevels = connectionLevels;
+        this.peers = peers;
         this.declared =
                 registry.refs().stream().filter(own -> own.version() > 0).toList();
     }
 
-    /** Returns a catalog with the versions and seeds that the leader can record at a protocol level. */
+    /** Returns a catalog with the versions and random seeds that the leader can record at a protocol level. */
     List<CatalogEntry> activate(List<CatalogEntry> catalog, int level) {
         return level < FeatureLevel.MACHINE_VERSIONS
                 ? catalog
@@ -56,28 +59,30 @@ public final class MachineVersions {
         if (entry.isRetired()) {
             return entry;
         }
-        int common = MachineRegistry.versionIn(declared, entry.name());
-        if (common > entry.version()) {
+        int commonVersion = MachineRegistry.versionIn(declared, entry.name());
+        if (commonVersion > entry.version()) {
             for (Server server : node.configuration().fullMembers()) {
-                common = Math.min(common, confirmedVersion(server.id(), entry.name()));
+                commonVersion = Math.min(commonVersion, confirmedVersion(server.id(), entry.name()));
             }
         }
-        boolean isDue = common > entry.version() && check.haveAllReplayed(entry.name());
-        int version = isDue ? common : entry.version();
-        return new CatalogEntry(entry.name(), entry.kind(), false, version, CommandRandom.seedOf(node.cluster()));
+        boolean isDue = commonVersion > entry.version() && check.haveAllReplayed(entry.name());
+        int version = isDue ? commonVersion : entry.version();
+        return new CatalogEntry(
+                entry.name(), entry.kind(), /* isRetired= */ false, version, CommandRandom.seedOf(node.cluster()));
     }
 
+    /** Returns the version that a member declares. A member that is unreachable, too old or halted counts with 0. */
     private int confirmedVersion(MemberId member, String name) {
         return canActivateOn(member) && !check.isHalted(member) ? members.versionOf(member, name) : 0;
     }
 
+    /** Returns whether a member is reachable, and supports the protocol level that versions need. */
     private boolean canActivateOn(MemberId member) {
         if (member.equals(node.self())) {
             return node.configuration().level() >= FeatureLevel.MACHINE_VERSIONS
                     || node.config().automaticLevel() >= FeatureLevel.MACHINE_VERSIONS;
         }
-        return connectionLevels.applyAsInt(member) >= FeatureLevel.MACHINE_VERSIONS
-                && (!node.isLeader() || node.isResponsive(member));
+        return peers.level(member) >= FeatureLevel.MACHINE_VERSIONS && (!node.isLeader() || node.isResponsive(member));
     }
 
     /** Returns the version that no later leader can undo. */
@@ -95,10 +100,13 @@ public final class MachineVersions {
         return node.core().committedConfiguration().configuration().machines();
     }
 
-    /** Returns whether a declared version is about to be committed, or may have been without this member's knowledge. */
+    /**
+     * Returns whether a command should wait for a declared version. That version is either about to be committed, or
+     * may have been committed without this member's knowledge. In the first case, the call starts the wait's timeout.
+     */
     boolean isActivationImminent() {
         if (!node.hasAppliedOwnTerm() || node.core().leader() == null) {
-            return declared.stream().anyMatch(this::isAhead);
+            return declared.stream().anyMatch(this::awaitsActivation);
         }
         if (!isAnyDeclaredByAll()) {
             return false;
@@ -106,23 +114,29 @@ public final class MachineVersions {
         return check.continueWait();
     }
 
-    /** Returns whether an inactive version waits at most for the members' replays. */
+    /** Returns whether all members declare a version that is not active yet. */
     public boolean isAnyDeclaredByAll() {
-        return declared.stream().anyMatch(own -> isAhead(own) && awaited(own).isEmpty());
+        return declared.stream()
+                .anyMatch(own -> awaitsActivation(own) && awaitedMembers(own).isEmpty());
     }
 
-    private boolean isAhead(Packet.MachineRef own) {
-        return own.version() > committed(own.name())
-                && node.configuration()
-                        .machine(own.name())
-                        .filter(CatalogEntry::isRetired)
-                        .isEmpty();
+    /** Returns whether a declared version is above the active one, and its state machine is not retired. */
+    private boolean awaitsActivation(Packet.MachineRef declaration) {
+        return declaration.version() > committed(declaration.name()) && !isRetired(declaration.name());
     }
 
-    private List<MemberId> awaited(Packet.MachineRef own) {
+    private boolean isRetired(String name) {
+        return node.configuration()
+                .machine(name)
+                .filter(CatalogEntry::isRetired)
+                .isPresent();
+    }
+
+    /** Returns the members that have not confirmed a declared version. */
+    private List<MemberId> awaitedMembers(Packet.MachineRef declaration) {
         return node.configuration().fullMembers().stream()
                 .map(Server::id)
-                .filter(member -> confirmedVersion(member, own.name()) < own.version())
+                .filter(member -> confirmedVersion(member, declaration.name()) < declaration.version())
                 .toList();
     }
 
@@ -131,17 +145,18 @@ public final class MachineVersions {
         Map<String, Versions> byName = new TreeMap<>();
         for (CatalogEntry entry : committedCatalog()) {
             if (entry.version() > 0) {
-                byName.put(entry.name(), new Versions(0, entry.version(), List.of()));
+                byName.put(entry.name(), new Versions(/* supported= */ 0, entry.version(), List.of()));
             }
         }
         for (Packet.MachineRef own : declared) {
-            List<MemberId> awaited = isAhead(own) ? awaited(own) : List.of();
+            List<MemberId> awaited = awaitsActivation(own) ? awaitedMembers(own) : List.of();
             byName.put(own.name(), new Versions(own.version(), committed(own.name()), awaited));
         }
         for (Packet.MachineRef newest : members.newest()) {
             Versions own = byName.getOrDefault(newest.name(), Versions.NONE);
-            if (own.supported() <= own.active() && isAhead(newest)) { // only other members have been upgraded
-                byName.put(newest.name(), new Versions(own.supported(), own.active(), awaited(newest)));
+            boolean areOnlyOthersUpgraded = own.supported() <= own.active() && awaitsActivation(newest);
+            if (areOnlyOthersUpgraded) {
+                byName.put(newest.name(), new Versions(own.supported(), own.active(), awaitedMembers(newest)));
             }
         }
         return byName.isEmpty() ? Map.of() : byName;

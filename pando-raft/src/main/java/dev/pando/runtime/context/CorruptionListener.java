@@ -1,12 +1,10 @@
 package dev.pando.runtime.context;
 
-import java.io.IOException;
-
 /**
  * Receives reports that the stored log or snapshot could not be read, and starts a repair if the data is corrupt.
  * Called on the node's loop, except for {@link #found}.
  */
-public interface CorruptionListener {
+public interface CorruptionListener extends ReadFailureHandler {
     /** Passed as the retry by a reader that does not wait for the repair. Such a report never stops the member. */
     Runnable NO_RETRY = () -> {};
 
@@ -14,13 +12,6 @@ public interface CorruptionListener {
      * Passed as the retry if the application got an exception and will retry until the repair ends or the member stops.
      */
     Runnable APPLICATION_RETRIES = () -> {};
-
-    /**
-     * Reports a failed read. Any thread.
-     *
-     * @param retry runs on the node's loop once the data is repaired or compacted away; never if the member stops
-     */
-    void found(IOException failure, Runnable retry);
 
     /** Reports that another member needs the snapshot, which is corrupt. */
     void onSnapshotRequested();

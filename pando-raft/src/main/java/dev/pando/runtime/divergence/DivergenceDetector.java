@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 
 /**
  * Exchanges checksums of command results with the other members, and reports mismatches. Voters compare with every
@@ -44,7 +43,7 @@ public final class DivergenceDetector {
     private final NodeMonitor monitor;
     private final EventLoop machineLoop;
     private final Machines instances;
-    private final BooleanSupplier hasCaughtUp;
+    private final CatchUp catchUp;
 
     // Used on the node's loop.
     private final List<Addressed> received = new ArrayList<>();
@@ -107,15 +106,19 @@ public final class DivergenceDetector {
             boolean hasUnreported,
             boolean isConfirmed) {}
 
-    /** @param hasCaughtUp whether the first catch-up is over. Until then, a later entry may skip an applied command */
+    /** The member's first catch-up with its leader. Until that is over, a later entry may skip an applied command. */
+    public interface CatchUp {
+        boolean hasCaughtUpOnce();
+    }
+
     public DivergenceDetector(
             NodeContext node,
             NodeResources resources,
             PeerConnections peers,
             NodeMonitor monitor,
             Machines instances,
-            BooleanSupplier hasCaughtUp) {
-        this.hasCaughtUp = hasCaughtUp;
+            CatchUp catchUp) {
+        this.catchUp = catchUp;
         this.node = node;
         this.peers = peers;
         this.monitor = monitor;
@@ -198,7 +201,7 @@ public final class DivergenceDetector {
     /** @param appliedIndex the index up to which the state machines have applied the log; -1 if unknown */
     public void tick(long appliedIndex) {
         long now = node.loop().nanoTime();
-        boolean mayCompare = hasCaughtUp.getAsBoolean();
+        boolean mayCompare = catchUp.hasCaughtUpOnce();
         if (!mayCompare || !node.core().canCommit()) {
             restartConfirmation();
         }

@@ -4,24 +4,27 @@ import dev.pando.Readiness;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
+import dev.pando.runtime.context.MachinesLookup;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.transport.Packet;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of a healthy member: its disk is not full, and none of its state machines is halted or stuck.
- * A state machine
- * halts if it fails to apply an entry or to restore a snapshot, or has diverged from a majority of the voters.
+ * Raft knows only whether a member responds, but a member that responds may be unable to serve. This class tells the
+ * components that choose leaders and voters which members are <em>healthy</em>: their disk is not full, and none of
+ * their state machines is halted or stuck.
+ *
+ * <p>A state machine <em>halts</em> if it fails to apply an entry or to restore a snapshot, or has diverged from a
+ * majority of the voters. An operator can end a halt by a <em>skip</em> of the failing entry. A state machine is
+ * <em>stuck</em> if it runs, but does not keep up with the log.
  *
  * <p>A member knows its own health, and learns that of its leader or followers from the {@link StatusPoller}. Health
- * holds only up to an index, because a member may yet fail on an entry that it has not reached. Runs on the node's event
- * loop, except where a method says otherwise.
+ * holds only up to an index, the <em>checked index</em>, because a member may yet fail on an entry that it has not
+ * reached. Runs on the node's event loop, except where a method says otherwise.
  */
 public final class ClusterHealth {
     // States in which a member lists itself.
@@ -34,24 +37,26 @@ public final class ClusterHealth {
 
     private final NodeContext node;
     private final StatusPoller poller;
-    private final Supplier<@Nullable MachineHealth> machines;
-    private final BooleanSupplier awaitsSpace;
+    private final MachinesLookup<MachineHealth> machines;
+    private final LogWriter writer;
     private final DiskBudget disk;
 
-    /**
-     * @param machines supplies null if the member has no state machines
-     * @param awaitsSpace whether a write has failed for lack of space, and waits for a retry
-     */
+    /** What a member's health depends on in its log writer. */
+    public interface LogWriter {
+        /** Returns whether a write has failed for lack of disk space, and waits for a retry. */
+        boolean awaitsSpace();
+    }
+
     public ClusterHealth(
             NodeContext node,
             StatusPoller poller,
-            Supplier<@Nullable MachineHealth> machines,
-            BooleanSupplier awaitsSpace,
+            MachinesLookup<MachineHealth> machines,
+            LogWriter writer,
             DiskBudget disk) {
         this.node = node;
         this.poller = poller;
         this.machines = machines;
-        this.awaitsSpace = awaitsSpace;
+        this.writer = writer;
         this.disk = disk;
     }
 
@@ -68,22 +73,22 @@ public final class ClusterHealth {
 
     /** Returns why the state machines are stuck; null if they are not. */
     public @Nullable Readiness stuck() {
-        MachineHealth own = machines.get();
+        MachineHealth own = machines.find();
         return own == null ? null : own.stuck().problem();
     }
 
     private boolean isDiskFull() {
-        return disk.isFull() || awaitsSpace.getAsBoolean();
+        return disk.isFull() || writer.awaitsSpace();
     }
 
     public boolean isHealthy() {
         return problem() == null;
     }
 
-    /** Returns the part of the {@link #problem} that any thread may read. */
+    /** Returns why a state machine is halted; null if none is. Called by any thread. */
     public @Nullable Readiness halt() {
-        MachineHealth own = machines.get();
-        String message = own == null ? null : own.haltMessage(false);
+        MachineHealth own = machines.find();
+        String message = own == null ? null : own.haltMessage(/* ignoringRawEntries= */ false);
         return message == null ? null : new Readiness(Readiness.State.HALTED, message);
     }
 
@@ -99,7 +104,7 @@ public final class ClusterHealth {
 
     /** Returns whether this member is due to replace a wrong state by the leader's snapshot. */
     public boolean isRepairing() {
-        MachineHealth own = machines.get();
+        MachineHealth own = machines.find();
         return own != null && own.neededSnapshotIndex() != 0;
     }
 
@@ -107,10 +112,11 @@ public final class ClusterHealth {
     public boolean isHaltedUnlikeLeader() {
         MachineHealth.Progress own = progress();
         HealthReport leader = ofLeader();
-        return own.isHalted()
-                && leader != null
-                && leader.isHealthyAt(own.haltedIndex())
-                && own.index() >= leader.checkedIndex();
+        if (!own.isHalted() || leader == null) {
+            return false;
+        }
+        boolean wouldHaveSeenSkip = own.index() >= leader.checkedIndex();
+        return leader.isHealthyAt(own.haltedIndex()) && wouldHaveSeenSkip;
     }
 
     /**
@@ -120,24 +126,28 @@ public final class ClusterHealth {
      */
     public Map<String, Long> metrics(boolean isComparing, boolean isLogAtLimit, boolean reachesQuorum) {
         MachineHealth.Progress own = progress();
-        Map<String, Long> metrics = machines.get() != null
-                ? HealthReport.metrics(
-                        isComparing && !own.isHalted() ? MachineHealth.Progress.NONE : own, isLogAtLimit, reachesQuorum)
-                : Map.of();
-        MachineHealth local = machines.get();
-        if (local != null && own.isHalted()) {
-            metrics = new TreeMap<>(metrics);
-            metrics.putAll(RunReports.metrics(local.skipTargets().runs()));
+        MachineHealth local = machines.find();
+        Map<String, Long> metrics = Map.of();
+        if (local != null) {
+            // Without reported progress, the leader gives this member neither a vote nor the leadership.
+            boolean withholdsProgress = isComparing && !own.isHalted();
+            MachineHealth.Progress reported = withholdsProgress ? MachineHealth.Progress.NONE : own;
+            metrics = HealthReport.metrics(reported, isLogAtLimit, reachesQuorum);
+            if (own.isHalted()) {
+                metrics = new TreeMap<>(metrics);
+                metrics.putAll(RunReports.metrics(local.skipTargets().runs()));
+            }
+            if (local.stuck().wasRecentlySlow()) {
+                metrics = HealthReport.withSlow(metrics);
+            }
         }
-        if (local != null && local.stuck().wasRecentlySlow()) {
-            metrics = HealthReport.withSlow(metrics);
-        }
-        return disk.isFull() && !awaitsSpace.getAsBoolean() ? HealthReport.withStoring(metrics) : metrics;
+        boolean usesPreallocatedSpace = disk.isFull() && !writer.awaitsSpace();
+        return usesPreallocatedSpace ? HealthReport.withStoring(metrics) : metrics;
     }
 
     /** Runs a task once this member's health is known up to an index that the node has applied. */
     public void whenChecked(long index, Runnable task) {
-        MachineHealth own = machines.get();
+        MachineHealth own = machines.find();
         if (own == null) {
             task.run();
         } else {
@@ -146,21 +156,21 @@ public final class ClusterHealth {
     }
 
     @Nullable MachineHealth machines() {
-        return machines.get();
+        return machines.find();
     }
 
     /** Returns whether the cluster's full members run state machines. */
     boolean hasMachines() {
-        return node.config().isWitness() ? !node.configuration().machines().isEmpty() : machines.get() != null;
+        return node.config().isWitness() ? !node.configuration().machines().isEmpty() : machines.find() != null;
     }
 
     boolean isLogAtLimit() {
-        MachineHealth own = machines.get();
+        MachineHealth own = machines.find();
         return own != null && own.isLogAtLimit();
     }
 
     MachineHealth.Progress progress() {
-        MachineHealth own = machines.get();
+        MachineHealth own = machines.find();
         return own == null ? MachineHealth.Progress.NONE : own.progress();
     }
 
@@ -190,10 +200,12 @@ public final class ClusterHealth {
             return halt() != null;
         }
         Packet.StatusReply status = node.isLeader() ? poller.of(member) : poller.ofLeader();
-        return status != null
-                && status.members().stream()
-                        .anyMatch(
-                                each -> each.id().equals(member) && each.state().equals(HALTED));
+        if (status == null) {
+            return false;
+        }
+        return status.members().stream()
+                .filter(listed -> listed.id().equals(member))
+                .anyMatch(listed -> listed.state().equals(HALTED));
     }
 
     /** Returns whether a member's state machines are known to have reached an index without a halt. */
@@ -234,13 +246,12 @@ public final class ClusterHealth {
     public @Nullable String problemOnlyOf(MemberId member) {
         HealthReport report = of(member);
         MachineHealth.Progress own = progress();
-        return report != null
-                        && report.problem() != null
-                        && isHealthy()
-                        && own.index() >= report.haltedIndex()
-                        && report.checkedIndex() >= own.resumedIndex()
-                ? describe(member, report)
-                : null;
+        if (report == null || report.problem() == null || !isHealthy()) {
+            return null;
+        }
+        boolean hasReachedHalt = own.index() >= report.haltedIndex();
+        boolean isReportCurrent = report.checkedIndex() >= own.resumedIndex();
+        return hasReachedHalt && isReportCurrent ? describe(member, report) : null;
     }
 
     String describe(MemberId member, HealthReport report) {
@@ -261,7 +272,7 @@ public final class ClusterHealth {
     }
 
     /** Returns a member's report if that arrived after a time and covers an index. Otherwise polls, and returns null. */
-    @Nullable HealthReport await(MemberId member, long index, long sinceNanos) {
+    @Nullable HealthReport reportOrPoll(MemberId member, long index, long sinceNanos) {
         HealthReport report = parse(poller.since(member, sinceNanos));
         if (report == null || report.checkedIndex() < index) {
             poller.pollSoon(member);
@@ -270,8 +281,11 @@ public final class ClusterHealth {
         return report;
     }
 
-    /** Returns what a member has done with an entry, by a status that arrived after a time. Polls if that is open. */
-    EntryFate awaitFate(MemberId member, int machine, long index, long sinceNanos) {
+    /**
+     * Returns what a member has done with an entry, according to a status that arrived after a time. Polls the member
+     * if there is no such status, or if the member has not reached the entry. Does not block.
+     */
+    EntryFate fateOrPoll(MemberId member, int machine, long index, long sinceNanos) {
         Packet.StatusReply status = poller.since(member, sinceNanos);
         EntryFate fate = status == null ? EntryFate.NOT_REACHED : EntryFate.of(status, machine, index);
         if (fate == EntryFate.NOT_REACHED) {
@@ -280,10 +294,10 @@ public final class ClusterHealth {
         return fate;
     }
 
-    /** Returns the runs that this leader and its responsive followers know of. */
+    /** Returns what this leader and its responsive followers know of the members' restarts. */
     RunReports runReports() {
         Map<MemberId, Map<String, Long>> reports = new TreeMap<>();
-        MachineHealth own = machines.get();
+        MachineHealth own = machines.find();
         if (own != null) {
             reports.put(node.self(), RunReports.metrics(own.skipTargets().runs()));
         }

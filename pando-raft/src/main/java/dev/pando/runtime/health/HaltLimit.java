@@ -6,8 +6,9 @@ import dev.pando.internal.format.RejectionMarks;
 import dev.pando.runtime.context.NodeContext;
 
 /**
- * Rejects commands once a halt on all voters has let the log reach its limit. No voter can take a snapshot then, so the
- * log would fill the disks, and leave no space for the skip that ends the halt. Runs on the node's event loop.
+ * A state machine that fails on an entry halts, and its member can then take no snapshots. If that happens on all
+ * voters, the log would fill the disks, and leave no space for the operator's request to skip the entry. This class
+ * therefore decides that commands are rejected once the log has reached a limit. Runs on the node's event loop.
  */
 public final class HaltLimit {
     public static final String MESSAGE = RejectionMarks.HALT_LIMIT
@@ -22,10 +23,11 @@ public final class HaltLimit {
 
     private final SkipCheck skips;
 
-    /** When this leader reached the limit: in which term, after which earlier halt, and at what time. */
+    // The term and the end of the previous halt identify the halt during which this leader reached the limit.
     private long reachedTerm;
-
     private long reachedAfterIndex;
+
+    /** When this leader reached the limit. */
     private long reachedNanos;
 
     public HaltLimit(NodeContext node, ClusterHealth health, SkipCheck skips) {
@@ -39,32 +41,53 @@ public final class HaltLimit {
         return machine != OperatorEntries.MACHINE && isReached();
     }
 
-    /** A follower relies on its leader's report, but not on one from before the end of its own halt. */
+    /**
+     * Returns whether commands are rejected. On a leader at the limit, the first call starts the wait for a transfer.
+     */
     public boolean isReached() {
         MachineHealth.Progress own = health.progress();
         if (skips.hasUnapplied() || own.index() < node.core().configuration().index()) {
-            return false; // an unapplied skip or retirement may end the halt
-        } else if (node.isLeader()) {
-            return health.isLogAtLimit() && !mayTransferSoon(own);
+            return false; // an unapplied skip, or a configuration that retires the state machine, may end the halt
         }
-        HealthReport leader = own.isHalted() || !node.configuration().isVoter(node.self()) ? health.ofLeader() : null;
-        return leader != null && leader.isLogAtLimit() && leader.checkedIndex() >= own.resumedIndex();
+        if (!node.isLeader()) {
+            return isReportedByLeader(own);
+        }
+        if (!health.isLogAtLimit()) {
+            return false;
+        }
+        recordFirstReached(own);
+        return !mayTransferSoon();
     }
 
-    private boolean mayTransferSoon(MachineHealth.Progress own) {
-        long now = node.loop().nanoTime();
+    private boolean isReportedByLeader(MachineHealth.Progress own) {
+        if (!own.isHalted() && node.configuration().isVoter(node.self())) {
+            return false; // this voter is not halted, so it can take over
+        }
+        HealthReport leader = health.ofLeader();
+        if (leader == null) {
+            return false;
+        }
+        boolean predatesEndOfHalt = leader.checkedIndex() < own.resumedIndex();
+        return leader.isLogAtLimit() && !predatesEndOfHalt;
+    }
+
+    private void recordFirstReached(MachineHealth.Progress own) {
         if (reachedTerm != node.term() || reachedAfterIndex != own.resumedIndex()) {
             reachedTerm = node.term();
             reachedAfterIndex = own.resumedIndex();
-            reachedNanos = now;
+            reachedNanos = node.loop().nanoTime();
         }
-        return now - reachedNanos < TRANSFER_TIMEOUTS * node.config().electionTimeoutNanos() && mayHaveHealthyVoter();
+    }
+
+    private boolean mayTransferSoon() {
+        long waitedNanos = node.loop().nanoTime() - reachedNanos;
+        return waitedNanos < TRANSFER_TIMEOUTS * node.config().electionTimeoutNanos() && mayHaveHealthyVoter();
     }
 
     private boolean mayHaveHealthyVoter() {
         for (Server voter : node.configuration().voters()) {
-            if (!voter.id().equals(node.self())
-                    && !voter.isWitness()
+            boolean isOtherFullVoter = !voter.id().equals(node.self()) && !voter.isWitness();
+            if (isOtherFullVoter
                     && node.isResponsive(voter.id())
                     && health.stateOf(voter.id()).equals(ClusterHealth.OK)) {
                 return true;

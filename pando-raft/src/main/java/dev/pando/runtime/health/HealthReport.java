@@ -6,24 +6,28 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's health, as it states it in its status.
+ * A member's {@linkplain ClusterHealth health}, as another member reads it from a status response. The response has no
+ * fields for some of these facts, so they travel among its metrics. This record both writes and reads those metrics.
  *
  * @param state the state in which the member lists itself
  * @param problem why the member is unhealthy; null if it is healthy
  * @param checkedIndex the index up to which its state machines have processed the log, with this outcome. It is
- *     {@code Long.MAX_VALUE} if the outcome does not depend on the log
+ *     {@link #ANY_INDEX} if the outcome does not depend on the log
  * @param haltedIndex the index at which a state machine was halted by then; 0 if none was
  * @param isLogAtLimit whether the member is a leader that rejects commands: see {@link HaltLimit}
  */
 record HealthReport(String state, @Nullable String problem, long checkedIndex, long haltedIndex, boolean isLogAtLimit) {
-    static final String CHECKED_INDEX = "health.checkedIndex";
-    static final String HALTED_INDEX = "health.haltedIndex";
+    static final long NOT_HALTED = 0;
+    static final long ANY_INDEX = Long.MAX_VALUE;
+
+    private static final String CHECKED_INDEX = "health.checkedIndex";
+    private static final String HALTED_INDEX = "health.haltedIndex";
     private static final String LOG_AT_LIMIT = "health.logAtLimit";
     private static final String NO_QUORUM = "health.noQuorum";
     private static final String STORING = "health.storing";
     private static final String SLOW = "health.slow";
 
-    /** Returns the metrics that add to a status what it does not otherwise state. */
+    /** Returns the health metrics for this member's own status. */
     static Map<String, Long> metrics(MachineHealth.Progress progress, boolean isLogAtLimit, boolean reachesQuorum) {
         Map<String, Long> metrics = new TreeMap<>();
         metrics.put(CHECKED_INDEX, progress.index());
@@ -69,38 +73,58 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
     }
 
     static HealthReport of(Packet.StatusReply status) {
+        String state = stateOfSender(status);
+        if (state.equals(ClusterHealth.DISK_FULL)) {
+            return withoutHalt(state, "Its disk is full.", ANY_INDEX);
+        }
+        Packet.MachinesStatus machines = status.machines();
+        if (machines == null) {
+            return withoutHalt(state, /* problem= */ null, ANY_INDEX);
+        }
+        String problem = null;
+        if (machines.haltedIndex() != NOT_HALTED) {
+            problem = machines.trouble();
+        } else if (state.equals(ClusterHealth.STUCK)) {
+            problem = "Its state machines are stuck. Its readiness says why.";
+        }
+        boolean isLogAtLimit = status.vitals().figures().containsKey(LOG_AT_LIMIT);
+        return new HealthReport(state, problem, checkedIndexOf(status, machines), machines.haltedIndex(), isLogAtLimit);
+    }
+
+    static HealthReport withoutHalt(String state, @Nullable String problem, long checkedIndex) {
+        return new HealthReport(state, problem, checkedIndex, NOT_HALTED, /* isLogAtLimit= */ false);
+    }
+
+    private static String stateOfSender(Packet.StatusReply status) {
         String state = ClusterHealth.OK;
         for (Packet.MemberStatus member : status.members()) {
             if (member.id().equals(status.self())) {
                 state = member.state();
             }
         }
-        Packet.MachinesStatus machines = status.machines();
-        if (state.equals(ClusterHealth.DISK_FULL)) {
-            return new HealthReport(state, "Its disk is full.", Long.MAX_VALUE, 0, false);
-        } else if (machines == null) {
-            return new HealthReport(state, null, Long.MAX_VALUE, 0, false);
-        }
+        return state;
+    }
+
+    /**
+     * Returns the index up to which the sender's state machines have processed the log; 0 while one is being rebuilt.
+     */
+    static long checkedIndexOf(Packet.StatusReply status, Packet.MachinesStatus machines) {
         Map<String, Long> metrics = status.vitals().figures();
-        long haltedIndex = machines.haltedIndex();
-        Long checkedIndex = metrics.get(CHECKED_INDEX);
-        if (checkedIndex == null) { // an older version
-            checkedIndex = haltedIndex == 0 ? machines.appliedIndex() : status.appliedIndex();
-        } else if (metrics.getOrDefault(HALTED_INDEX, 0L) != haltedIndex) {
-            checkedIndex = 0L; // a halt has just begun or ended, and its state machine is being rebuilt
+        Long reportedIndex = metrics.get(CHECKED_INDEX);
+        if (reportedIndex == null) { // an older release
+            return machines.haltedIndex() == NOT_HALTED ? machines.appliedIndex() : status.appliedIndex();
         }
-        String stuck =
-                state.equals(ClusterHealth.STUCK) ? "Its state machines are stuck. Its readiness says why." : null;
-        return new HealthReport(
-                state,
-                haltedIndex == 0 ? stuck : machines.trouble(),
-                checkedIndex,
-                haltedIndex,
-                metrics.containsKey(LOG_AT_LIMIT));
+        // When a halt begins or ends, the metric follows only after the state machine has been rebuilt.
+        boolean isRebuilding = metrics.getOrDefault(HALTED_INDEX, NOT_HALTED) != machines.haltedIndex();
+        return isRebuilding ? 0 : reportedIndex;
     }
 
     boolean isStuck() {
         return state.equals(ClusterHealth.STUCK);
+    }
+
+    boolean isHealthy() {
+        return problem == null;
     }
 
     boolean isHealthyAt(long index) {

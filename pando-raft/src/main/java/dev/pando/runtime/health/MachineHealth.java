@@ -4,7 +4,10 @@ import dev.pando.Readiness;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a member's health depends on in its state machines. Called on the node's event loop, except where stated. */
+/**
+ * What {@link ClusterHealth} needs to know about this member's state machines. That class defines halted, stuck and
+ * skip. {@code StateMachineRunner} implements this interface. Called on the node's event loop, except where stated.
+ */
 public interface MachineHealth {
 
     /**
@@ -44,7 +47,11 @@ public interface MachineHealth {
     /** Runs a task on the node's event loop once the progress has reached an index, unless the member stops. */
     void whenApplied(long index, Runnable task);
 
-    /** Returns why a state machine is halted, or null if none is. Called by any thread. */
+    /**
+     * Returns why a state machine is halted, or null if none is. Called by any thread.
+     *
+     * @param ignoringRawEntries whether to ignore a halt on a raw entry, which is an entry for no state machine
+     */
     @Nullable String haltMessage(boolean ignoringRawEntries);
 
     /** Returns the lowest index of a snapshot that repairs this member's wrong state; 0 if no repair is due. */

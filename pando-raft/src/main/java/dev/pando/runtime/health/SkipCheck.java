@@ -16,9 +16,14 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a leader from appending a skip or postponement for an entry that a responsive member has applied, and may have
- * acknowledged. A member that has not reached the entry could apply it before the request commits, so every responsive
- * member must report, after the request has arrived, that it halted without applying the entry. Runs on the node's event
+ * A state machine that fails on an entry halts. An operator can end the halt with a request in the log: to
+ * <em>skip</em> the entry, or to <em>postpone</em> the deadline that failed at it. That is safe only if no member has
+ * applied the entry, because such a member may have given the result to a caller.
+ *
+ * <p>The leader calls this class before it appends such a request. A member that has not reached the entry could apply
+ * it before the request commits. Every responsive member must therefore report, after the request has arrived, that it
+ * halted without applying the entry. Until then, the request is rejected as busy, and its sender retries. A
+ * <em>forced</em> skip accepts the risk that a member applied the entry before a restart. Runs on the node's event
  * loop.
  */
 public final class SkipCheck {
@@ -30,15 +35,17 @@ public final class SkipCheck {
     private final NodeContext node;
     private final ClusterHealth health;
 
-    /** The index up to which this leader's log may hold skip requests, and the term for which that is known. */
+    /** The index up to which this leader's log may hold requests. Valid only in {@link #term}. */
     private long requestIndex;
 
     private long term;
 
-    /** Whether a request waits for the members' reports, since when, and when it was last retried. */
+    /** Whether a request waits for the members' reports. */
     private boolean isWaiting;
 
     private long waitStartNanos;
+
+    /** When the waiting request was last retried. */
     private long retriedNanos;
 
     /** What this member knows of the entry that a skip or postponement refers to. */
@@ -55,6 +62,7 @@ public final class SkipCheck {
         /** Returns how an earlier request for the entry rules out a different one, or null if none does. */
         @Nullable String whyNotAgain(Remedy remedy, long index);
 
+        /** See {@link RunReports}. */
         Runs runs();
 
         /** Stops this member's status from offering a request that it has rejected because of an unaccounted run. */
@@ -74,7 +82,7 @@ public final class SkipCheck {
         boolean isForced = OperatorEntries.isForcedSkip(payload);
         ByteBuffer request = ByteBuffer.wrap(OperatorEntries.forLog(payload));
         if (term != node.term()) {
-            appended();
+            appended(); // any entry from an earlier leader may be a request
         }
         MachineHealth own = health.machines();
         if (own == null) {
@@ -107,6 +115,11 @@ public final class SkipCheck {
         if (refusal != null || isForced || !targets.isApplicable(target)) {
             return refusal;
         }
+        return checkStoppedRuns(remedy, machine, target, targets);
+    }
+
+    /** Rejects the request if a process that no longer runs may have applied the entry. */
+    private @Nullable Refusal checkStoppedRuns(Remedy remedy, int machine, long target, Targets targets) {
         if (remedy == Remedy.SKIP && dependsOnWitnesses()) {
             return rejection(
                     remedy,
@@ -131,17 +144,25 @@ public final class SkipCheck {
                 && !Quorum.isQuorumOfFullVoters(node.configuration(), node::isResponsive);
     }
 
-    private @Nullable Refusal checkFollowers(Remedy remedy, int machine, long target, boolean isForced) {
+    /** Starts or continues the wait for the members' reports. Returns whether the request may keep waiting. */
+    private boolean continueWait() {
         long now = node.loop().nanoTime();
         long maxWaitNanos = WAIT_TIMEOUTS * node.config().electionTimeoutNanos();
-        if (!isWaiting || now - retriedNanos > maxWaitNanos) {
+        boolean isNewRequest = !isWaiting || now - retriedNanos > maxWaitNanos;
+        if (isNewRequest) {
             isWaiting = true;
             waitStartNanos = now;
         }
         retriedNanos = now;
-        // Without a catalog, a rejection ends the sender's session, which leaves its other commands in doubt.
-        boolean mayWait = now - waitStartNanos < maxWaitNanos
+        // If the configuration lists no state machines, a rejection ends the sender's session. That would leave the
+        // outcome of its other commands unknown, so the wait has no timeout then.
+        return now - waitStartNanos < maxWaitNanos
                 || node.configuration().machines().isEmpty();
+    }
+
+    /** Returns null if no responsive follower stands in the way of the request. */
+    private @Nullable Refusal checkFollowers(Remedy remedy, int machine, long target, boolean isForced) {
+        boolean mayWait = continueWait();
         Refusal result = null;
         for (FollowerStatus follower : node.core().followers()) {
             if (node.configuration().isWitness(follower.member())) {
@@ -150,7 +171,7 @@ public final class SkipCheck {
             if (!node.isResponsive(follower.member())) {
                 continue;
             }
-            EntryFate fate = health.awaitFate(follower.member(), machine, target, waitStartNanos);
+            EntryFate fate = health.fateOrPoll(follower.member(), machine, target, waitStartNanos);
             if (fate == EntryFate.NOT_REACHED && mayWait) {
                 result = UNDECIDED;
             } else if (fate == EntryFate.IN_DOUBT && !isForced) {
@@ -169,12 +190,18 @@ public final class SkipCheck {
         isWaiting = false;
     }
 
-    /** Reads wait meanwhile, because a member that restarts with a fix applies the entry until it gets the request. */
+    /**
+     * Returns whether the log may hold an uncommitted request. Reads wait meanwhile, because a member that restarts
+     * with a fix applies the entry until it gets the request.
+     */
     public boolean hasUncommitted() {
         return term == node.term() && node.commitIndex() < requestIndex;
     }
 
-    /** The caller of such a request may get its response before this leader has applied it. */
+    /**
+     * Returns whether the log may hold a request that this leader has not applied. Its caller may already have a
+     * response from another member.
+     */
     boolean hasUnapplied() {
         return term == node.term() && health.progress().index() < requestIndex;
     }

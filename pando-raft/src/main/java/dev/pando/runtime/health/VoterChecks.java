@@ -10,27 +10,35 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a leader from giving a vote to an unhealthy member, and from taking it from the last healthy one. A new voter
- * must first report that it has applied what was committed when its promotion came up. Runs on the node's event loop.
+ * The Raft core does not know whether a member is {@linkplain ClusterHealth healthy}. This class keeps a leader from
+ * making an unhealthy member a voter, and from removing or demoting the last healthy voter. It tells the core which
+ * learners may be promoted automatically ({@link #update}), and checks the changes that operators request
+ * ({@link #check}).
+ *
+ * <p>An old report of good health proves little. A new voter must therefore first report that it has applied everything
+ * that was committed at the {@link Start} of its promotion. Runs on the node's event loop.
  */
 public final class VoterChecks {
     private final NodeContext node;
     private final ClusterHealth health;
-    private final Map<MemberId, Start> learners = new TreeMap<>();
+    /** The start of the promotion of each learner that has received the current configuration. */
+    private final Map<MemberId, Start> promotions = new TreeMap<>();
 
-    /** What the Raft core was last given, and in which term. */
+    /** What the Raft core was last given, in {@link #givenTerm}; null before the first update. */
     private Event.@Nullable HealthChanged given;
 
     private long givenTerm;
 
-    /** The commit index and the time at which a change came up. Only later reports decide it. */
+    /** The commit index and the time at which a change was first considered. Only later reports decide it. */
     public record Start(long index, long nanos) {}
 
     public VoterChecks(NodeContext node, ClusterHealth health) {
@@ -44,8 +52,11 @@ public final class VoterChecks {
 
     /** Called before the Raft core's output is processed, so before a new leader can have heard from a learner. */
     public void beforeOutput() {
-        if (node.isLeader()
-                && (givenTerm != node.term() || !node.configuration().learners().isEmpty())) {
+        if (!node.isLeader()) {
+            return;
+        }
+        boolean isNewTerm = givenTerm != node.term();
+        if (isNewTerm || !node.configuration().learners().isEmpty()) {
             update();
         }
     }
@@ -56,15 +67,17 @@ public final class VoterChecks {
             return;
         }
         boolean isNewTerm = givenTerm != node.term();
-        learners.keySet().removeIf(id -> isNewTerm || !node.configuration().isLearner(id));
+        promotions.keySet().removeIf(id -> isNewTerm || !node.configuration().isLearner(id));
         Set<MemberId> promotable = new TreeSet<>();
         Set<MemberId> unhealthy = new TreeSet<>();
         for (FollowerStatus follower : node.core().followers()) {
             if (health.isKnownUnhealthy(follower.member())) {
                 unhealthy.add(follower.member());
-            } else if (node.configuration().isLearner(follower.member())
-                    && (!health.hasMachines() || hasApplied(follower))) {
-                promotable.add(follower.member());
+            } else if (node.configuration().isLearner(follower.member())) {
+                boolean isPromotable = advancePromotion(follower);
+                if (isPromotable) {
+                    promotable.add(follower.member());
+                }
             }
         }
         Event.HealthChanged next = new Event.HealthChanged(promotable, unhealthy);
@@ -75,19 +88,25 @@ public final class VoterChecks {
         }
     }
 
-    private boolean hasApplied(FollowerStatus learner) {
-        long configurationIndex = node.core().configuration().index();
-        if (!node.core().hasCommittedInTerm()
-                || !node.isResponsive(learner.member())
-                || Math.min(learner.matchIndex(), node.commitIndex()) < configurationIndex) {
-            learners.remove(learner.member());
+    /** Starts, continues or abandons the wait for a learner's report. Returns whether the learner may be promoted. */
+    private boolean advancePromotion(FollowerStatus learner) {
+        if (!health.hasMachines()) {
+            return true;
+        }
+        MemberId member = learner.member();
+        long committedMatchIndex = Math.min(learner.matchIndex(), node.commitIndex());
+        boolean hasConfiguration =
+                committedMatchIndex >= node.core().configuration().index();
+        if (!node.core().hasCommittedInTerm() || !node.isResponsive(member) || !hasConfiguration) {
+            promotions.remove(member);
             return false;
         }
-        Start start = learners.computeIfAbsent(learner.member(), id -> start());
-        return health.await(learner.member(), start.index, start.nanos) != null;
+        Start start = promotions.computeIfAbsent(member, id -> start());
+        HealthReport report = health.reportOrPoll(member, start.index, start.nanos);
+        return report != null;
     }
 
-    /** Returns why a change must wait or is rejected; null if it is for the Raft core to decide. */
+    /** Returns why a change must wait or is rejected; null if health gives no reason to object. */
     public Outcome.@Nullable Refused check(Reconfiguration wanted, Start start) {
         Configuration current = node.configuration();
         Set<MemberId> staying = new TreeSet<>();
@@ -97,45 +116,67 @@ public final class VoterChecks {
         }
         for (Change change : wanted.changes()) {
             MemberId member = change.member();
-            if (change instanceof Change.Promote && staying.add(member) && node.isResponsive(member)) {
-                HealthReport report = reportOf(member, start);
-                if (report == null || report.isStuck()) { // a long restore or snapshot ends by itself
-                    return notReady(member);
-                } else if (report.problem() != null) {
-                    return rejection("Only a healthy member can become a voter. " + health.describe(member, report));
+            boolean losesVote = change instanceof Change.Remove || change instanceof Change.Demote;
+            if (change instanceof Change.Promote && !staying.contains(member)) {
+                staying.add(member);
+                Outcome.Refused objection = checkNewVoter(member, start);
+                if (objection != null) {
+                    return objection;
                 }
-            } else if ((change instanceof Change.Remove || change instanceof Change.Demote) && staying.remove(member)) {
+            } else if (losesVote && staying.contains(member)) {
+                staying.remove(member);
                 leaving.add(member);
             }
         }
-        if (!wanted.isForced() && leavesOnlyWitnessesResponsive(staying, leaving)) {
+        if (wanted.isForced()) {
+            return null;
+        }
+        if (leavesOnlyWitnessesResponsive(staying, leaving)) {
             return rejection("The change would leave no responsive full voter, and witnesses cannot serve the"
                     + " application. Start or replace the other full voters first.");
         }
-        return wanted.isForced() || leaving.isEmpty() || !health.hasMachines()
-                ? null
-                : checkOneStaysHealthy(staying, leaving, start);
+        if (leaving.isEmpty() || !health.hasMachines()) {
+            return null;
+        }
+        return checkOneStaysHealthy(responsiveFullMembers(staying), responsiveFullMembers(leaving), start);
+    }
+
+    private Outcome.@Nullable Refused checkNewVoter(MemberId member, Start start) {
+        if (!node.isResponsive(member)) {
+            return null; // the Raft core decides on unresponsive members
+        }
+        Optional<HealthReport> report = reportOrPoll(member, start);
+        if (report.isEmpty() || report.get().isStuck()) { // a long restore or snapshot ends by itself
+            return notReady(member);
+        }
+        if (!report.get().isHealthy()) {
+            return rejection("Only a healthy member can become a voter. " + health.describe(member, report.get()));
+        }
+        return null;
     }
 
     /** Returns false if no full voter stays at all, which the Raft core rejects. */
     private boolean leavesOnlyWitnessesResponsive(Set<MemberId> staying, Set<MemberId> leaving) {
         Configuration current = node.configuration();
-        return staying.stream().anyMatch(current::isWitness)
-                && !staying.stream().allMatch(current::isWitness)
+        boolean keepsWitness = staying.stream().anyMatch(current::isWitness);
+        boolean keepsFullVoter = !staying.stream().allMatch(current::isWitness);
+        return keepsWitness
+                && keepsFullVoter
                 && staying.stream().noneMatch(this::isResponsiveFullMember)
                 && leaving.stream().anyMatch(this::isResponsiveFullMember);
+    }
+
+    private List<MemberId> responsiveFullMembers(Set<MemberId> members) {
+        return members.stream().filter(this::isResponsiveFullMember).toList();
     }
 
     private boolean isResponsiveFullMember(MemberId member) {
         return node.isResponsive(member) && !node.configuration().isWitness(member);
     }
 
-    /** The last healthy voter may have the only correct state. */
-    private Outcome.@Nullable Refused checkOneStaysHealthy(Set<MemberId> staying, Set<MemberId> leaving, Start start) {
-        staying.removeIf(node.configuration()::isWitness);
-        leaving.removeIf(node.configuration()::isWitness);
-        staying.removeIf(member -> !node.isResponsive(member));
-        leaving.removeIf(member -> !node.isResponsive(member));
+    /** Rejects a change in which a healthy voter leaves and none stays. That voter may have the only correct state. */
+    private Outcome.@Nullable Refused checkOneStaysHealthy(
+            List<MemberId> staying, List<MemberId> leaving, Start start) {
         if (staying.isEmpty() || leaving.isEmpty()) {
             return null;
         }
@@ -143,24 +184,31 @@ public final class VoterChecks {
         String problem = "";
         long haltedIndex = 0;
         for (MemberId member : staying) {
-            HealthReport report = reportOf(member, start);
-            if (report == null) {
+            Optional<HealthReport> report = reportOrPoll(member, start);
+            if (report.isEmpty()) {
                 undecided = notReady(member);
-            } else if (report.problem() == null) {
+            } else if (report.get().isHealthy()) {
                 return null;
             } else {
-                problem = health.describe(member, report);
-                haltedIndex = Math.max(haltedIndex, report.haltedIndex());
+                problem = health.describe(member, report.get());
+                haltedIndex = Math.max(haltedIndex, report.get().haltedIndex());
             }
         }
         if (undecided != null) {
             return undecided;
         }
+        // No healthy voter stays. A leaving voter counts as healthy only once it has passed the others' halts.
+        Start afterHalts = new Start(Math.max(start.index, haltedIndex), start.nanos);
+        return checkNoHealthyVoterLeaves(leaving, afterHalts, problem);
+    }
+
+    private Outcome.@Nullable Refused checkNoHealthyVoterLeaves(List<MemberId> leaving, Start start, String problem) {
         for (MemberId member : leaving) {
-            HealthReport report = reportOf(member, new Start(Math.max(start.index, haltedIndex), start.nanos));
-            if (report == null) {
+            Optional<HealthReport> report = reportOrPoll(member, start);
+            if (report.isEmpty()) {
                 return notReady(member);
-            } else if (report.problem() == null) {
+            }
+            if (report.get().isHealthy()) {
                 return rejection(
                         "The change would leave no healthy voter. Fix or replace the other voters first. " + problem);
             }
@@ -168,32 +216,38 @@ public final class VoterChecks {
         return null;
     }
 
-    /** Returns null until the member has reported its health as of the start. */
-    private @Nullable HealthReport reportOf(MemberId member, Start start) {
-        if (!member.equals(node.self())) {
-            HealthReport last = health.of(member);
-            if (last != null && last.isStuck()) {
-                return last; // it may never reach the start
-            }
-            return health.hasMachines() || health.isKnownUnhealthy(member)
-                    ? health.await(member, start.index, start.nanos)
-                    : new HealthReport(ClusterHealth.OK, null, start.index, 0, false);
+    /** Returns a member's health as of the start. If that is not known yet, polls the member and returns nothing. */
+    private Optional<HealthReport> reportOrPoll(MemberId member, Start start) {
+        if (member.equals(node.self())) {
+            return Optional.of(ownReport(start));
         }
+        HealthReport last = health.of(member);
+        if (last != null && last.isStuck()) {
+            return Optional.of(last); // it may never reach the start
+        }
+        if (health.hasMachines() || health.isKnownUnhealthy(member)) {
+            return Optional.ofNullable(health.reportOrPoll(member, start.index, start.nanos));
+        }
+        // Without state machines, no entry can make a member unhealthy.
+        return Optional.of(HealthReport.withoutHalt(ClusterHealth.OK, /* problem= */ null, start.index));
+    }
+
+    private HealthReport ownReport(Start start) {
         Readiness problem = health.problem();
+        String reason = problem == null ? null : problem.reason();
         return new HealthReport(
-                health.state(),
-                problem == null ? null : problem.reason(),
-                start.index,
-                health.progress().haltedIndex(),
-                false);
+                health.state(), reason, start.index, health.progress().haltedIndex(), /* isLogAtLimit= */ false);
     }
 
     private static Outcome.Refused notReady(MemberId member) {
         return new Outcome.Refused(
-                0, Outcome.Reason.NOT_READY, null, "Member " + member.brief() + " has not caught up yet.");
+                /* requestId= */ 0,
+                Outcome.Reason.NOT_READY,
+                /* leader= */ null,
+                "Member " + member.brief() + " has not caught up yet.");
     }
 
     private static Outcome.Refused rejection(String detail) {
-        return new Outcome.Refused(0, Outcome.Reason.IMPOSSIBLE, null, detail);
+        return new Outcome.Refused(/* requestId= */ 0, Outcome.Reason.IMPOSSIBLE, /* leader= */ null, detail);
     }
 }

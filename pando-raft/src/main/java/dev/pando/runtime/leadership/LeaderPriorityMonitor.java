@@ -8,7 +8,6 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.peer.PeerConnections;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +31,7 @@ public final class LeaderPriorityMonitor {
     private final NodeContext node;
     private final PeerConnections peers;
     private final ClusterHealth health;
-    private final Predicate<MemberId> isUnfit;
+    private final Fitness fitness;
 
     /** Ticks since this member became leader or last attempted a transfer. */
     private int ticks;
@@ -54,12 +53,16 @@ public final class LeaderPriorityMonitor {
 
     private long backoffNanos;
 
-    /** @param isUnfit whether a member lacks a state machine in use, or has diverged; it then ranks below every priority */
-    public LeaderPriorityMonitor(
-            NodeContext node, PeerConnections peers, ClusterHealth health, Predicate<MemberId> isUnfit) {
+    /** Identifies the members that rank below every priority. */
+    public interface Fitness {
+        /** Returns whether a member lacks a state machine that is in use, or has diverged. */
+        boolean isUnfitToLead(MemberId member);
+    }
+
+    public LeaderPriorityMonitor(NodeContext node, PeerConnections peers, ClusterHealth health, Fitness fitness) {
         this.health = health;
         this.attemptNanos = node.loop().nanoTime();
-        this.isUnfit = isUnfit;
+        this.fitness = fitness;
         this.node = node;
         this.peers = peers;
     }
@@ -138,13 +141,14 @@ public final class LeaderPriorityMonitor {
      * if there is none.
      */
     private @Nullable MemberId preferred() {
-        int highest = !health.isHealthy() || isUnfit.test(node.self())
+        int highest = !health.isHealthy() || fitness.isUnfitToLead(node.self())
                 ? -1
                 : node.config().options().priority();
         FollowerStatus best = null;
         for (FollowerStatus follower : node.core().followers()) {
-            int priority =
-                    isReady(follower) && !isUnfit.test(follower.member()) ? peers.priority(follower.member()) : -1;
+            int priority = isReady(follower) && !fitness.isUnfitToLead(follower.member())
+                    ? peers.priority(follower.member())
+                    : -1;
             boolean isBetter = best != null && priority == highest && follower.matchIndex() > best.matchIndex();
             if (priority > highest || isBetter) {
                 highest = priority;

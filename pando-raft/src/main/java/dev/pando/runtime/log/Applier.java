@@ -2,12 +2,10 @@ package dev.pando.runtime.log;
 
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.runtime.context.ReadFailureHandler;
 import dev.pando.storage.LogStore;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Passes committed entries to the node's components in order, each once. The node counts an entry as applied from then
@@ -21,9 +19,9 @@ public final class Applier {
     private final EventLoop node;
     private final EventLoop reader;
     private final LogStore store;
-    private final LongSupplier durable;
-    private final Consumer<List<LogEntry>> apply;
-    private final BiConsumer<IOException, Runnable> onFailure;
+    private final DurableLog log;
+    private final Listener listener;
+    private final ReadFailureHandler readFailures;
 
     /** The last index that was applied. Only grows. */
     private long applied;
@@ -36,24 +34,30 @@ public final class Applier {
     /** Whether applying is suspended for a snapshot install. */
     private boolean suspended;
 
-    /**
-     * @param durable the index up to which the core's log is on disk; above it, the disk may hold entries that are
-     *     about to be replaced
-     * @param onFailure receives a failed read, and runs its retry on the node's loop when a retry may succeed
-     */
+    /** Knows how much of the Raft core's log is on disk. */
+    public interface DurableLog {
+        /** Returns the last durable index. Above it, the disk may hold entries that are about to be replaced. */
+        long durableIndex();
+    }
+
+    /** Receives the committed entries, on the node's loop. */
+    public interface Listener {
+        void applied(List<LogEntry> entries);
+    }
+
     public Applier(
             EventLoop node,
             EventLoop reader,
             LogStore store,
-            LongSupplier durable,
-            Consumer<List<LogEntry>> apply,
-            BiConsumer<IOException, Runnable> onFailure) {
+            DurableLog log,
+            Listener listener,
+            ReadFailureHandler readFailures) {
         this.node = node;
         this.reader = reader;
         this.store = store;
-        this.durable = durable;
-        this.apply = apply;
-        this.onFailure = onFailure;
+        this.log = log;
+        this.listener = listener;
+        this.readFailures = readFailures;
     }
 
     public long applied() {
@@ -72,7 +76,7 @@ public final class Applier {
     /** Reads from disk if more committed entries have become durable. */
     public void readAhead() {
         // Committed entries may not be durable on this member yet.
-        long to = Math.min(committed, durable.getAsLong());
+        long to = Math.min(committed, log.durableIndex());
         if (reading || suspended || applied >= to) {
             return;
         }
@@ -83,7 +87,7 @@ public final class Applier {
                 List<LogEntry> entries = store.readOnce(from, to, READ_BYTES);
                 node.execute(() -> read(entries));
             } catch (IOException e) {
-                onFailure.accept(e, () -> read(List.of()));
+                readFailures.found(e, () -> read(List.of()));
             }
         });
     }
@@ -117,6 +121,6 @@ public final class Applier {
         List<LogEntry> fresh = entries.subList(skip, entries.size());
         applied = fresh.get(fresh.size() - 1).index();
         readAhead(); // overlap the next read with applying these entries
-        apply.accept(fresh);
+        listener.applied(fresh);
     }
 }

@@ -8,6 +8,7 @@ import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.message.Message;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.metrics.WriteLatencyTracker;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageFullException;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Runs on the node's loop; only the disk I/O runs on the writer loop.
  */
-public final class AsyncLogWriter {
+public final class AsyncLogWriter implements ClusterHealth.LogWriter {
     /** Bounds one write, so that an acknowledgement does not wait for a whole backlog. */
     private static final long MAX_WRITE_BYTES = 8 << 20;
 
@@ -44,10 +45,10 @@ public final class AsyncLogWriter {
     private final @Nullable DeferredSync deferredSync;
     private final long maxBacklogBytes;
     private final WriteLatencyTracker times;
-    private final Consumer<List<Ready.Persist>> onWritten;
-    private final Consumer<Event> onPersisted;
+    private final Listener listener;
+
+    /** {@link Listener#send}, bound once so that a write allocates no method reference. */
     private final Consumer<Message> send;
-    private final Consumer<IOException> onFailure;
 
     private final ArrayDeque<Work> waiting = new ArrayDeque<>();
 
@@ -68,6 +69,21 @@ public final class AsyncLogWriter {
 
     /** The last term and vote that became durable together with all earlier writes. */
     private HardState hardState;
+
+    /** Receives the outcome of the writes. Called on the node's loop, except for {@link #wrote}. */
+    public interface Listener {
+        /** Called on the writer's loop as soon as a batch is durable. */
+        void wrote(List<Ready.Persist> batch);
+
+        /** Passes an {@link Event.Persisted} or {@link Event.Voted} to the Raft core. */
+        void persisted(Event event);
+
+        /** Sends a message that had to wait until the writes before it were durable. */
+        void send(Message message);
+
+        /** Reports a failure after which the writer accepts no more work. */
+        void writeFailed(IOException cause);
+    }
 
     /**
      * The work of one {@link Ready}.
@@ -131,7 +147,6 @@ public final class AsyncLogWriter {
      * @param deferredSync null if a write is durable when the store returns
      * @param maxBacklogBytes the backlog above which the disk counts as far behind
      * @param times notified when writes begin and end, on the writer's loop
-     * @param onWritten notified of durable writes, on the writer's loop
      */
     public AsyncLogWriter(
             EventLoop node,
@@ -140,20 +155,15 @@ public final class AsyncLogWriter {
             @Nullable DeferredSync deferredSync,
             long maxBacklogBytes,
             WriteLatencyTracker times,
-            Consumer<List<Ready.Persist>> onWritten,
-            Consumer<Event> onPersisted,
-            Consumer<Message> send,
-            Consumer<IOException> onFailure) {
+            Listener listener) {
         this.node = node;
         this.writer = writer;
         this.store = store;
         this.deferredSync = deferredSync;
         this.maxBacklogBytes = maxBacklogBytes;
         this.times = times;
-        this.onWritten = onWritten;
-        this.onPersisted = onPersisted;
-        this.send = send;
-        this.onFailure = onFailure;
+        this.listener = listener;
+        this.send = listener::send;
         this.hardState = store.recoveredHardState();
     }
 
@@ -194,6 +204,11 @@ public final class AsyncLogWriter {
     /** The failure of the write that needs disk space; null if the disk is not full. */
     public @Nullable StorageFullException diskFull() {
         return space.failure();
+    }
+
+    @Override
+    public boolean awaitsSpace() {
+        return diskFull() != null;
     }
 
     public void tick() {
@@ -310,10 +325,10 @@ public final class AsyncLogWriter {
     }
 
     private void voteDurable(HardState vote, List<Ready.Persist> voteOnly, List<Message> messages) {
-        onWritten.accept(voteOnly);
+        listener.wrote(voteOnly);
         node.execute(() -> {
             writing = false;
-            onPersisted.accept(new Event.Voted(vote));
+            listener.persisted(new Event.Voted(vote));
             messages.forEach(send);
             writeNext();
         });
@@ -343,7 +358,7 @@ public final class AsyncLogWriter {
 
     private void durable(List<Work> batch, List<Ready.Persist> persists) {
         times.ended(persists);
-        onWritten.accept(persists);
+        listener.wrote(persists);
         node.executeHere(() -> written(batch, persists));
     }
 
@@ -429,7 +444,7 @@ public final class AsyncLogWriter {
     }
 
     private void report(Event.Persisted event, List<Work> batch) {
-        onPersisted.accept(event);
+        listener.persisted(event);
         batch.forEach(work -> work.messages().forEach(send));
     }
 
@@ -438,6 +453,6 @@ public final class AsyncLogWriter {
         failed = true;
         waiting.clear();
         held.clear();
-        onFailure.accept(cause);
+        listener.writeFailed(cause);
     }
 }

@@ -9,9 +9,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.HostBudgets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +22,8 @@ public final class CatchUpLimiter {
     private static final int HOLD_ELECTION_TIMEOUTS = 3;
 
     private final NodeContext node;
-    private final Supplier<List<FollowerStatus>> followers;
-    private final Consumer<Ready.Load> read;
+    private final Followers followers;
+    private final Loader loader;
     private final List<Request> requests = new ArrayList<>(0);
 
     private static final class Request {
@@ -41,18 +39,27 @@ public final class CatchUpLimiter {
         }
     }
 
-    /** @param read reads the entries and passes them to the Raft core */
-    public CatchUpLimiter(NodeContext node, Supplier<List<FollowerStatus>> followers, Consumer<Ready.Load> read) {
+    /** The leader's view of its followers' progress. */
+    public interface Followers {
+        List<FollowerStatus> current();
+    }
+
+    /** Reads entries from disk for a follower, and passes them to the Raft core. */
+    public interface Loader {
+        void load(Ready.Load load);
+    }
+
+    public CatchUpLimiter(NodeContext node, Followers followers, Loader loader) {
         this.node = node;
         this.followers = followers;
-        this.read = read;
+        this.loader = loader;
     }
 
     /** Starts the read as soon as it is permitted, which is at once for a member that is not on a host. */
     public void load(Ready.Load load) {
         HostBudgets host = node.budgets().host();
         if (host == null) {
-            read.accept(load);
+            loader.load(load);
             return;
         }
         // The core awaits only its latest load, and goes back to an index only if the requests from there on were lost.
@@ -71,7 +78,7 @@ public final class CatchUpLimiter {
             if (request.permit == granted) {
                 long holdNanos = HOLD_ELECTION_TIMEOUTS * node.config().electionTimeoutNanos();
                 request.timeout = node.loop().schedule(holdNanos, () -> releaseIf(any -> any == request));
-                read.accept(request.load);
+                loader.load(request.load);
             }
         }
     }
@@ -79,7 +86,7 @@ public final class CatchUpLimiter {
     /** Returns the permits of the entries that were acknowledged. Call after each batch of events. */
     public void releaseAcknowledged() {
         if (!requests.isEmpty()) {
-            List<FollowerStatus> current = followers.get();
+            List<FollowerStatus> current = followers.current();
             releaseIf(request -> request.timeout != null && !isUnacknowledged(request.load, current));
         }
     }

@@ -5,6 +5,7 @@ import dev.pando.CompactedException;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.runtime.context.ReadFailureHandler;
 import dev.pando.runtime.env.BudgetShare;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
@@ -14,8 +15,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +32,8 @@ public final class EntryDispatcher {
     private final EventLoop loop;
     private final LogStore store;
     private final BudgetShare budget;
-    private final BiConsumer<IOException, Runnable> onFailure;
-    private final Consumer<Throwable> onListenerFailure;
+    private final ReadFailureHandler onFailure;
+    private final SinkFailureHandler onListenerFailure;
     private final AtomicLong queuedBytes = new AtomicLong();
 
     /** The number of listeners, including those whose registration is still queued. */
@@ -57,6 +56,11 @@ public final class EntryDispatcher {
     /** Set when all feeds end, before the loop closes. Read by any thread. */
     private volatile @Nullable Throwable ended;
 
+    /** Receives what a {@link Sink} has thrown. */
+    public interface SinkFailureHandler {
+        void sinkFailed(Throwable failure);
+    }
+
     /** Receives entries. Called on the dispatcher's loop. */
     public interface Sink {
         void accept(List<LogEntry> entries);
@@ -74,8 +78,8 @@ public final class EntryDispatcher {
             EventLoop loop,
             LogStore store,
             BudgetShare budget,
-            BiConsumer<IOException, Runnable> onFailure,
-            Consumer<Throwable> onListenerFailure) {
+            ReadFailureHandler onFailure,
+            SinkFailureHandler onListenerFailure) {
         this.onListenerFailure = onListenerFailure;
         this.loop = loop;
         this.store = store;
@@ -191,7 +195,7 @@ public final class EntryDispatcher {
         try {
             toSink.run();
         } catch (Throwable e) {
-            onListenerFailure.accept(e);
+            onListenerFailure.sinkFailed(e);
         }
     }
 
@@ -367,7 +371,7 @@ public final class EntryDispatcher {
                 return entries.isEmpty() && next <= store.baseIndex() ? endCompacted() : entries;
             } catch (IOException e) {
                 pumping = true;
-                onFailure.accept(e, this::pumpLater);
+                onFailure.found(e, this::pumpLater);
                 return List.of();
             }
         }

@@ -4,6 +4,7 @@ import dev.pando.AccessStatus;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.PeerLinks;
 import dev.pando.status.AccessReports;
 import dev.pando.transport.Packet;
 import java.util.Map;
@@ -11,8 +12,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +31,7 @@ public final class StatusPoller {
     private static final int EXPIRY_TIMEOUTS = 3;
 
     private final NodeContext node;
-    private final BiConsumer<MemberId, Packet> send;
-    private final Predicate<MemberId> isOutboundBusy;
+    private final PeerLinks peers;
     private final Map<MemberId, Report> reports = new TreeMap<>();
 
     /** The members for which an extra poll is scheduled. */
@@ -56,14 +54,9 @@ public final class StatusPoller {
     /** @param atNanos the time from which the expiry counts */
     private record Report(Packet.StatusReply status, long arrivedNanos, long atNanos) {}
 
-    /**
-     * @param send sends over the connection that this member opened to another
-     * @param isOutboundBusy whether data is crossing a slow link on that connection
-     */
-    public StatusPoller(NodeContext node, BiConsumer<MemberId, Packet> send, Predicate<MemberId> isOutboundBusy) {
+    public StatusPoller(NodeContext node, PeerLinks peers) {
         this.node = node;
-        this.send = send;
-        this.isOutboundBusy = isOutboundBusy;
+        this.peers = peers;
     }
 
     /** Polls twice per election timeout. */
@@ -72,7 +65,7 @@ public final class StatusPoller {
         long now = node.loop().nanoTime();
         reports.values().removeIf(report -> now - report.atNanos > expiryNanos);
         boolean isNewLeader = !Objects.equals(leader, node.core().leader());
-        boolean isQueued = leader != null && isOutboundBusy.test(leader);
+        boolean isQueued = leader != null && peers.isOutboundBusy(leader);
         unansweredTicks = isNewLeader || isQueued ? 0 : unansweredTicks + 1;
         if (--ticksUntilPoll <= 0
                 || isNewLeader
@@ -94,11 +87,11 @@ public final class StatusPoller {
         if (node.isLeader()) {
             for (FollowerStatus follower : node.core().followers()) {
                 if (node.isResponsive(follower.member())) {
-                    send.accept(follower.member(), PING);
+                    peers.send(follower.member(), PING);
                 }
             }
         } else if (leader != null) {
-            send.accept(leader, PING);
+            peers.send(leader, PING);
         }
     }
 
@@ -114,8 +107,8 @@ public final class StatusPoller {
         extraScheduledNanos = now;
         node.loop().schedule(extraDelayNanos, () -> {
             awaited.remove(member);
-            if (!node.isStopped() && !isOutboundBusy.test(member)) {
-                send.accept(member, PING);
+            if (!node.isStopped() && !peers.isOutboundBusy(member)) {
+                peers.send(member, PING);
             }
         });
     }

@@ -11,29 +11,32 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.message.Message;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.MachineRegistry;
-import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.DiskBudget;
+import dev.pando.runtime.log.Applier;
+import dev.pando.runtime.log.AsyncLogWriter;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotListener;
+import java.io.IOException;
 import java.util.List;
 
 /**
  * Notifies the node's components of durable writes, committed entries and installed snapshots. The order in which it
  * calls the components matters. Runs on the node's event loop.
  */
-final class CommitPipeline implements SnapshotListener {
-    private final NodeContext node;
+final class CommitPipeline implements AsyncLogWriter.Listener, Applier.Listener, SnapshotListener {
+    private final RaftNode node;
     private final IdentityStore identity;
     private final CoreObserver observer;
     private final DiskBudget diskBudget;
     private final NodeComponents components;
 
-    CommitPipeline(NodeContext node, NodeResources resources, NodeComponents components) {
+    CommitPipeline(RaftNode node, NodeResources resources, NodeComponents components) {
         this.node = node;
         this.identity = resources.identity();
         this.observer = resources.environment().observer();
@@ -42,7 +45,8 @@ final class CommitPipeline implements SnapshotListener {
     }
 
     /** Called on the writer's loop. */
-    void wrote(List<Ready.Persist> batch) {
+    @Override
+    public void wrote(List<Ready.Persist> batch) {
         observer.onPersisted(batch);
         long bytes = 0;
         for (Ready.Persist persist : batch) {
@@ -51,7 +55,8 @@ final class CommitPipeline implements SnapshotListener {
         diskBudget.wrote(bytes);
     }
 
-    void persisted(Event event) {
+    @Override
+    public void persisted(Event event) {
         if (node.isStopped()) {
             return;
         }
@@ -69,13 +74,25 @@ final class CommitPipeline implements SnapshotListener {
         }
     }
 
-    void applied(List<LogEntry> entries) {
+    @Override
+    public void send(Message message) {
+        node.send(message);
+    }
+
+    @Override
+    public void writeFailed(IOException cause) {
+        node.storageFailed(cause);
+    }
+
+    @Override
+    public void applied(List<LogEntry> entries) {
         RaftCore core = node.core();
         observer.beforeApply(core, entries);
         for (EntryRun run : Entries.runsOf(entries)) {
             components.sessions.apply(run);
             components.retention.applied(run.first(), run.size());
-            if (components.usage.applied(run.first())) {
+            boolean isFirstUse = components.usage.applied(run.first());
+            if (isFirstUse) {
                 checkFirstUse(run.first());
             }
         }

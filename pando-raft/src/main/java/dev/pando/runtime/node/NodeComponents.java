@@ -1,11 +1,8 @@
 package dev.pando.runtime.node;
 
-import dev.pando.core.Event;
 import dev.pando.core.Ready;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.append.AppendRouter;
-import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.catalog.ActivationCheck;
 import dev.pando.runtime.catalog.CatalogManager;
@@ -15,7 +12,6 @@ import dev.pando.runtime.catalog.MachineVersions;
 import dev.pando.runtime.catalog.MemberRegistrations;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeConfig;
-import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.runtime.divergence.DivergenceDetector;
@@ -60,11 +56,6 @@ import dev.pando.runtime.statemachine.SkipHandler;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.runtime.statemachine.TimerScheduler;
 import dev.pando.storage.LogStore;
-import dev.pando.transport.Connection;
-import dev.pando.transport.ConnectionHandler;
-import dev.pando.transport.Packet;
-import dev.pando.transport.Verdict;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +63,10 @@ import org.jspecify.annotations.Nullable;
  * Creates a node's components and connects each to its collaborators. Components outside this package never see this
  * class; the public fields are for the {@code local} and {@code bootstrap} packages. Each component states which
  * threads may use it.
+ *
+ * <p>A component that calls one of a higher layer, or one that is created later, declares an interface for those calls.
+ * {@link SessionWiring}, {@link PeerWiring} and {@link CommitPipeline} implement the interfaces on the path of an
+ * append. A component that needs ticks or must be stopped also has an entry in {@link Component}.
  */
 public final class NodeComponents {
     /** A learner is removed after it makes no progress for this many join timeouts. */
@@ -147,13 +142,13 @@ public final class NodeComponents {
         MemberLoops loops = resources.loops();
         LogStore store = resources.store();
         CommitPipeline pipeline = new CommitPipeline(node, resources, this);
+        SessionWiring sessionWiring = new SessionWiring(resources.environment(), this);
+        PeerWiring peerWiring = new PeerWiring(node, resources, this);
+
         registry = new MachineRegistry(config.options().machines());
         usage = new LogUsage(store.snapshots(), this::machines);
         seedGate = new SeedWriteGate(node, resources.identity(), store.recoveredLog());
         registrations = new MemberRegistrations(node, registry);
-        activation = new ActivationCheck(node, usage, this::health);
-        versions = new MachineVersions(node, registry, registrations, activation, this::connectionLevel);
-        catalog = new CatalogManager(node, registry, registrations, versions, usage, seedGate, this::agreeOnFiles);
         monitor = new NodeMonitor(node, resources);
         dispatcher = new EntryDispatcher(
                 loops.callbacks, store, node.budgets().caches(), loops::readFailed, loops::callbackFailed);
@@ -166,59 +161,32 @@ public final class NodeComponents {
                 resources.environment().deferredSync(),
                 config.core().maxUncommittedBytes() + config.core().maxInflightBytes(),
                 monitor.writeTimes(),
-                pipeline::wrote,
-                pipeline::persisted,
-                node::send,
-                node::storageFailed);
-        peers = new PeerConnections(
-                node,
-                incarnations,
-                resources.hints(),
-                resources::backoff,
-                this::connect,
-                this::committedLevel,
-                event -> onConnectionEvent(node, event),
-                this::onResponse,
-                this::onRejected,
-                member -> {
-                    sendRegistrations(member);
-                    reconnected(member);
-                    if (member.equals(node.core().leader())) {
-                        leaderReachable();
-                    }
-                });
-        poller = new StatusPoller(node, peers::send, peers::isOutboundBusy);
-        health = new ClusterHealth(
-                node, poller, this::machines, () -> writer.diskFull() != null, resources.diskBudget());
+                pipeline);
+        peers = new PeerConnections(node, incarnations, resources.hints(), peerWiring, peerWiring);
+        poller = new StatusPoller(node, peers);
+        health = new ClusterHealth(node, poller, this::machines, writer, resources.diskBudget());
+        activation = new ActivationCheck(node, usage, health);
+        versions = new MachineVersions(node, registry, registrations, activation, peers);
+        catalog = new CatalogManager(node, registry, registrations, versions, usage, seedGate, this::agreeOnFiles);
         voterChecks = new VoterChecks(node, health);
         readiness = new ReadinessCheck(node, this);
-        level = new ProtocolLevelManager(node, peers, config.highestLevel(), catalog::forLevel);
+        level = new ProtocolLevelManager(node, peers, config.highestLevel(), catalog);
         validator =
                 new CommandValidator(node, registry, registrations, usage, health, level, versions, loops.codecCalls);
         dialer = new PeerDialer(node, resources, level);
-        recoveryGuard = resources.environment().groupName() == null
-                ? new RecoveryGuard(node, resources, dialer, peers::isOpen)
-                : null;
+        recoveryGuard =
+                resources.environment().groupName() == null ? new RecoveryGuard(node, resources, dialer, peers) : null;
         repairCoordinator = new RepairCoordinator(node, resources, monitor, dialer, pipeline, this::machines);
-        applier = new Applier(
-                loops.node,
-                loops.reader,
-                store,
-                node.core()::durableIndex,
-                pipeline::applied,
-                repairCoordinator::found);
+        applier = new Applier(loops.node, loops.reader, store, node.core()::durableIndex, pipeline, repairCoordinator);
         priorityMonitor = new LeaderPriorityMonitor(node, peers, health, this::isUnfitToLead);
         stalledLeader = new StalledLeaderMonitor(node);
         memberSession = new MemberSession(
                 loops.node,
                 loops::executeBeforeWrite,
                 loops.callbacks,
-                resources.environment()::random,
                 config.electionTicks(),
                 MemberSession.Precheck.of(validator),
-                this::openOwnSession,
-                this::appendOwn,
-                this::awaitResults);
+                sessionWiring);
         requests = new LeaderRequestRouter(node, this);
         configChanges = new ConfigChangeQueue(node, level, incarnations, dialer, catalog, voterChecks);
         bootstrap = new ClusterBootstrap(node, registry, configChanges);
@@ -227,7 +195,7 @@ public final class NodeComponents {
         lifecycle = new MembershipLifecycle(
                 node, resources, memberSession, requests, peers, level, dialer, seedGate, health);
         addressUpdater = new AddressUpdater(node, lifecycle, level, requests);
-        compactor = new LogCompactor(node, resources, monitor, repairCoordinator, pipeline, peers::isOpen);
+        compactor = new LogCompactor(node, resources, monitor, repairCoordinator, pipeline, peers);
         haltedCompaction = new HaltedCompaction(node, resources, dialer, health, compactor);
         machines = config.options().machines().isEmpty()
                 ? null
@@ -239,7 +207,7 @@ public final class NodeComponents {
                         compactor,
                         requests,
                         this::copySnapshot,
-                        this::toClient);
+                        sessionWiring);
         if (machines != null) {
             incarnations.onConnected(machines.halts().runObserver(loops.machines));
         }
@@ -250,8 +218,7 @@ public final class NodeComponents {
                 : null;
         PressureCompaction.Machines snapshotter = config.isWitness() ? witnessCompaction : machines;
         pressure = snapshotter == null ? null : new PressureCompaction(node, resources, compactor, snapshotter);
-        compactions = new CompactionRequests(
-                node, resources, compactor, retention, snapshotter == null ? null : snapshotter::snapshot);
+        compactions = new CompactionRequests(node, resources, compactor, retention, snapshotter);
         appends = new AppendRouter(node, sessions, memberSession, validator, seedGate, peers, machines);
         timers = machines == null ? null : new TimerScheduler(node, machines, validator);
         restartCleanup = machines == null ? null : new RestartCleanup(node, sessions, memberSession, machines.reader());
@@ -269,7 +236,7 @@ public final class NodeComponents {
                         new QuiescingNode(node, this, resources.environment().observer()))
                 : null;
         statusPublisher = new StatusPublisher(node, this, loops.notifier, resources.access());
-        snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline, peers::isInTransit);
+        snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline, peers);
         installer = new SnapshotInstaller(node, resources, monitor, repairCoordinator, pipeline, applier);
         exports = new ExportServer(node, resources, repairCoordinator, dispatcher, compactor.backups());
         packetRouter = new PacketRouter(node, resources, this);
@@ -280,19 +247,6 @@ public final class NodeComponents {
 
     private @Nullable StateMachineRunner machines() {
         return machines;
-    }
-
-    private Connection connect(MemberId member, String address, ConnectionHandler handler) {
-        return dialer.connectAsMember(member, address, handler);
-    }
-
-    private void sendRegistrations(MemberId member) {
-        List<Packet.MachineRef> own = MachineRegistry.atLevel(registry.refs(), peers.outboundLevel(member));
-        peers.sendIfSupported(member, new Packet.Registered(own), FeatureLevel.MACHINE_REGISTRATIONS);
-    }
-
-    private int connectionLevel(MemberId member) {
-        return peers.level(member);
     }
 
     /** A repaired member may replace an unhealthy leader, but its priority does not count until it restarts. */
@@ -310,78 +264,8 @@ public final class NodeComponents {
         }
     }
 
-    private void reconnected(MemberId member) {
-        level.connected(member);
-        poller.reconnected(member);
-        if (divergence != null) {
-            divergence.connected(member);
-        }
-    }
-
-    private int committedLevel() {
-        return level.committed();
-    }
-
-    private void onConnectionEvent(NodeContext node, Event event) {
-        node.step(event);
-        if (event instanceof Event.SuspectedDown) {
-            statusPublisher.leaderSuspected();
-        }
-    }
-
     private boolean agreeOnFiles(int machine) {
         return machines == null || machines.initialFiles().agreeOn(machine, poller::of);
-    }
-
-    private void onResponse(MemberId from, Packet packet) {
-        if (poller.received(from, packet)) {
-            voterChecks.update();
-            configChanges.retry();
-            if (stateRepair != null) {
-                stateRepair.onStatusOf(from);
-            }
-            Packet.StatusReply ofLeader = poller.ofLeader();
-            if (machines != null && ofLeader != null) {
-                machines.initialFiles().compareWith(ofLeader.vitals().figures());
-            }
-        } else {
-            packetRouter.onResponse(from, packet);
-        }
-    }
-
-    private void onRejected(String address, Verdict.Code code) {
-        if (recoveryGuard != null) {
-            recoveryGuard.rejectedAt(address, code);
-        }
-    }
-
-    private void leaderReachable() {
-        statusPublisher.refresh();
-        appends.leaderReconnected();
-        memberSession.leaderChanged();
-        requests.leaderReachable();
-    }
-
-    private void openOwnSession(long session) {
-        appends.openForLocal(session);
-    }
-
-    private void appendOwn(Packet.Append append) {
-        appends.fromLocal(append);
-    }
-
-    private void awaitResults(List<CommittedCommands> committed) {
-        if (machines != null) {
-            machines.awaitResults(committed);
-        }
-    }
-
-    private void toClient(long session, Packet packet) {
-        appends.toClient(session, packet);
-    }
-
-    private ClusterHealth health() {
-        return health;
     }
 
     /** Fetches a snapshot that replaces the log. The caller repeats the request for as long as it needs one. */

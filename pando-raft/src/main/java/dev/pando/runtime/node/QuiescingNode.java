@@ -7,7 +7,6 @@ import dev.pando.runtime.env.WakeCause;
 import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.quiescence.Replica;
-import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.transport.Packet;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
@@ -31,42 +30,12 @@ final class QuiescingNode implements Replica {
     @Override
     public void tick() {
         health = components.health.state();
-        node.tick();
+        Component.tickAll(node);
     }
 
-    /**
-     * The components that are not listed either tick only while a listed one has work, or make a request of the Raft
-     * core on each tick that they need, which keeps the replica awake.
-     */
     @Override
     public boolean isIdle() {
-        return node.appliedIndex() == node.commitIndex()
-                && !node.hasPendingRequests()
-                && components.writer.isIdle()
-                && components.memberSession.isIdle()
-                && components.requests.isIdle()
-                && components.configChanges.isIdle()
-                && components.level.isIdle()
-                && components.catalog.isIdle()
-                && !(node.isLeader() && components.versions.isAnyDeclaredByAll())
-                && components.lifecycle.isIdle()
-                && components.priorityMonitor.isIdle()
-                && components.snapshots.isIdle()
-                && components.compactor.isIdle()
-                && !components.repairCoordinator.isRepairing()
-                && components.statusPublisher.canCommit()
-                && !components.statusPublisher.isComparing()
-                && health.equals(components.health.state())
-                && areStateMachinesIdle();
-    }
-
-    private boolean areStateMachinesIdle() {
-        StateMachineRunner machines = components.machines;
-        return machines == null
-                || (machines.appliedIndex() == node.commitIndex()
-                        && !machines.isRestoring()
-                        && machines.neededSnapshotIndex() == 0
-                        && machines.stuck().isIdle());
+        return health.equals(components.health.state()) && Component.areAllIdle(node);
     }
 
     /** A leader wakes an election timeout before it would remove a member, so that a live one can still respond. */

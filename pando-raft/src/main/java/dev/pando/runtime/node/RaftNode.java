@@ -29,7 +29,6 @@ import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.env.ReplicaBudgets;
-import dev.pando.runtime.log.AsyncLogWriter;
 import dev.pando.runtime.quiescence.Quiescence;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
@@ -137,53 +136,17 @@ public final class RaftNode implements NodeContext {
         loop().schedule(config().tickNanos(), () -> {
             if (!stopped) {
                 scheduleTick();
-                tick();
+                Component.tickAll(this);
             }
         });
     }
 
-    /** A component that needs ticks must also keep the replica from quiescing: see {@link QuiescingNode#isIdle}. */
-    void tick() {
-        components.peers.tick();
-        step(new Event.Tick());
-        components.appends.tick();
-        components.memberSession.tick();
-        components.requests.tick();
-        components.configChanges.tick();
-        components.addressUpdater.tick();
-        if (components.machines != null) {
-            components.machines.stuck().tick();
+    /** Measures the free space of a disk in memory, which has neither a host nor a watchdog to measure it. */
+    void measureUnwatchedDisk() {
+        boolean isHosted = resources.environment().groupName() != null;
+        if (!isHosted && !resources.environment().watchesDataDirectory()) {
+            resources.diskBudget().measureFreeSpace();
         }
-        components.priorityMonitor.tick();
-        components.level.tick();
-        components.catalog.tick();
-        if (components.restartCleanup != null) {
-            components.restartCleanup.tick();
-        }
-        if (components.timers != null) {
-            components.timers.tick();
-        }
-        if (components.divergence != null && components.machines != null) {
-            components.divergence.tick(components.machines.appliedIndex());
-        }
-        components.unresponsiveMembers.tick();
-        components.snapshots.tick();
-        if (resources.environment().groupName() == null
-                && !resources.environment().watchesDataDirectory()) {
-            resources.diskBudget().measureFreeSpace(); // no watchdog measures a disk in memory
-        }
-        AsyncLogWriter writer = components.writer;
-        writer.tick();
-        components.exports.tick(writer.diskFull() != null);
-        components.compactor.tick(writer.diskFull() != null);
-        components.retention.tick();
-        if (components.witnessCompaction != null) {
-            components.witnessCompaction.tick(isPausedForCompaction());
-        }
-        components.monitor.tick(writer.waitingNanos(), writer.diskFull());
-        components.stalledLeader.tick(writer.waitingNanos(), writer.sinceNanos());
-        components.lifecycle.tick();
-        components.statusPublisher.tick();
     }
 
     @Override
@@ -356,7 +319,7 @@ public final class RaftNode implements NodeContext {
         return components.writer.isFarBehind() || components.memory.isDiskBacklogFull() || isPausedForCompaction();
     }
 
-    private boolean isPausedForCompaction() {
+    boolean isPausedForCompaction() {
         return components.pressure != null && components.pressure.isPaused();
     }
 
@@ -409,25 +372,14 @@ public final class RaftNode implements NodeContext {
         if (quiescence != null) {
             quiescence.stop();
         }
-        components.statusPublisher.stopped(Failures.messageOf(closedBy(cause)));
-        components.lifecycle.close();
         RaftException reason = cause instanceof RaftException raft ? raft : closedBy(cause);
-        components.memberSession.close(reason);
-        components.requests.close();
-        components.snapshots.close();
-        components.catchUps.close();
-        components.exports.close();
-        components.packetRouter.close();
-        components.repairCoordinator.close();
-        components.haltedCompaction.close();
-        if (components.witnessCompaction != null) {
-            components.witnessCompaction.endCopy();
-        }
-        if (components.pressure != null) {
-            components.pressure.close();
-        }
-        components.peers.close();
+        Component.stopAll(this, reason);
         stopListener.stopped(reason, cause);
+    }
+
+    /** Describes why the node has stopped, for its status. */
+    String stopMessage() {
+        return Failures.messageOf(closedBy(stopCause));
     }
 
     private static ClosedException closedBy(@Nullable Throwable cause) {

@@ -1,9 +1,9 @@
 package dev.pando.runtime.peer;
 
 import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.context.IncarnationListener;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.ObjLongConsumer;
 
 /**
  * Tracks the incarnation (a random id generated at each start) of each other member, to detect a data directory that is
@@ -26,7 +26,7 @@ public final class IncarnationRegistry {
     /** Incarnations confirmed as copies: another one still responds at the member's address. */
     private final Map<MemberId, Long> copies = new ConcurrentHashMap<>();
 
-    private ObjLongConsumer<MemberId> listener = (member, incarnation) -> {};
+    private IncarnationListener listener = (member, incarnation) -> {};
 
     /** The response to a process that connects as a member. */
     public enum Answer {
@@ -37,7 +37,7 @@ public final class IncarnationRegistry {
     }
 
     /** Sets the listener for each incarnation that responds at a member's address. Called before the node starts. */
-    public void onConnected(ObjLongConsumer<MemberId> listener) {
+    public void onConnected(IncarnationListener listener) {
         this.listener = listener;
     }
 
@@ -72,7 +72,7 @@ public final class IncarnationRegistry {
             copies.put(member, other);
         }
         current.put(member, incarnation);
-        listener.accept(member, incarnation);
+        listener.onIncarnation(member, incarnation);
     }
 
     /** Records that no process is known at the member's address. */

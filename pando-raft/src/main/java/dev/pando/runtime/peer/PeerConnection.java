@@ -1,6 +1,5 @@
 package dev.pando.runtime.peer;
 
-import dev.pando.core.Event;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
@@ -273,7 +272,7 @@ final class PeerConnection implements ConnectionHandler {
     private void drop(Connection lost) {
         open = false;
         lost.close();
-        peers.step.accept(new Event.Unreachable(server.id()));
+        peers.listener.onUnreachable(server.id());
     }
 
     void closeBelow(int clusterLevel) {
@@ -308,7 +307,7 @@ final class PeerConnection implements ConnectionHandler {
             incarnation = welcome.incarnation();
             peers.incarnations.connected(server.id(), welcome.incarnation());
             peers.inbound.closeUnlessFrom(server.id(), welcome.incarnation());
-            peers.onConnected.accept(server.id());
+            peers.listener.onConnected(server.id());
         }
     }
 
@@ -319,7 +318,7 @@ final class PeerConnection implements ConnectionHandler {
             if (packet instanceof Packet.Raft raft && raft.message() instanceof Message.AppendResponse response) {
                 roundTrip.received(response.success(), response.index());
             }
-            peers.onResponse.accept(server.id(), packet);
+            peers.listener.onResponse(server.id(), packet);
         }
     }
 
@@ -342,7 +341,7 @@ final class PeerConnection implements ConnectionHandler {
         }
         Verdict.Code code = reason.refusal();
         if (code != null) {
-            peers.onRejected.accept(dialledAddress, code);
+            peers.listener.onRejected(dialledAddress, code);
         }
         isDisplaced |= dialledAddress.equals(server.address())
                 && (reason.refusal() == Verdict.Code.OTHER_MEMBER || reason.refusal() == Verdict.Code.ITSELF);
@@ -352,7 +351,7 @@ final class PeerConnection implements ConnectionHandler {
         }
         logFailure(reason);
         if (wasOpen) {
-            peers.step.accept(new Event.Unreachable(server.id()));
+            peers.listener.onUnreachable(server.id());
         }
         boolean isSuspect = !hasOpened && suggestsDown(reason) && peers.inbound.from(server.id()) == null;
         retryTimer = node.loop().schedule(isRedialUrgent() ? 0 : backoff.nextDelayNanos(), this::retry);
@@ -371,7 +370,7 @@ final class PeerConnection implements ConnectionHandler {
                     server.id().brief(),
                     reason.detail());
         }
-        peers.step.accept(new Event.SuspectedDown(server.id()));
+        peers.listener.onSuspectedDown(server.id());
     }
 
     /** Whether a connection to the leader was lost. One that lasted less than a tick gets the usual back-off. */

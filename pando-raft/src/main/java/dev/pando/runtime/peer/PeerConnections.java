@@ -1,10 +1,10 @@
 package dev.pando.runtime.peer;
 
-import dev.pando.core.Event;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.PeerLinks;
 import dev.pando.runtime.peer.InboundConnections.Inbound;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
@@ -15,10 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Runs on the node's loop. Other threads also read the {@link IncarnationRegistry} that these connections update.
  */
-public final class PeerConnections {
+public final class PeerConnections implements PeerLinks {
     private final NodeContext node;
-    private final Supplier<Backoff> backoffs;
-    private final IntSupplier committedLevel;
     private final CommitIndexCoalescer commitUpdates;
     private final Map<MemberId, PeerConnection> outbound = new TreeMap<>();
     private final Map<MemberId, TransitMonitor> transits = new TreeMap<>();
@@ -47,48 +41,50 @@ public final class PeerConnections {
     final IncarnationRegistry incarnations;
     final List<String> hints;
     final Connector connector;
-    final Consumer<Event> step;
-    final BiConsumer<MemberId, Packet> onResponse;
-    final Consumer<MemberId> onConnected;
-
-    /** Receives the address and the code of each rejected handshake. */
-    final BiConsumer<String, Verdict.Code> onRejected;
+    final Listener listener;
 
     boolean isPaused;
 
-    /** Dials the address where a member is expected. The handler runs on the node's loop. */
+    /** Provides what is needed to open and accept connections. */
     public interface Connector {
+        /** Dials the address where a member is expected. The handler runs on the node's loop. */
         Connection connect(MemberId member, String address, ConnectionHandler handler);
+
+        /** Creates the back-off for the attempts to reach one member. */
+        Backoff newBackoff();
+
+        /** Returns the committed protocol level. Members that do not support it may not connect. */
+        int committedLevel();
     }
 
-    /**
-     * @param hints addresses to try for other members, besides those in the configuration
-     * @param committedLevel the committed protocol level; members that do not support it may not connect
-     * @param step tells the Raft core that recent messages to a member may have been lost, or that it seems down
-     * @param onResponse receives the packets that arrive over outbound connections
-     * @param onConnected called when an outbound connection has opened
-     */
+    /** Learns what happens on the connections that this member opens. Called on the node's loop. */
+    public interface Listener {
+        default void onConnected(MemberId member) {}
+
+        default void onResponse(MemberId from, Packet packet) {}
+
+        /** The process at an address has rejected this member's handshake. */
+        default void onRejected(String address, Verdict.Code code) {}
+
+        /** Recent messages to a member may have been lost. */
+        default void onUnreachable(MemberId member) {}
+
+        /** The leader's process seems to have ended. */
+        default void onSuspectedDown(MemberId leader) {}
+    }
+
+    /** @param hints addresses to try for other members, besides those in the configuration */
     public PeerConnections(
             NodeContext node,
             IncarnationRegistry incarnations,
             List<String> hints,
-            Supplier<Backoff> backoffs,
             Connector connector,
-            IntSupplier committedLevel,
-            Consumer<Event> step,
-            BiConsumer<MemberId, Packet> onResponse,
-            BiConsumer<String, Verdict.Code> onRejected,
-            Consumer<MemberId> onConnected) {
+            Listener listener) {
         this.node = node;
         this.incarnations = incarnations;
         this.hints = hints;
-        this.backoffs = backoffs;
         this.connector = connector;
-        this.committedLevel = committedLevel;
-        this.step = step;
-        this.onResponse = onResponse;
-        this.onConnected = onConnected;
-        this.onRejected = onRejected;
+        this.listener = listener;
         this.commitUpdates = new CommitIndexCoalescer(node.loop(), node.config().electionTimeoutNanos(), this::sendNow);
     }
 
@@ -103,7 +99,7 @@ public final class PeerConnections {
         });
         for (Server server : wanted) {
             if (!server.id().equals(node.self()) && !outbound.containsKey(server.id())) {
-                PeerConnection peer = new PeerConnection(node, this, server, backoffs.get());
+                PeerConnection peer = new PeerConnection(node, this, server, connector.newBackoff());
                 outbound.put(server.id(), peer);
                 peer.connect();
             }
@@ -187,13 +183,13 @@ public final class PeerConnections {
         outbound.values().forEach(PeerConnection::retryIfDeferred);
     }
 
-    /** Whether data was recently crossing a slow link to or from a member. */
+    @Override
     public boolean isInTransit(MemberId member) {
         TransitMonitor transit = transits.get(member);
         return transit != null && transit.isBusy();
     }
 
-    /** Whether this member's requests to another may be queued behind data that is crossing a slow link. */
+    @Override
     public boolean isOutboundBusy(MemberId member) {
         TransitMonitor transit = transits.get(member);
         return transit != null && transit.isOutboundBusy();
@@ -244,7 +240,7 @@ public final class PeerConnections {
         buffered.clear();
     }
 
-    /** Sends over the connection that this member opened to the other. */
+    @Override
     public boolean send(MemberId to, Packet packet) {
         PeerConnection peer = outbound.get(to);
         return peer != null && peer.send(packet);
@@ -274,6 +270,7 @@ public final class PeerConnections {
         return !open.isEmpty() && open.get(turn % open.size()).send(packet);
     }
 
+    @Override
     public boolean isOpen(MemberId member) {
         PeerConnection peer = outbound.get(member);
         return peer != null && peer.isOpen();
@@ -368,7 +365,7 @@ public final class PeerConnections {
 
     /** @param level the highest protocol level that the peer supports */
     public void inboundOpened(MemberId from, long incarnation, int level, Connection connection) {
-        if (level < committedLevel.getAsInt()) {
+        if (level < connector.committedLevel()) {
             connection.close(); // the level was raised after the handshake
         } else {
             inbound.opened(from, new Inbound(connection, incarnation, level));

@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +27,7 @@ public final class ProtocolLevelManager {
     private final PeerConnections peers;
     private final int highest;
     private final int base;
-    private final IntFunction<@Nullable List<CatalogEntry>> catalog;
+    private final Catalog catalog;
 
     private volatile int current;
     private volatile int committed;
@@ -36,12 +35,16 @@ public final class ProtocolLevelManager {
     /** The level of the last connection to each member. */
     private final Map<MemberId, Integer> lastLevels = new TreeMap<>();
 
+    /** Provides the list of the cluster's state machines, which is recorded together with a new level. */
+    public interface Catalog {
+        /** Returns the state machines for a higher level, or null while the level must not rise. */
+        @Nullable List<CatalogEntry> forLevel(int level);
+    }
+
     /**
      * @param highest the highest level that this member supports, capped by {@code maxProtocolLevel}
-     * @param catalog returns the state machines for a higher level, or null while the level must not rise
      */
-    public ProtocolLevelManager(
-            NodeContext node, PeerConnections peers, int highest, IntFunction<@Nullable List<CatalogEntry>> catalog) {
+    public ProtocolLevelManager(NodeContext node, PeerConnections peers, int highest, Catalog catalog) {
         this.node = node;
         this.peers = peers;
         this.highest = highest;
@@ -132,7 +135,8 @@ public final class ProtocolLevelManager {
         }
         if (common >= level) {
             node.request(
-                    id -> new Event.RaiseLevel(id, level, others, Objects.requireNonNull(catalog.apply(level)), true),
+                    id -> new Event.RaiseLevel(
+                            id, level, others, Objects.requireNonNull(catalog.forLevel(level)), true),
                     outcome -> {
                         // If the core rejects the change, the command's sender retries.
                     });
@@ -153,7 +157,7 @@ public final class ProtocolLevelManager {
             others.add(follower.member());
             common = Math.min(common, peers.level(follower.member()));
         }
-        List<CatalogEntry> machines = common > current ? catalog.apply(common) : null;
+        List<CatalogEntry> machines = common > current ? catalog.forLevel(common) : null;
         if (machines != null) {
             int next = common;
             node.request(id -> new Event.RaiseLevel(id, next, others, machines), outcome -> {

@@ -1,18 +1,21 @@
 package dev.pando.runtime.recovery;
 
 import dev.pando.core.membership.Descent;
-import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.PeerLinks;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Verdict;
-import java.util.function.Predicate;
 
 /**
- * Passes what handshakes reveal to {@link PredecessorWatch}, {@link SuccessorCheck} and {@link RemovalInquiry}. A
- * host's replica has no guard, because its fleet decides which cluster owns a name. Runs on the node's event loop,
- * except where noted.
+ * A handshake may reveal a member of another cluster, or another member than the expected one. This class passes such
+ * findings on: to {@link PredecessorWatch} if this cluster may have been {@linkplain dev.pando.runtime.recovery
+ * recovered} from the other, to {@link SuccessorCheck} in the opposite case, and to {@link RemovalInquiry} if a peer
+ * has been replaced.
+ *
+ * <p>A host's replica has no guard, because its fleet decides which cluster owns a group's name. Runs on the node's
+ * event loop, except where noted.
  */
 public final class RecoveryGuard {
     private final NodeContext node;
@@ -21,12 +24,11 @@ public final class RecoveryGuard {
     private final SuccessorCheck successors;
     private final RemovalInquiry removal;
 
-    public RecoveryGuard(
-            NodeContext node, NodeResources resources, PeerDialer dialer, Predicate<MemberId> isConnected) {
+    public RecoveryGuard(NodeContext node, NodeResources resources, PeerDialer dialer, PeerLinks peers) {
         this.node = node;
         this.resources = resources;
         this.predecessors = new PredecessorWatch(node, resources, dialer);
-        this.successors = new SuccessorCheck(node, resources, dialer, isConnected);
+        this.successors = new SuccessorCheck(node, resources, dialer, peers);
         this.removal = new RemovalInquiry(node, resources.environment().transport(), dialer);
     }
 
@@ -34,15 +36,19 @@ public final class RecoveryGuard {
         predecessors.start();
     }
 
-    /** Handles an inbound handshake. Only members are believed, which TLS tells from clients. Any thread. */
+    /**
+     * Handles an inbound handshake, unless it is a client's. With TLS, a client cannot pose as a member. Any thread.
+     */
     public void received(Hello hello) {
         if (!hello.isOfMember()) {
             return;
         }
         Descent descent = hello.descent();
-        if (resources.descent().includes(hello.cluster())) {
+        boolean isFromPredecessor = resources.descent().includes(hello.cluster());
+        boolean isFromSuccessor = descent.includes(node.cluster());
+        if (isFromPredecessor) {
             node.executeUnlessStopped(() -> predecessors.suspect(hello.address()));
-        } else if (descent.includes(node.cluster())) {
+        } else if (isFromSuccessor) {
             node.executeUnlessStopped(() -> successors.met(hello.cluster(), descent));
         } else if (!descent.isEmpty() && hello.cluster().equals(node.cluster())) {
             node.executeUnlessStopped(() -> predecessors.adopt(descent));

@@ -8,20 +8,21 @@ import dev.pando.internal.descent.AddressSweep;
 import dev.pando.internal.loop.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.PeerLinks;
+import dev.pando.runtime.peer.AddressProbe;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.transport.Verdict;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
- * The predecessor's side of a recovery: stops this member when it meets a cluster that was recovered from its own.
+ * While this member was away, an operator may have {@linkplain dev.pando.runtime.recovery recovered} a new cluster, the
+ * successor, from another member's data. This class stops this member when it meets that successor.
  *
- * <p>A recovered member that started at a new address may be a copy. This member then first looks for the original in
- * its own cluster, and goes on if the original runs.
- *
- * <p>Runs on the node's event loop.
+ * <p>If the recovered member started at a new address, its data may be just a copy, as in a rehearsal. This member then
+ * first looks in its own cluster for the original, the member whose data was used. If the original still runs, this
+ * member only logs a warning. Runs on the node's event loop.
  */
 public final class SuccessorCheck {
     /** The number of probes, spread over one election timeout, sent to a process that is still starting. */
@@ -30,23 +31,22 @@ public final class SuccessorCheck {
     private final NodeContext node;
     private final NodeResources resources;
     private final PeerDialer dialer;
-    private final Predicate<MemberId> isConnected;
+    private final PeerLinks peers;
     private final LogThrottle throttle;
-    private final Set<String> inspecting = new HashSet<>();
-    private final Set<MemberId> sought = new HashSet<>();
+    private final Set<String> addressesBeingInspected = new HashSet<>();
+    private final Set<MemberId> originalsBeingSought = new HashSet<>();
 
-    public SuccessorCheck(
-            NodeContext node, NodeResources resources, PeerDialer dialer, Predicate<MemberId> isConnected) {
+    public SuccessorCheck(NodeContext node, NodeResources resources, PeerDialer dialer, PeerLinks peers) {
         this.node = node;
         this.resources = resources;
         this.dialer = dialer;
-        this.isConnected = isConnected;
+        this.peers = peers;
         this.throttle = new LogThrottle(node.loop());
     }
 
-    /** Fetches the record of the other cluster that has rejected this member at an address. */
+    /** Finds out whether the cluster that has rejected this member at an address is a successor. */
     public void inspect(String address) {
-        boolean isNew = inspecting.add(address);
+        boolean isNew = addressesBeingInspected.add(address);
         if (!isNew) {
             return;
         }
@@ -58,52 +58,53 @@ public final class SuccessorCheck {
 
             @Override
             public void onDone() {
-                inspecting.remove(address);
+                addressesBeingInspected.remove(address);
             }
         };
-        new AddressSweep(
-                        node.loop(),
-                        resources.environment().transport(),
-                        node.config().electionTimeoutNanos(),
-                        listener)
-                .visit(List.of(address));
+        long timeoutNanos = node.config().electionTimeoutNanos();
+        AddressSweep sweep =
+                new AddressSweep(node.loop(), resources.environment().transport(), timeoutNanos, listener);
+        sweep.visit(List.of(address));
     }
 
-    /** Handles the record in the handshake of another cluster's member. */
+    /** Handles the list of predecessors in the handshake of another cluster's member. */
     public void met(ClusterId other, Descent descent) {
         if (!descent.includes(node.cluster())) {
             return;
         }
         MemberId original = descent.originals().get(node.cluster());
-        if (original == null) {
+        if (original == null) { // the recovered data cannot be a copy
             Displacement.stop(node, resources, other);
         } else if (original.equals(node.self())) {
             warnOfCopy(other, original);
-        } else if (!sought.contains(original) && node.configuration().contains(node.self())) {
-            seek(original, other, ATTEMPTS); // a member that is still joining may not know the original yet
+        } else if (!originalsBeingSought.contains(original)
+                && node.configuration().contains(node.self())) {
+            // A member that is still joining decides nothing, because it may not know the original yet.
+            seek(original, other, ATTEMPTS);
         }
     }
 
-    private void seek(MemberId original, ClusterId other, int attempts) {
+    private void seek(MemberId original, ClusterId other, int attemptsLeft) {
         Server server = node.configuration().server(original).orElse(null);
         if (server == null) {
             Displacement.stop(node, resources, other);
             return;
         }
-        sought.add(original);
-        dialer.probe(server, answer -> {
-            if (answer.incarnation() != null || isConnected.test(original)) {
-                sought.remove(original);
-                warnOfCopy(other, original);
-            } else if (answer.isOnlyStarting() && attempts > 1) {
-                node.loop()
-                        .schedule(
-                                node.config().electionTimeoutNanos() / ATTEMPTS,
-                                () -> seek(original, other, attempts - 1));
-            } else {
-                Displacement.stop(node, resources, other);
-            }
-        });
+        originalsBeingSought.add(original);
+        dialer.probe(server, answer -> onProbed(original, other, attemptsLeft, answer));
+    }
+
+    private void onProbed(MemberId original, ClusterId other, int attemptsLeft, AddressProbe.Answer answer) {
+        boolean isRunning = answer.incarnation() != null || peers.isOpen(original);
+        if (isRunning) {
+            originalsBeingSought.remove(original);
+            warnOfCopy(other, original);
+        } else if (answer.isOnlyStarting() && attemptsLeft > 1) {
+            long delayNanos = node.config().electionTimeoutNanos() / ATTEMPTS;
+            node.loop().schedule(delayNanos, () -> seek(original, other, attemptsLeft - 1));
+        } else {
+            Displacement.stop(node, resources, other);
+        }
     }
 
     private void warnOfCopy(ClusterId other, MemberId original) {

@@ -7,6 +7,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.MachinesLookup;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.metrics.NodeMonitor;
@@ -25,7 +26,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +48,7 @@ final class OnlineSegmentRepair {
     private final NodeMonitor monitor;
     private final PeerDialer dialer;
     private final SnapshotListener listener;
-    private final Supplier<@Nullable StateMachineRunner> runner;
+    private final MachinesLookup<StateMachineRunner> runner;
     private final NodeResources resources;
 
     /** The repairs in progress, by segment file. */
@@ -67,7 +67,7 @@ final class OnlineSegmentRepair {
             NodeMonitor monitor,
             PeerDialer dialer,
             SnapshotListener listener,
-            Supplier<@Nullable StateMachineRunner> runner) {
+            MachinesLookup<StateMachineRunner> runner) {
         this.node = node;
         this.monitor = monitor;
         this.dialer = dialer;
@@ -329,7 +329,7 @@ final class OnlineSegmentRepair {
          * Taking it may be slow.
          */
         private boolean ensureCoveringSnapshot(LiveRepair.Missing missing) {
-            StateMachineRunner machines = runner.get();
+            StateMachineRunner machines = runner.find();
             if (machines == null) {
                 return false;
             }

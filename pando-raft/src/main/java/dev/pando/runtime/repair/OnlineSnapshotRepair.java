@@ -8,6 +8,7 @@ import dev.pando.core.Outcome;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.MachinesLookup;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.metrics.NodeMonitor;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +37,7 @@ final class OnlineSnapshotRepair {
     private final NodeContext node;
     private final NodeMonitor monitor;
     private final PeerDialer dialer;
-    private final Supplier<@Nullable StateMachineRunner> runner;
+    private final MachinesLookup<StateMachineRunner> runner;
     private final NodeResources resources;
     private final SnapshotStore store;
     private final RepairRounds rounds;
@@ -70,7 +70,7 @@ final class OnlineSnapshotRepair {
             NodeResources resources,
             NodeMonitor monitor,
             PeerDialer dialer,
-            Supplier<@Nullable StateMachineRunner> runner) {
+            MachinesLookup<StateMachineRunner> runner) {
         this.node = node;
         this.monitor = monitor;
         this.dialer = dialer;
@@ -139,7 +139,7 @@ final class OnlineSnapshotRepair {
 
     /** Takes a snapshot for a peer, which may be unable to replace its corrupt one. An idle cluster would never take one. */
     void onNewerRequestedByPeer(long index) {
-        StateMachineRunner machines = runner.get();
+        StateMachineRunner machines = runner.find();
         if (machines != null && machines.canSnapshot()) {
             machines.snapshots().request(index);
         }
@@ -162,7 +162,7 @@ final class OnlineSnapshotRepair {
             return;
         }
         rounds.cancelRetry();
-        StateMachineRunner machines = runner.get();
+        StateMachineRunner machines = runner.find();
         if (!store.isDamaged()) {
             activeCorruption = null;
             isApplicationWaiting = false;

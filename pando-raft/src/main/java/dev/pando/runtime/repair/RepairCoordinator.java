@@ -1,6 +1,7 @@
 package dev.pando.runtime.repair;
 
 import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.MachinesLookup;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.metrics.NodeMonitor;
@@ -9,8 +10,6 @@ import dev.pando.runtime.snapshot.SnapshotListener;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.storage.CorruptLogException;
 import java.io.IOException;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates the repair of corruption in a running member's storage. A component that finds corruption reports it
@@ -29,7 +28,7 @@ public final class RepairCoordinator implements CorruptionListener {
             NodeMonitor monitor,
             PeerDialer dialer,
             SnapshotListener listener,
-            Supplier<@Nullable StateMachineRunner> runner) {
+            MachinesLookup<StateMachineRunner> runner) {
         this.node = node;
         this.resources = resources;
         this.scrubber = new Scrubber(node, resources, monitor, this);

@@ -2,6 +2,7 @@ package dev.pando.runtime.repair;
 
 import dev.pando.NotDoneException;
 import dev.pando.core.Ready;
+import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.loop.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
@@ -14,13 +15,16 @@ import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compacts a witness's log with copies of the snapshots that its leader {@linkplain WitnessOffer offers}. A copy
- * replaces the current snapshot only once the leader's results up to its index have been compared. Runs on the node's
- * event loop, except for the methods of {@link PressureCompaction.Machines}.
+ * A witness stores the log but runs no state machines, so it cannot take snapshots. This class compacts its log with
+ * copies of the snapshots that the leader {@linkplain WitnessOffer offers}.
+ *
+ * <p>A witness cannot tell whether a snapshot is correct. A copy therefore replaces the current snapshot only once the
+ * full members have compared their results up to its index. During a <em>dispute</em>, in which a voter contradicts the
+ * leader's results, the witness copies nothing unless it has run out of space. Runs on the node's event loop, except
+ * for the methods of {@link PressureCompaction.Machines}.
  */
 public final class WitnessCompaction implements PressureCompaction.Machines {
     /** The back-off starts at one tick, and doubles this many times. Requests fail after that. */
@@ -31,12 +35,16 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
     private final PeerDialer dialer;
     private final StatusPoller poller;
     private final LogCompactor compactor;
-    private final Consumer<Ready.Fetch> installer;
+    private final Installer installer;
     private final LogThrottle throttle;
     private final List<Request> requests = new ArrayList<>();
 
+    /** The copy in progress, or null. */
     private @Nullable SnapshotCopy copy;
+
+    /** The term to which the copy and the back-off belong. */
     private long copyTerm;
+
     private int failures;
     private long retryAtNanos;
 
@@ -50,13 +58,18 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
     /** A caller that waits for a snapshot up to an index. */
     private record Request(long index, CompletableFuture<Void> done) {}
 
+    /** Fetches a snapshot that replaces the whole log, as for a follower that is far behind. */
+    public interface Installer {
+        void fetchSnapshot(Ready.Fetch request);
+    }
+
     public WitnessCompaction(
             NodeContext node,
             NodeResources resources,
             PeerDialer dialer,
             StatusPoller poller,
             LogCompactor compactor,
-            Consumer<Ready.Fetch> installer) {
+            Installer installer) {
         this.installer = installer;
         this.node = node;
         this.resources = resources;
@@ -65,10 +78,16 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
         this.compactor = compactor;
         this.throttle = new LogThrottle(node.loop());
         this.retryAtNanos = node.loop().nanoTime();
-        this.suspectIndex = resources.snapshotIndex(); // no member stores that there has been a dispute
+        // A dispute is not stored, so after a restart the current snapshot may stem from one.
+        this.suspectIndex = resources.snapshotIndex();
     }
 
-    /** @param isPaused whether the log accepts no entries until it is compacted. The quorum may depend on that */
+    /**
+     * Starts, continues or abandons a copy, according to the leader's latest status.
+     *
+     * @param isPaused whether the log is out of space, and accepts no entries until it is compacted. The cluster may
+     *     then be unable to commit, so even a disputed snapshot is accepted
+     */
     public void tick(boolean isPaused) {
         Packet.StatusReply leader = poller.ofLeader();
         WitnessOffer offer = leader == null ? null : WitnessOffer.of(leader);
@@ -81,30 +100,40 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
             suspectIndex = resources.snapshotIndex();
         }
         boolean isCorrupt = resources.store().snapshots().isDamaged(); // its repair makes a copy of its own
-        if (leader == null || offer == null || isCorrupt || (isDisputed && !isPaused) || node.isStopped()) {
+        boolean awaitsEndOfDispute = isDisputed && !isPaused;
+        if (leader == null || offer == null || isCorrupt || awaitsEndOfDispute || node.isStopped()) {
             endCopy();
             failRequests();
             return;
         }
         if (copyTerm != node.term()) {
-            endCopy(); // the source may have been found wrong since
-            copyTerm = node.term();
-            failures = 0;
-            retryAtNanos = node.loop().nanoTime();
+            onNewTerm();
         }
         compactor.limitBase(offer.maxBaseIndex());
         completeRequests(offer);
         long approvedIndex = isDisputed ? Long.MAX_VALUE : offer.comparedIndex();
+        obtainSnapshot(leader.self(), offer, approvedIndex, isPaused);
+    }
+
+    private void onNewTerm() {
+        endCopy(); // its source, the previous leader, may have turned out to have a wrong state
+        copyTerm = node.term();
+        failures = 0;
+        retryAtNanos = node.loop().nanoTime();
+    }
+
+    /** @param approvedIndex the highest index of a snapshot that may become the current one */
+    private void obtainSnapshot(MemberId leader, WitnessOffer offer, long approvedIndex, boolean isPaused) {
         if (copy != null) {
             copy.approveUpTo(approvedIndex);
-            poller.pollSoon(leader.self());
+            poller.pollSoon(leader); // the next offer may approve the copy
         } else if (isPaused && offer.snapshotIndex() > node.commitIndex()) {
-            // A copy needs the entries up to its index, for which there is no space.
+            // A copy needs the entries up to its index. There is no space for them, so replace the whole log instead.
             if (offer.snapshotIndex() <= approvedIndex) {
-                installer.accept(new Ready.Fetch(offer.snapshotIndex(), leader.self()));
+                installer.fetchSnapshot(new Ready.Fetch(offer.snapshotIndex(), leader));
             }
         } else if (node.loop().nanoTime() - retryAtNanos >= 0) {
-            node.configuration().server(leader.self()).ifPresent(source -> copyIfDue(source, offer));
+            node.configuration().server(leader).ifPresent(source -> copyIfDue(source, offer));
         }
     }
 
@@ -127,7 +156,10 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
         copy.approveUpTo(offer.comparedIndex());
     }
 
-    /** A query for a later index than the offered one makes the leader take a snapshot, which a retry then copies. */
+    /**
+     * Returns the index that the next copy must cover. It may be later than the offered one, to replace a suspect
+     * snapshot or to serve a request. The query then makes the leader take a snapshot, which a retry copies.
+     */
     private long wantedIndex(WitnessOffer offer) {
         long index = offer.snapshotIndex();
         if (offer.takesSnapshotsOnRequest() && suspectIndex != 0) {
@@ -158,7 +190,8 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
         long coveredIndex = resources.snapshotIndex();
         boolean hasNewest = !offer.takesSnapshotsOnRequest() && offer.snapshotIndex() <= coveredIndex;
         while (!requests.isEmpty() && (hasNewest || requests.get(0).index() <= coveredIndex)) {
-            requests.remove(0).done().complete(null);
+            Request oldest = requests.remove(0);
+            oldest.done().complete(null);
         }
     }
 
@@ -166,7 +199,8 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
         while (!requests.isEmpty()) {
             NotDoneException failure = new NotDoneException("This witness could not copy a healthy leader's snapshot,"
                     + " and takes none itself. Check the cluster's status, and retry. Nothing has changed.");
-            requests.remove(0).done().completeExceptionally(failure);
+            Request oldest = requests.remove(0);
+            oldest.done().completeExceptionally(failure);
         }
     }
 
@@ -180,7 +214,7 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
         return canSnapshot;
     }
 
-    /** Gets a snapshot of all that is committed, or the leader's current one if the log is raw. */
+    /** Gets a snapshot of all that is committed, or the leader's current one if it has no state machines. */
     @Override
     public void snapshot(CompletableFuture<Void> done) {
         node.executeUnlessStopped(() -> requests.add(new Request(node.appliedIndex(), done)));

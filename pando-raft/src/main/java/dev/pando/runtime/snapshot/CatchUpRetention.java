@@ -4,11 +4,11 @@ import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.loop.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.PeerLinks;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /**
  * Decides when a leader postpones compaction for a member that is fetching a snapshot or the entries after it. Without
@@ -21,7 +21,7 @@ final class CatchUpRetention {
 
     private final NodeContext node;
     private final LongSupplier logBytes;
-    private final Predicate<MemberId> isConnected;
+    private final PeerLinks peers;
     private final long maxLogBytes;
     private final LogThrottle throttle;
 
@@ -33,8 +33,8 @@ final class CatchUpRetention {
 
     private boolean isDiskFull;
 
-    CatchUpRetention(NodeContext node, LongSupplier logBytes, Predicate<MemberId> isConnected) {
-        this.isConnected = isConnected;
+    CatchUpRetention(NodeContext node, LongSupplier logBytes, PeerLinks peers) {
+        this.peers = peers;
         this.node = node;
         this.logBytes = logBytes;
         this.maxLogBytes = node.config().options().catchUpLogBytes();
@@ -65,7 +65,7 @@ final class CatchUpRetention {
     private boolean isPresent(FollowerStatus follower) {
         return follower.hasAnswered()
                 && follower.silentTicks() < node.config().electionTicks()
-                && isConnected.test(follower.member());
+                && peers.isOpen(follower.member());
     }
 
     /** A member that has just gone down may need a snapshot before it counts as unresponsive. */

@@ -12,7 +12,6 @@ import dev.pando.storage.LogStore;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Compacts this member's log when an operator asks for it. Runs on the node's event loop. */
@@ -26,22 +25,22 @@ public final class CompactionRequests {
     private final LogStore store;
     private final LogCompactor compactor;
     private final LogRetention retention;
-    private final @Nullable Consumer<CompletableFuture<Void>> snapshotMachines;
+    private final PressureCompaction.@Nullable Machines snapshotter;
 
-    /** @param snapshotMachines takes a snapshot of the state machines and completes the future; null without any */
+    /** @param snapshotter null if the member has no state machines and is not a witness */
     public CompactionRequests(
             NodeContext node,
             NodeResources resources,
             LogCompactor compactor,
             LogRetention retention,
-            @Nullable Consumer<CompletableFuture<Void>> snapshotMachines) {
+            PressureCompaction.@Nullable Machines snapshotter) {
         this.node = node;
         this.resources = resources;
         this.callbacks = resources.loops().callbacks;
         this.store = resources.store();
         this.compactor = compactor;
         this.retention = retention;
-        this.snapshotMachines = snapshotMachines;
+        this.snapshotter = snapshotter;
     }
 
     public void fromClient(Connection connection, Packet.Compact request) {
@@ -66,13 +65,13 @@ public final class CompactionRequests {
      * @param result completes on the callback loop; may never complete if the member stops
      */
     public void begin(long upTo, CompletableFuture<Compaction> result) {
-        if (snapshotMachines != null && upTo != CompactionIndex.NONE && !isWitnessOfRawLog()) {
+        if (snapshotter != null && upTo != CompactionIndex.NONE && !isWitnessOfRawLog()) {
             reject(
                     result,
                     "This log belongs to state machines, so it is compacted up to their current state. Leave out the"
                             + " index.");
-        } else if (snapshotMachines != null) {
-            snapshotMachines.accept(then(result, () -> deleteCovered(resources.snapshotIndex(), result)));
+        } else if (snapshotter != null) {
+            snapshotter.snapshot(then(result, () -> deleteCovered(resources.snapshotIndex(), result)));
         } else if (!retention.isRaw()) {
             reject(
                     result,

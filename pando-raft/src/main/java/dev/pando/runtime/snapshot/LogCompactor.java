@@ -10,6 +10,7 @@ import dev.pando.internal.call.MachineCall;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.PeerLinks;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.storage.CorruptLogException;
@@ -22,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,14 +86,14 @@ public final class LogCompactor {
             NodeMonitor monitor,
             CorruptionListener corruption,
             SnapshotListener listener,
-            Predicate<MemberId> isConnected) {
+            PeerLinks peers) {
         this.node = node;
         this.monitor = monitor;
         this.corruption = corruption;
         this.listener = listener;
         this.resources = resources;
         this.store = resources.store();
-        this.retention = new CatchUpRetention(node, store::logBytes, isConnected);
+        this.retention = new CatchUpRetention(node, store::logBytes, peers);
         this.backups = new BackupRetention(node, store::logBytes);
         maxBaseIndex = node.config().isWitness() ? 0 : Long.MAX_VALUE;
         snapshotIndex = resources.snapshotIndex();

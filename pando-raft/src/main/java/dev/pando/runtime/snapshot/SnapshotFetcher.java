@@ -7,13 +7,13 @@ import dev.pando.internal.limit.Permits.Permit;
 import dev.pando.internal.loop.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.PeerLinks;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.log.DiskFullBackoff;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.StorageFullException;
 import dev.pando.transport.Packet;
 import java.io.IOException;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -299,7 +299,7 @@ final class SnapshotFetcher {
         return source == null;
     }
 
-    void tick(Predicate<MemberId> isInTransit) {
+    void tick(PeerLinks peers) {
         MemberId current = source;
         if (current == null || state == State.COMPLETING || diskTasks > 0) {
             return;
@@ -315,7 +315,7 @@ final class SnapshotFetcher {
             }
             return; // no other member is known to be reachable
         }
-        if (state != State.IDLE && isInTransit.test(current)) {
+        if (state != State.IDLE && peers.isInTransit(current)) {
             return; // the response may be crossing a slow link
         }
         idleTicks++;

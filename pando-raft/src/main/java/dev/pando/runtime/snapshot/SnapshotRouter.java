@@ -5,10 +5,10 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.PeerLinks;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Routes snapshot packets to the {@link SnapshotFetcher} or the {@link SnapshotServer}. Either side may have opened the
@@ -18,16 +18,15 @@ public final class SnapshotRouter {
     private final NodeContext node;
     private final SnapshotFetcher fetcher;
     private final SnapshotServer server;
-    private final Predicate<MemberId> isInTransit;
+    private final PeerLinks peers;
 
-    /** @param isInTransit whether data was recently crossing a slow link to or from a member */
     public SnapshotRouter(
             NodeContext node,
             NodeResources resources,
             CorruptionListener corruption,
             SnapshotListener listener,
-            Predicate<MemberId> isInTransit) {
-        this.isInTransit = isInTransit;
+            PeerLinks peers) {
+        this.peers = peers;
         this.node = node;
         this.fetcher = new SnapshotFetcher(node, resources, listener);
         this.server = new SnapshotServer(node, resources, corruption);
@@ -71,8 +70,8 @@ public final class SnapshotRouter {
     }
 
     public void tick() {
-        fetcher.tick(isInTransit);
-        server.tick(isInTransit);
+        fetcher.tick(peers);
+        server.tick(peers);
     }
 
     /** Whether no snapshot is being fetched or served. */

@@ -4,6 +4,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.PeerLinks;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.HostBudgets;
@@ -17,7 +18,6 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -305,10 +305,10 @@ final class SnapshotServer {
         return transfers.isEmpty();
     }
 
-    void tick(Predicate<MemberId> isInTransit) {
+    void tick(PeerLinks peers) {
         ticks++;
         transfers.forEach((member, transfer) -> {
-            if (isInTransit.test(member) && transfer.expectsRequests) {
+            if (peers.isInTransit(member) && transfer.expectsRequests) {
                 renew(transfer); // the member requests more only when a chunk is complete
             }
         });

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +26,7 @@ final class ClientResultSender {
     private final HostedMachines machines;
     private final AppliedIndexWaiters waiters;
     private final EventLoop node;
-    private final BiConsumer<Long, Packet> send;
+    private final ClientResultRoute route;
 
     /** Whether the node's loop holds packets that it may not start on before {@link EventLoop#flush}. */
     private boolean hasGathered;
@@ -56,18 +55,17 @@ final class ClientResultSender {
         }
     }
 
-    /** @param send sends a packet to the client that owns the session; called on the node's loop */
     ClientResultSender(
             HostedMachines machines,
             AppliedIndexWaiters waiters,
             int maxEntryBytes,
             EventLoop node,
-            BiConsumer<Long, Packet> send) {
+            ClientResultRoute route) {
         this.maxOutcomeBytes = 1L + maxEntryBytes + Packet.QueryReply.MAX_BYTES;
         this.machines = machines;
         this.waiters = waiters;
         this.node = node;
-        this.send = send;
+        this.route = route;
     }
 
     void watch(long session) {
@@ -186,7 +184,7 @@ final class ClientResultSender {
     private void gather(long session, Batch batch) {
         if (!batch.outcomes.isEmpty()) {
             Packet results = new Packet.CommandResults(session, batch.firstSequence, batch.outcomes);
-            node.gather(0, () -> send.accept(session, results));
+            node.gather(0, () -> route.toClient(session, results));
             hasGathered = true;
             batch.outcomes = new ArrayList<>();
             batch.bytes = 0;

@@ -1,9 +1,9 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.core.membership.CatalogEntry;
-import dev.pando.core.membership.MemberId;
 import dev.pando.internal.format.Remedy;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.runtime.context.IncarnationListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.storage.snapshot.Runs;
@@ -12,7 +12,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -151,7 +150,7 @@ public final class HaltController {
     }
 
     /** Returns the listener for other members' incarnations, which is called on the node's event loop. */
-    public ObjLongConsumer<MemberId> runObserver(EventLoop machineLoop) {
+    public IncarnationListener runObserver(EventLoop machineLoop) {
         return (member, run) -> {
             if (!node.isStopped()) {
                 long lastIndex = node.core().lastIndex();

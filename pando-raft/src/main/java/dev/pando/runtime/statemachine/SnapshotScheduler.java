@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -68,8 +67,7 @@ public final class SnapshotScheduler {
     private final MemberLoops loops;
     private final boolean quiesces;
 
-    /** Copies the leader's snapshot if it covers an index. Called on the node's loop. */
-    private final LongConsumer copier;
+    private final SnapshotCopier copier;
 
     /** Whether the state machines are replaying stored entries, which a later one may skip. */
     private final BooleanSupplier isReplaying;
@@ -126,7 +124,7 @@ public final class SnapshotScheduler {
             HostedMachines machines,
             HaltController halts,
             AppliedIndexWaiters applied,
-            LongConsumer copier,
+            SnapshotCopier copier,
             BooleanSupplier isReplaying) {
         this.copier = copier;
         this.isReplaying = isReplaying;
@@ -325,7 +323,7 @@ public final class SnapshotScheduler {
         if (!current.isEmpty() && (neededIndex != 0 || (entries > 0 && isDueDespiteHalt(1, age())))) {
             long minIndex = Math.max(
                     coveredIndex() + 1, Math.max(neededIndex, current.get(0).index()));
-            node.loop().execute(() -> copier.accept(minIndex));
+            node.loop().execute(() -> copier.copySnapshot(minIndex));
         }
     }
 

@@ -25,7 +25,6 @@ import dev.pando.runtime.session.Session;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.runtime.snapshot.PressureCompaction;
-import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,8 +34,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -92,8 +89,8 @@ public final class StateMachineRunner
             CorruptionListener corruption,
             LogCompactor compactor,
             LeaderRequests leader,
-            LongConsumer snapshotCopier,
-            BiConsumer<Long, Packet> toClient) {
+            SnapshotCopier snapshotCopier,
+            ClientResultRoute resultRoute) {
         this.replayIndex = resources.store().lastIndex();
         this.node = node;
 
@@ -105,12 +102,13 @@ public final class StateMachineRunner
         this.indexWaiters = new AppliedIndexWaiters(machines);
         this.resultWaiters = new ResultWaiters(machines, resources.loops().callbacks::executeHere);
         this.clients = new ClientResultSender(
-                machines, indexWaiters, resources.config().maxEntryBytes(), node.loop(), toClient);
+                machines, indexWaiters, resources.config().maxEntryBytes(), node.loop(), resultRoute);
         if (replayIndex > 0) {
             clients.holdUntil(new RestartBarrier(node, leader, loop));
         }
         this.stuck = new StuckMonitor(node, resources.loops(), monitor, this, machines);
-        this.initialFiles = new InitialFilesComparison(node, loop, machines, this, snapshotCopier, this::recover);
+        this.initialFiles =
+                new InitialFilesComparison(node, loop, machines, this, snapshotCopier::copySnapshot, this::recover);
         this.reader = new MachineReader(resources, machines, halts, indexWaiters, initialFiles);
         this.snapshots = new SnapshotScheduler(
                 node, resources, compactor, machines, halts, indexWaiters, snapshotCopier, this::isReplaying);
@@ -123,7 +121,7 @@ public final class StateMachineRunner
                 loop,
                 resources.store(),
                 node.budgets().caches(),
-                corruption::found,
+                corruption,
                 failure -> node.log().log(Level.WARN, failure, "Failed to deliver entries to the state machines."));
     }
 

@@ -37,14 +37,28 @@ final class PendingBytesLimiterTest {
             new ManualLoop(),
             Runnable::run,
             Runnable::run,
-            () -> SESSION,
-            100,
+            /* retryTicks= */ 100,
             (machine, payload) -> null,
-            id -> {},
-            append -> {},
-            commands -> {
-                throw new UnsupportedOperationException();
-            });
+            new DiscardingRoute());
+
+    /** Sends nothing, so that each test decides when an append is applied. */
+    private static final class DiscardingRoute implements MemberSession.Route {
+        @Override
+        public long newSessionId() {
+            return SESSION;
+        }
+
+        @Override
+        public void openSession(long session) {}
+
+        @Override
+        public void send(Packet.Append append) {}
+
+        @Override
+        public void awaitResults(List<CommittedCommands> committed) {
+            throw new UnsupportedOperationException();
+        }
+    }
 
     private PendingPayload pending(int bytes) {
         assertThat(limiter.tryAcquire(bytes)).isTrue();

@@ -45,6 +45,28 @@ final class AsyncLogWriterTest {
     });
 
     private AsyncLogWriter writer(@Nullable DeferredSync sync, Consumer<IOException> onFailure) {
+        AsyncLogWriter.Listener recorder = new AsyncLogWriter.Listener() {
+            @Override
+            public void wrote(List<Ready.Persist> batch) {
+                reported.add(batch);
+            }
+
+            @Override
+            public void persisted(Event event) {
+                persisted.add(event);
+            }
+
+            @Override
+            public void send(Message message) {
+                sent.add(message);
+            }
+
+            @Override
+            public void writeFailed(IOException cause) {
+                onFailure.accept(cause);
+            }
+        };
+
         return new AsyncLogWriter(
                 loop,
                 loop,
@@ -52,10 +74,7 @@ final class AsyncLogWriterTest {
                 sync,
                 10 * ENTRY_BYTES,
                 new WriteLatencyTracker(loop, new LatencyHistogram(0), EventRecorder.NONE),
-                reported::add,
-                persisted::add,
-                sent::add,
-                onFailure);
+                recorder);
     }
 
     /** A store with space for a set number of entries. */

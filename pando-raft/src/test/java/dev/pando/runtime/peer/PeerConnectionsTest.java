@@ -47,13 +47,25 @@ final class PeerConnectionsTest {
             node(),
             new IncarnationRegistry(),
             List.of("elsewhere:1"),
-            () -> new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(64), new SplittableRandom(1)),
-            (member, address, handler) -> connect(address, handler),
-            () -> clusterLevel,
-            unreachable -> {},
-            (from, packet) -> {},
-            (address, code) -> {},
-            connected -> {});
+            new FakeConnector(),
+            new PeerConnections.Listener() {});
+
+    private final class FakeConnector implements PeerConnections.Connector {
+        @Override
+        public Connection connect(MemberId member, String address, ConnectionHandler handler) {
+            return PeerConnectionsTest.this.connect(address, handler);
+        }
+
+        @Override
+        public Backoff newBackoff() {
+            return new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(64), new SplittableRandom(1));
+        }
+
+        @Override
+        public int committedLevel() {
+            return clusterLevel;
+        }
+    }
 
     /** A connection that is being opened, or is open. */
     private static final class Attempt implements Connection {

@@ -1,0 +1,115 @@
+package dev.pando.runtime.node;
+
+import dev.pando.core.Event;
+import dev.pando.core.feature.FeatureLevel;
+import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.peer.PeerConnections;
+import dev.pando.transport.Backoff;
+import dev.pando.transport.Connection;
+import dev.pando.transport.ConnectionHandler;
+import dev.pando.transport.Packet;
+import dev.pando.transport.Verdict;
+import java.util.List;
+
+/**
+ * Connects {@link PeerConnections} to the rest of the node. When a connection to another member opens, fails or
+ * delivers a response, this class notifies the components that depend on it. Runs on the node's event loop.
+ */
+final class PeerWiring implements PeerConnections.Connector, PeerConnections.Listener {
+    private final NodeContext node;
+    private final NodeResources resources;
+    private final NodeComponents components;
+
+    PeerWiring(NodeContext node, NodeResources resources, NodeComponents components) {
+        this.node = node;
+        this.resources = resources;
+        this.components = components;
+    }
+
+    @Override
+    public Connection connect(MemberId member, String address, ConnectionHandler handler) {
+        return components.dialer.connectAsMember(member, address, handler);
+    }
+
+    @Override
+    public Backoff newBackoff() {
+        return resources.backoff();
+    }
+
+    @Override
+    public int committedLevel() {
+        return components.level.committed();
+    }
+
+    @Override
+    public void onConnected(MemberId member) {
+        sendRegistrations(member);
+        components.level.connected(member);
+        components.poller.reconnected(member);
+        if (components.divergence != null) {
+            components.divergence.connected(member);
+        }
+        if (member.equals(node.core().leader())) {
+            onLeaderReachable();
+        }
+    }
+
+    /** Sends a member the list of the state machines that this member has registered. */
+    private void sendRegistrations(MemberId member) {
+        PeerConnections peers = components.peers;
+        List<Packet.MachineRef> own = MachineRegistry.atLevel(components.registry.refs(), peers.outboundLevel(member));
+        peers.sendIfSupported(member, new Packet.Registered(own), FeatureLevel.MACHINE_REGISTRATIONS);
+    }
+
+    /** Retries the requests that may have been lost with the previous connection to the leader. */
+    private void onLeaderReachable() {
+        components.statusPublisher.refresh();
+        components.appends.leaderReconnected();
+        components.memberSession.leaderChanged();
+        components.requests.leaderReachable();
+    }
+
+    @Override
+    public void onResponse(MemberId from, Packet packet) {
+        boolean isPolledStatus = components.poller.received(from, packet);
+        if (isPolledStatus) {
+            onStatusOf(from);
+        } else {
+            components.packetRouter.onResponse(from, packet);
+        }
+    }
+
+    /** Continues the decisions that depend on another member's status. */
+    private void onStatusOf(MemberId member) {
+        components.voterChecks.update();
+        components.configChanges.retry();
+        if (components.stateRepair != null) {
+            components.stateRepair.onStatusOf(member);
+        }
+        Packet.StatusReply leaderStatus = components.poller.ofLeader();
+        if (components.machines != null && leaderStatus != null) {
+            components.machines.initialFiles().compareWith(leaderStatus.vitals().figures());
+        }
+    }
+
+    @Override
+    public void onRejected(String address, Verdict.Code code) {
+        if (components.recoveryGuard != null) {
+            components.recoveryGuard.rejectedAt(address, code);
+        }
+    }
+
+    @Override
+    public void onUnreachable(MemberId member) {
+        node.step(new Event.Unreachable(member));
+    }
+
+    @Override
+    public void onSuspectedDown(MemberId leader) {
+        node.step(new Event.SuspectedDown(leader));
+        components.statusPublisher.leaderSuspected();
+    }
+}
