@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Holds the requests of a full member's clients while a witness leads, and during the election that follows. The
- * requests continue as soon as a full member leads, so the clients need not back off and retry. Runs on the node's loop.
+ * A witness votes and stores the log, but serves no application. If it wins an election, it soon transfers its
+ * leadership to a full member. Meanwhile, a full member's {@link AppendRouter} keeps its clients' requests here. The
+ * requests continue as soon as a full member leads, so the clients need not back off and retry. Runs on the node's
+ * loop.
  */
 final class HeldRequests {
     private static final long MAX_BYTES = 16 << 20;
@@ -16,7 +18,9 @@ final class HeldRequests {
     private final NodeContext node;
     private final List<Held> held = new ArrayList<>();
     private long heldBytes;
+    /** Set while a witness leads, and during the election that follows. */
     private boolean isHolding;
+
     private int leaderlessTicks;
 
     private record Held(Connection client, long bytes, Runnable request) {}
@@ -64,7 +68,7 @@ final class HeldRequests {
     }
 
     void connectionClosed(Connection client) {
-        held.removeIf(each -> each.client() == client);
+        held.removeIf(waiting -> waiting.client() == client);
         heldBytes = held.stream().mapToLong(Held::bytes).sum();
     }
 
@@ -73,8 +77,8 @@ final class HeldRequests {
         held.clear();
         heldBytes = 0;
         isHolding = false;
-        for (Held each : released) {
-            each.request().run();
+        for (Held waiting : released) {
+            waiting.request().run();
         }
     }
 }

@@ -6,9 +6,12 @@ import dev.pando.internal.format.Checksums;
 import java.util.Map;
 
 /**
- * Decides whether different checksums prove different results. During an upgrade of the application, two members may
- * instead encode equal results differently.
+ * Two members have different checksums for the same commands. Either their state machines have diverged, or the
+ * application is being upgraded, and they encode equal results differently. This record holds what is known about the
+ * two encodings, and decides for {@link PeerComparison} whether a divergence is proven. {@link Digest} defines shape
+ * and outline.
  *
+ * @param format this member's result format
  * @param peerFormat the id of the peer's result format
  * @param hasPeerJson whether the peer has reported a JSON result, which older versions of Pando never do
  * @param isSameCode see {@link CodeId#isSameAs}
@@ -16,7 +19,7 @@ import java.util.Map;
 record Evidence(ResultFormat format, long peerFormat, boolean hasPeerJson, boolean isSameCode) {
     /** Returns whether the peer's checkpoint is known to include {@link Checkpoint#rejections}. */
     boolean hasPeerRejections() {
-        return peerFormat != 0 || hasPeerJson;
+        return peerFormat != ChecksumReport.DEFAULT_FORMAT || hasPeerJson;
     }
 
     /** Judges two digests of the same commands whose checksums differ. */
@@ -28,22 +31,39 @@ record Evidence(ResultFormat format, long peerFormat, boolean hasPeerJson, boole
         if (ours.shape() == theirs.shape()) {
             return true; // the same fields have other values
         }
-        if (!isSameFormat || (peerFormat == 0 && !hasPeerJson)) {
-            return false;
+        boolean mayPeerBeOlder = peerFormat == ChecksumReport.DEFAULT_FORMAT && !hasPeerJson;
+        if (!isSameFormat || mayPeerBeOlder) {
+            return false; // the shapes cannot be compared
         }
-        if (isSameCode || format.isClosed() || ours.jsonResults() != theirs.jsonResults()) {
-            return true;
+        if (isSameCode || format.isClosed()) {
+            return true; // equal results would have the same fields
         }
+        if (ours.jsonResults() != theirs.jsonResults()) {
+            return true; // a result is JSON on only one member
+        }
+        // An upgrade may add or rename fields. It does not explain a field that is null or empty on only one member.
         return ours.topLevelNames() == theirs.topLevelNames() && ours.outline() != theirs.outline();
     }
 
-    /** Returns whether a result is JSON that is not empty, and has no top-level value that is null or an empty array. */
+    /**
+     * Returns whether a result has enough content to reveal how its member encodes results. It must be JSON that is not
+     * empty, and have no top-level value that is null or an empty array.
+     */
     boolean showsEncoding(Digest result) {
-        JsonStructure empty = JsonStructure.of(new byte[] {'{', '}'}, format);
-        return empty != null && result.outline() == empty.outline() && result.shape() != empty.shape();
+        JsonStructure emptyObject = JsonStructure.of(new byte[] {'{', '}'}, format);
+        if (emptyObject == null) {
+            return false;
+        }
+        boolean hasNoEmptyValue = result.outline() == emptyObject.outline();
+        boolean hasContent = result.shape() != emptyObject.shape();
+        return hasNoEmptyValue && hasContent;
     }
 
-    /** Returns a checksum of the peer's values in the shared fields that differ; 0 if none does. */
+    /**
+     * Compares the JSON fields that both members' results have. Each map has the checksums of the values by path.
+     *
+     * @return a checksum of the peer's values that differ; 0 if none does
+     */
     static long contradiction(Map<Long, Long> ours, Map<Long, Long> theirs) {
         return theirs.entrySet().stream()
                 .filter(field -> ours.containsKey(field.getKey()))

@@ -7,17 +7,23 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a few recent JSON results, for members whose encodings differ. Under load, two members are rarely at the
- * same command. Each therefore samples the first result in each second of log time, and in each window of indexes in
- * case that time stands still. Runs on the state machine loop.
+ * Members that encode JSON results differently cannot compare whole results, but they can compare the fields that both
+ * have. This class keeps the fields of a few recent results for {@link ResultChecksums}, as checksums of each field's
+ * path and value.
+ *
+ * <p>All members must sample the same commands, although they apply them at different times. Each member therefore
+ * samples the first result in each second of the entries' timestamps. In case that time stands still, it also samples
+ * the first result in each window of 65,536 indexes. Runs on the state machine loop.
  */
 final class FieldSamples {
     /** The most samples in a packet. */
     static final int SENT = 2;
 
+    /** The most samples in memory. */
     static final int KEPT = 8;
 
     private static final int WINDOW_BITS = 16;
+    private static final long MS_PER_SECOND = 1_000;
 
     private final List<Sample> samples = new ArrayList<>();
     private long lastSecond = -1;
@@ -45,11 +51,13 @@ final class FieldSamples {
     }
 
     boolean isDue(long index, long timeMs) {
-        return timeMs / 1_000 != lastSecond || index >>> WINDOW_BITS != lastWindow;
+        boolean isNewSecond = timeMs / MS_PER_SECOND != lastSecond;
+        boolean isNewWindow = index >>> WINDOW_BITS != lastWindow;
+        return isNewSecond || isNewWindow;
     }
 
     void add(Checkpoint checkpoint, long timeMs, Map<Long, Long> fields) {
-        lastSecond = timeMs / 1_000;
+        lastSecond = timeMs / MS_PER_SECOND;
         lastWindow = checkpoint.index() >>> WINDOW_BITS;
         samples.add(new Sample(checkpoint, fields));
         keepNewest(KEPT);

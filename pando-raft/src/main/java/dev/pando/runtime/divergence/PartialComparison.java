@@ -5,9 +5,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A period in which another member's results differ in a way that another encoding may explain. That is a warning
- * while an upgrade explains it, and otherwise an error. It halts no member, because both states may be right. Runs on
- * the state machine loop.
+ * Another member's results differ from this member's, but another encoding may explain that, so the two can compare
+ * their results only in part. This class covers one such period, and decides what to report to the operator.
+ *
+ * <p>It warns once, because the difference is expected during an upgrade. It reports an error once if both members run
+ * the same release, or if the difference lasts for an hour. It halts no member, because both states may be right. Runs
+ * on the state machine loop.
  */
 final class PartialComparison {
     private static final long MAX_UPGRADE_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -26,17 +29,17 @@ final class PartialComparison {
         this.startNanos = startNanos;
     }
 
-    /** @param hasSameRelease see {@link PeerComparison#hasSameRelease} */
+    /** @param hasSameRelease whether the other member is known to have this member's build, codec and version */
     void addDueNotice(long nowNanos, boolean hasSameRelease, List<Notice> notices) {
         if (hasReportedError) {
             return;
         }
         if (hasSameRelease || nowNanos - startNanos >= MAX_UPGRADE_NANOS) {
             hasReportedError = true;
-            notices.add(new Notice(member, true, describeError(hasSameRelease)));
+            notices.add(new Notice(member, /* isError= */ true, describeError(hasSameRelease)));
         } else if (!hasWarned) {
             hasWarned = true;
-            notices.add(new Notice(member, false, describeUpgrade()));
+            notices.add(new Notice(member, /* isError= */ false, describeUpgrade()));
         }
     }
 

@@ -10,10 +10,13 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers a witness's leadership (§3.10) as soon as a full voter has its whole log. It starts no transfer before
- * that, because a transfer blocks membership changes, and the successor may be a learner that awaits its promotion.
- * Even a halted voter is a better leader than a witness, since it accepts the skip that ends its halt. Runs on the
- * node's event loop.
+ * A witness votes and stores the log, but runs no state machines. It may win an election because it has the latest log,
+ * and then cannot serve the application. This class transfers its leadership (§3.10) as soon as a full voter, one that
+ * is not a witness, has the whole log.
+ *
+ * <p>It starts no transfer before that, because a transfer blocks membership changes, and the successor may be a
+ * learner that awaits its promotion. Even a voter with a halted state machine is a better leader than a witness, since
+ * it accepts the operator's request to skip the failing entry. Runs on the node's event loop.
  */
 public final class WitnessHandover {
     /** A failed transfer takes one election timeout. Membership changes can proceed during the second. */
@@ -51,6 +54,7 @@ public final class WitnessHandover {
         node.request(id -> new Event.Transfer(id, successor), outcome -> {});
     }
 
+    /** Chooses among the ready voters: healthy ones first, and then by priority. Returns null if none is ready. */
     private @Nullable MemberId successor() {
         return node.core().followers().stream()
                 .filter(this::isReady)
@@ -66,10 +70,10 @@ public final class WitnessHandover {
                 && !node.configuration().isWitness(member)
                 && follower.matchIndex() == node.core().lastIndex()
                 && node.isResponsive(member)
-                && !hasJustFailed(member);
+                && !wasRecentlyTried(member);
     }
 
-    private boolean hasJustFailed(MemberId member) {
+    private boolean wasRecentlyTried(MemberId member) {
         long backoffNanos = RETRY_ELECTION_TIMEOUTS * node.config().electionTimeoutNanos();
         return member.equals(lastTarget)
                 && lastTerm == node.term()

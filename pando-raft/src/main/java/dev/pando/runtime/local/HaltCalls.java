@@ -11,8 +11,13 @@ import dev.pando.runtime.statemachine.SkipHandler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** The application's requests to skip an entry or postpone a deadline. Called by any thread. */
+/**
+ * A state machine that fails on an entry halts. The application can end the halt by skipping the entry, or by
+ * postponing the deadline that failed at it. This record implements those calls for {@link LocalMember}: it checks them
+ * on the caller's thread, and passes them to the {@link SkipHandler} on the node's loop. Called by any thread.
+ */
 record HaltCalls(NodeContext node, SkipHandler skips, MemberLoops loops, MemberCloser closer) {
     CompletableFuture<Void> skip(long index, boolean isForced) {
         WitnessCalls.requireFullMember(node, "skip an entry");
@@ -20,17 +25,17 @@ record HaltCalls(NodeContext node, SkipHandler skips, MemberLoops loops, MemberC
         if (obstacle != null) {
             throw new IllegalArgumentException("Cannot skip entry " + index + ": " + obstacle);
         }
-        return run(() -> skips.skip(index, isForced));
+        return runOnNode(() -> skips.skip(index, isForced));
     }
 
     CompletableFuture<Void> postpone(long index, Duration delay) {
         long delayMs = Postponement.toDelayMs(delay);
         WitnessCalls.requireFullMember(node, "postpone a deadline");
-        String obstacle = skips.obstacle(Remedy.POSTPONE_DEADLINE, index, false);
+        String obstacle = skips.obstacle(Remedy.POSTPONE_DEADLINE, index, /* isForced= */ false);
         if (obstacle != null) {
             throw new IllegalArgumentException("Cannot postpone a deadline at entry " + index + ": " + obstacle);
         }
-        return run(() -> skips.postpone(index, delayMs));
+        return runOnNode(() -> skips.postpone(index, delayMs));
     }
 
     void await(CompletableFuture<Void> request) {
@@ -43,15 +48,21 @@ record HaltCalls(NodeContext node, SkipHandler skips, MemberLoops loops, MemberC
                         "The thread was interrupted while waiting; the request may still take effect.", e));
     }
 
-    private CompletableFuture<Void> run(Supplier<CompletableFuture<String>> request) {
+    private CompletableFuture<Void> runOnNode(Supplier<CompletableFuture<String>> request) {
         CompletableFuture<Void> done = loops.guard.newFuture();
         closer.failOnStop(
                 done,
                 cause -> new OutcomeUnknownException(Failures.withStopCause(
                         "The member was closed before the request completed; it may still take effect.", cause)));
-        node.loop().execute(() -> request.get()
-                .whenComplete(
-                        (result, failure) -> loops.callbacks.execute(() -> Futures.complete(done, null, failure))));
+        node.loop().execute(() -> {
+            CompletableFuture<String> outcome = request.get();
+            outcome.whenComplete((message, failure) -> completeOnCallbackLoop(done, failure));
+        });
         return done;
+    }
+
+    /** Keeps the application's continuations off the node's loop. */
+    private void completeOnCallbackLoop(CompletableFuture<Void> done, @Nullable Throwable failure) {
+        loops.callbacks.execute(() -> Futures.complete(done, null, failure));
     }
 }

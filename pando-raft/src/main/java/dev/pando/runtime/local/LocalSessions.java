@@ -20,7 +20,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Opens a member's {@link LocalClientSession}s, and checks and submits their requests. Called by any thread. */
+/**
+ * An application in a member's process can hold a client session (§6.3) and number its requests itself, so that a retry
+ * through another member takes effect only once. This class opens those {@link LocalClientSession}s, checks their
+ * requests, and submits them through a {@link SessionProxy}. Called by any thread.
+ */
 final class LocalSessions {
     private final NodeContext node;
     private final NodeComponents components;
@@ -57,24 +61,30 @@ final class LocalSessions {
 
     /** Returns the error for a payload that is too large, or null if the size is allowed. */
     @Nullable EntryTooLargeException checkSize(int bytes) {
-        return bytes <= node.config().maxEntryBytes()
-                ? null
-                : new EntryTooLargeException("A payload is " + bytes
-                        + " bytes, which exceeds the cluster's limit of "
-                        + node.config().maxEntryBytes()
-                        + " bytes. Nothing was appended.");
+        if (bytes <= node.config().maxEntryBytes()) {
+            return null;
+        }
+        return new EntryTooLargeException("A payload is " + bytes + " bytes, which exceeds the cluster's limit of "
+                + node.config().maxEntryBytes() + " bytes. Nothing was appended.");
     }
 
-    /** Returns why a command is invalid, if the leader might not replace it by a rejection entry; otherwise null. */
+    /**
+     * Returns why a command must not be sent, or null if it may. Usually the leader checks commands, and replaces an
+     * invalid one by a rejection entry, so that the session continues. This member checks the command itself only if
+     * the cluster's protocol level, or the state machine's active version, is too low to rely on that.
+     */
     @Nullable NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
         int level = components.level.committed();
         int version = components.statusPublisher.activeVersion(type.name());
-        String problem = level >= FeatureLevel.REJECTION_ENTRIES && version >= type.version()
-                ? null
-                : components.validator.checkPayload(type.id(), command, level, version);
+        boolean isCheckedByLeader = level >= FeatureLevel.REJECTION_ENTRIES && version >= type.version();
+        if (isCheckedByLeader) {
+            return null;
+        }
+        String problem = components.validator.checkPayload(type.id(), command, level, version);
         return problem == null ? null : new NotDoneException(problem);
     }
 
+    /** Finds out whether the log has other payloads under a request's sequence numbers. */
     CompletableFuture<Boolean> isReused(ReuseCheck.Request request) {
         CompletableFuture<Boolean> result = loops.guard.newFuture();
         closer.failOnStop(

@@ -23,13 +23,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Makes a {@link LocalMember} leave its cluster or stop gracefully, and fails the calls that are pending when it stops.
- * Called by any thread.
+ * Implements the two ways to end a {@link LocalMember}. <em>Leaving</em> removes the member from its cluster, and then
+ * stops it. <em>Closing</em> stops it gracefully, and first tries to leave only if the member is ephemeral or has the
+ * option to leave on close. This class also fails the calls that are pending when the member stops. Called by any
+ * thread.
  */
 final class MemberCloser {
     /**
-     * Keeps a short join timeout from reporting an ordinary shutdown as a hanging disk. The leadership transfer gets one
-     * election timeout in addition.
+     * A caller waits for the stop as long as for a join, but at least this long, plus one election timeout for the
+     * leadership transfer. Otherwise a short join timeout would report an ordinary shutdown as a hanging disk.
      */
     private static final long MIN_STOP_TIMEOUT_MS = 20_000;
 
@@ -38,7 +40,9 @@ final class MemberCloser {
     private final NodeContext node;
     private final NodeComponents components;
     private final MemberLoops loops;
+    /** Completes when the member has stopped; exceptionally if a failure stopped it. */
     private final CompletableFuture<Void> closed;
+
     private final PendingCalls waiters;
     private final ShutdownWatch watch;
 
@@ -94,37 +98,44 @@ final class MemberCloser {
         loops.notifier.awaitLastNotifications();
     }
 
+    /** Returns a future that completes when the member has left and stopped, or fails at the first obstacle. */
     CompletableFuture<Void> leaveAsync() {
         CompletableFuture<Void> left = loops.snapshotsGuard.newFuture();
-        node.loop().execute(() -> {
-            components.lifecycle.leave().whenComplete((done, failure) -> {
-                if (failure != null) {
-                    left.completeExceptionally(failure);
-                }
-            });
-        });
-        watch.stopped().whenComplete((done, blocked) -> {
-            if (blocked != null) {
-                String outcome = components.lifecycle.hasLeft() ? "The member has left its cluster. " : "";
-                left.completeExceptionally(new OutcomeUnknownException(outcome + Failures.messageOf(blocked)));
-            }
-        });
-        // Complete the future however the member stops.
-        closed.whenComplete((ended, cause) -> {
-            MembershipLifecycle lifecycle = components.lifecycle;
-            if (lifecycle.hasLeft()) {
-                left.complete(null);
-            } else if (lifecycle.hasAskedToLeave()) {
-                left.completeExceptionally(new OutcomeUnknownException(
-                        Failures.withStopCause(
-                                "The member was closed while leaving; it may or may not still belong to the cluster.",
-                                cause),
-                        cause));
-            } else {
-                left.completeExceptionally(Failures.closed("The member is closed: it did not leave.", cause));
-            }
-        });
+        node.loop().execute(() -> startLeaving(left));
+        watch.stopped().whenComplete((done, blocked) -> failIfBlocked(left, blocked));
+        closed.whenComplete((ended, cause) -> completeAfterStop(left, cause));
         return left;
+    }
+
+    private void startLeaving(CompletableFuture<Void> left) {
+        components.lifecycle.leave().whenComplete((done, failure) -> {
+            if (failure != null) {
+                left.completeExceptionally(failure);
+            }
+        });
+    }
+
+    /** @param blocked describes the application code that keeps the member from stopping; null if it has stopped */
+    private void failIfBlocked(CompletableFuture<Void> left, @Nullable Throwable blocked) {
+        if (blocked != null) {
+            String outcome = components.lifecycle.hasLeft() ? "The member has left its cluster. " : "";
+            left.completeExceptionally(new OutcomeUnknownException(outcome + Failures.messageOf(blocked)));
+        }
+    }
+
+    private void completeAfterStop(CompletableFuture<Void> left, @Nullable Throwable cause) {
+        MembershipLifecycle lifecycle = components.lifecycle;
+        if (lifecycle.hasLeft()) {
+            left.complete(null);
+        } else if (lifecycle.hasAskedToLeave()) {
+            String message = Failures.withStopCause(
+                    "The member was closed while leaving; it may or may not still belong to the cluster.", cause);
+            OutcomeUnknownException unknown =
+                    cause == null ? new OutcomeUnknownException(message) : new OutcomeUnknownException(message, cause);
+            left.completeExceptionally(unknown);
+        } else {
+            left.completeExceptionally(Failures.closed("The member is closed: it did not leave.", cause));
+        }
     }
 
     void close() {
@@ -175,24 +186,39 @@ final class MemberCloser {
         }
     }
 
-    /** Stops the node gracefully after the waiting callers' cleanup and a last checkpoint, or their timeouts. */
+    /** Stops the node gracefully after two steps that run at the same time, each with a timeout. */
     private void windDown() {
-        CompletableFuture<?> done = components.machines == null
-                ? completedFuture(true)
-                : components.machines.reader().abandonLocalWaits();
-        if (!done.isDone()) {
-            node.loop().schedule(node.config().electionTimeoutNanos(), () -> done.cancel(false));
-        }
-        CompletableFuture<?> checkpoint = components.machines == null || isStuck()
-                ? completedFuture(true)
-                : components.machines.snapshots().takeLastCheckpoint();
-        if (!checkpoint.isDone()) {
-            node.loop().schedule(LAST_CHECKPOINT_TIMEOUT_NANOS, () -> checkpoint.cancel(false));
-        }
-        CompletableFuture.allOf(done, checkpoint)
+        CompletableFuture<?> cleanup = abandonLocalWaits();
+        cancelAfter(cleanup, node.config().electionTimeoutNanos());
+        CompletableFuture<?> checkpoint = takeLastCheckpoint();
+        cancelAfter(checkpoint, LAST_CHECKPOINT_TIMEOUT_NANOS);
+        CompletableFuture.allOf(cleanup, checkpoint)
                 .whenComplete((result, failure) -> node.loop().execute(components.lifecycle::stopGracefully));
     }
 
+    /** Fails the callers that wait on a state machine and need a cleanup. Completes after that cleanup. */
+    private CompletableFuture<?> abandonLocalWaits() {
+        if (components.machines == null) {
+            return completedFuture(true);
+        }
+        return components.machines.reader().abandonLocalWaits();
+    }
+
+    /** Saves the state machines' state, if that costs less than replaying the log at the next start. */
+    private CompletableFuture<?> takeLastCheckpoint() {
+        if (components.machines == null || isStuck()) {
+            return completedFuture(true);
+        }
+        return components.machines.snapshots().takeLastCheckpoint();
+    }
+
+    private void cancelAfter(CompletableFuture<?> step, long timeoutNanos) {
+        if (!step.isDone()) {
+            node.loop().schedule(timeoutNanos, () -> step.cancel(false));
+        }
+    }
+
+    /** Throws if the calling thread is one that the shutdown needs, because waiting on it would deadlock. */
     private void checkMayAwaitStop() {
         if (!closed.isDone()) {
             loops.snapshotsGuard.check();
@@ -201,12 +227,11 @@ final class MemberCloser {
 
     void awaitStop() {
         watch.start();
-        Interrupts.runUninterruptibly(() -> await(
-                watch.stopped(),
-                Math.max(
-                        node.config().joinTimeoutMs(),
-                        MIN_STOP_TIMEOUT_MS + node.config().electionTimeoutMs()),
-                "The member did not stop in time; a disk write may be hanging. Shutdown continues in the background."));
+        long minTimeoutMs = MIN_STOP_TIMEOUT_MS + node.config().electionTimeoutMs();
+        long timeoutMs = Math.max(node.config().joinTimeoutMs(), minTimeoutMs);
+        String onTimeout =
+                "The member did not stop in time; a disk write may be hanging. Shutdown continues in the background.";
+        Interrupts.runUninterruptibly(() -> await(watch.stopped(), timeoutMs, onTimeout));
     }
 
     private static void await(CompletableFuture<?> future, long timeoutMs, String onTimeout) {

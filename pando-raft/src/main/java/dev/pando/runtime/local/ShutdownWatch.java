@@ -12,9 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Interrupts the application code that keeps a member from stopping, and releases the waiting callers if that does not
- * help. The shutdown itself keeps waiting, with the data directory locked, so that a call that wakes up later cannot
- * touch a successor's files. Called by any thread. The checks run on the reader loop, which runs no callbacks.
+ * A member cannot finish stopping while application code, such as a state machine, blocks one of its loops. Once
+ * {@link MemberCloser} has started it, this class checks the loops periodically, and interrupts such code. If that does
+ * not help, it fails the callers that wait for the stop.
+ *
+ * <p>The shutdown itself keeps waiting, with the data directory locked, so that a call that wakes up later cannot touch
+ * a successor's files. Called by any thread. The checks run on the reader loop, which runs no application callbacks.
  */
 final class ShutdownWatch {
     private static final long CHECK_NANOS = 500_000_000;
@@ -34,15 +37,18 @@ final class ShutdownWatch {
     private final List<CompletableFuture<Void>> waiters = new ArrayList<>();
     private boolean isStarted;
 
+    /** Null until the node has stopped. The member's other loops stop after the node. */
     private volatile @Nullable Stop stop;
-    private final Probe delivery = new Probe();
-    private final Probe machines = new Probe();
+
+    private final Probe deliveryProbe = new Probe();
+    private final Probe machinesProbe = new Probe();
     private boolean hasLoggedInterrupt;
     private boolean hasLoggedBlocker;
 
     /**
      * @param lastCall the number of the last call on the state machine loop that began before the node stopped
-     * @param wasStuck whether the state machines were stuck. Otherwise they may just queue behind other closing groups
+     * @param wasStuck whether the state machines were stuck. Only then is their loop probed, because on a host a
+     *     healthy loop may also wait for long, behind other groups that are closing
      */
     private record Stop(long nanos, long lastCall, boolean wasStuck) {}
 
@@ -52,8 +58,10 @@ final class ShutdownWatch {
         private long waitedNanos;
 
         void send(EventLoop loop) {
-            waitedNanos = isQueued ? waitedNanos + CHECK_NANOS : 0;
-            if (!isQueued) {
+            if (isQueued) {
+                waitedNanos += CHECK_NANOS;
+            } else {
+                waitedNanos = 0;
                 isQueued = true;
                 loop.execute(() -> isQueued = false);
             }
@@ -93,17 +101,18 @@ final class ShutdownWatch {
     private void check() {
         loops.reader.schedule(CHECK_NANOS, this::check); // ends when the loop is closed
         Stop stopped = stop;
-        for (CallTracker tracker : stopped == null ? List.of(loops.codecCalls) : loops.trackers()) {
+        List<CallTracker> trackers = stopped == null ? List.of(loops.codecCalls) : loops.trackers();
+        for (CallTracker tracker : trackers) {
             checkCall(tracker, stopped);
         }
-        delivery.send(loops.callbacks);
-        if (delivery.waitedNanos > GIVE_UP_NANOS) {
+        deliveryProbe.send(loops.callbacks);
+        if (deliveryProbe.waitedNanos > GIVE_UP_NANOS) {
             giveUp("A future's continuation or a subscriber holds the delivery thread.");
         }
         if (stopped != null && stopped.wasStuck) {
-            machines.send(loops.machines);
+            machinesProbe.send(loops.machines);
         }
-        if (machines.waitedNanos > GIVE_UP_NANOS && loops.describeCalls().isEmpty()) {
+        if (machinesProbe.waitedNanos > GIVE_UP_NANOS && loops.describeCalls().isEmpty()) {
             giveUp("The state machines of other groups hold all of the host's threads.");
         }
     }
@@ -115,22 +124,24 @@ final class ShutdownWatch {
             return;
         }
         boolean isCleanup = stopped != null && tracker.equals(loops.machineCalls) && call.number() > stopped.lastCall;
-        if (call.nanos() >= (isCleanup ? INTERRUPT_CLEANUP_NANOS : INTERRUPT_NANOS)) {
+        long allowedNanos = isCleanup ? INTERRUPT_CLEANUP_NANOS : INTERRUPT_NANOS;
+        if (call.nanos() >= allowedNanos) {
             if (!hasLoggedInterrupt) {
                 hasLoggedInterrupt = true;
                 log.warn("Interrupting a call that keeps this member from stopping. {}", call.describe());
             }
             tracker.interrupt(call.number());
         }
-        if (call.nanos() >= GIVE_UP_NANOS && (stopped == null || now - stopped.nanos >= GIVE_UP_NANOS)) {
+        boolean hasJustStopped = stopped != null && now - stopped.nanos < GIVE_UP_NANOS;
+        if (call.nanos() >= GIVE_UP_NANOS && !hasJustStopped) {
             giveUp(call.describe() + " The call ignores interrupts.");
         }
     }
 
     private void giveUp(String blocker) {
-        String message =
-                (group == null ? "The member" : "The member of group '" + group + "'") + " has not finished stopping. "
-                        + blocker + " Its data directory stays locked until that code returns or the process ends.";
+        String member = group == null ? "The member" : "The member of group '" + group + "'";
+        String message = member + " has not finished stopping. " + blocker
+                + " Its data directory stays locked until that code returns or the process ends.";
         if (!hasLoggedBlocker) {
             hasLoggedBlocker = true;
             log.warn("{}", message);

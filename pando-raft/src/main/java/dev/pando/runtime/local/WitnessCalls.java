@@ -2,7 +2,10 @@ package dev.pando.runtime.local;
 
 import dev.pando.runtime.context.NodeContext;
 
-/** Rejects the application's calls on a witness. Called by any thread. */
+/**
+ * A witness votes and stores the log, but serves no application. This class rejects the calls that need a full member,
+ * which is any member that is not a witness. Called by any thread.
+ */
 final class WitnessCalls {
     private WitnessCalls() {}
 

@@ -21,11 +21,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bootstraps a cluster at the highest automatic level that this member supports. If its other voters are known in advance, it
- * waits for their join requests and lists them in the first configuration, which saves two configuration changes and a
- * health check for each. Runs on the node's event loop.
+ * Creates the first configuration of a new cluster, on its first member. The cluster starts at the highest protocol
+ * level that its first voters support and that needs no explicit request.
+ *
+ * <p>If the other voters' addresses are known in advance, this member waits for their join requests. If they are all
+ * set up like this member, it lists them in the first configuration, which saves two configuration changes and a health
+ * check for each. Otherwise it starts alone, and they join in the ordinary way. Runs on the node's event loop.
  */
 public final class ClusterBootstrap {
+    private static final long FIRST_CONFIGURATION_INDEX = 1;
+
     private final NodeContext node;
     private final MachineRegistry registry;
     private final ConfigChangeQueue changes;
@@ -33,6 +38,7 @@ public final class ClusterBootstrap {
     /** The addresses of the other first voters; empty unless this member is waiting for them. */
     private Set<String> expected = Set.of();
 
+    /** The join requests that have arrived from the expected voters, by address. */
     private final Map<String, Request> requests = new TreeMap<>();
 
     /** What this member must complete alone before the others join, if anything. */
@@ -80,20 +86,32 @@ public final class ClusterBootstrap {
         Supplier<CompletableFuture<Void>> task = preparation;
         if (task != null) {
             isPreparing = true;
-            bootstrap(initial, () -> {
-                CompletableFuture<?> unused = task.get().thenRun(() -> joinAll(takeRequests()));
-            });
+            bootstrap(initial, () -> prepareThenJoinAll(task));
             return;
         }
-        takeRequests();
-        bootstrap(initial, () -> {
-            if (areAlike) {
-                received.forEach(request ->
-                        request.reply.accept(new Packet.Joining(request.join.requestId(), node.cluster(), 1)));
-            } else {
-                joinAll(received);
-            }
+        stopWaiting();
+        if (areAlike) {
+            bootstrap(initial, () -> confirmAll(received));
+        } else {
+            bootstrap(initial, () -> joinAll(received));
+        }
+    }
+
+    private void prepareThenJoinAll(Supplier<CompletableFuture<Void>> task) {
+        CompletableFuture<Void> prepared = task.get();
+        prepared.thenRun(() -> {
+            List<Request> latest = List.copyOf(requests.values()); // the others may have retried meanwhile
+            stopWaiting();
+            joinAll(latest);
         });
+    }
+
+    /** Responds to the voters that the first configuration already lists. */
+    private void confirmAll(List<Request> received) {
+        for (Request request : received) {
+            request.reply.accept(
+                    new Packet.Joining(request.join.requestId(), node.cluster(), FIRST_CONFIGURATION_INDEX));
+        }
     }
 
     private void bootstrap(Configuration initial, Runnable then) {
@@ -107,18 +125,16 @@ public final class ClusterBootstrap {
         });
     }
 
-    private List<Request> takeRequests() {
-        List<Request> received = List.copyOf(requests.values());
+    private void stopWaiting() {
         requests.clear();
         expected = Set.of();
-        return received;
     }
 
     private void joinAll(List<Request> received) {
         received.forEach(request -> changes.join(request.join, request.reply));
     }
 
-    /** Any other member needs the checks of an ordinary join. */
+    /** Returns whether a new full voter with the same state machines asks to join. Only such a join needs no checks. */
     private boolean isLikeThisMember(Packet.Join join) {
         return !join.isReplica()
                 && !join.server().isWitness()
@@ -132,6 +148,7 @@ public final class ClusterBootstrap {
         return MachineRegistry.atLevel(machines, FeatureLevel.MACHINE_REGISTRATIONS);
     }
 
+    /** @param others the members that limit the level and the versions. They are voters unless a preparation is due */
     private Configuration configurationWith(List<Request> others) {
         Configuration members =
                 Configuration.of(new Server(node.self(), node.advertised())).atLevel(levelWith(others));
@@ -154,7 +171,8 @@ public final class ClusterBootstrap {
             List<Packet.MachineRef> theirs = Objects.requireNonNull(other.join.machines());
             version = Math.min(version, MachineRegistry.versionIn(theirs, own.name()));
         }
-        return new CatalogEntry(own.name(), own.kind(), false, version, CommandRandom.seedOf(node.cluster()));
+        return new CatalogEntry(
+                own.name(), own.kind(), /* isRetired= */ false, version, CommandRandom.seedOf(node.cluster()));
     }
 
     private int levelWith(List<Request> others) {

@@ -10,10 +10,17 @@ import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.transport.Packet;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a cluster can reach the protocol level that its first witness needs. Runs on the node's event loop. */
+/**
+ * A witness is a voter that stores the log but runs no state machines. Older releases do not know witnesses, so the
+ * leader must raise the cluster's protocol level before the first one joins. This class decides whether all members
+ * support that level, and words the rejection if not. Runs on the node's event loop.
+ */
 public final class WitnessAdmission {
 
     private static final String NEEDS_LEVEL = "A witness needs protocol level " + FeatureLevel.WITNESSES + ", but ";
+
+    /** The last known level of a member to which the leader has had no connection. */
+    private static final int UNKNOWN_LEVEL = 0;
 
     private WitnessAdmission() {}
 
@@ -24,7 +31,7 @@ public final class WitnessAdmission {
         }
         for (Server server : configuration.servers()) {
             int level = levels.lastKnown(server.id());
-            if (level == 0) {
+            if (level == UNKNOWN_LEVEL) {
                 return Rejections.busy(NEEDS_LEVEL + "member " + server.id().brief() + " at " + server.address()
                         + " has not confirmed that it supports it. Start that member, or remove it if it is lost.");
             }

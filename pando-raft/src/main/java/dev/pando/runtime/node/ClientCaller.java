@@ -7,7 +7,7 @@ import dev.pando.transport.Packet;
 import dev.pando.transport.Principal;
 
 /**
- * A remote client's connection, and who has opened it.
+ * A remote client's connection, and the identity by which {@link RequestGate} authorizes its requests.
  *
  * @param level the connection's protocol level
  * @param isProbe whether a starting member has connected without TLS; it may read the status without a grant
@@ -17,8 +17,10 @@ record ClientCaller(Connection connection, Caller caller, int level, boolean isP
         return caller.principal();
     }
 
+    /** Returns the rejection for a request that access control denies. An older client does not know {@code DENIED}. */
     Packet.Refusal denial(String message) {
-        boolean hasCode = level >= FeatureLevel.ACCESS_DENIALS;
-        return new Packet.Refusal(hasCode ? Packet.Refusal.Code.DENIED : Packet.Refusal.Code.INVALID, null, message);
+        boolean knowsDenied = level >= FeatureLevel.ACCESS_DENIALS;
+        Packet.Refusal.Code code = knowsDenied ? Packet.Refusal.Code.DENIED : Packet.Refusal.Code.INVALID;
+        return new Packet.Refusal(code, null, message);
     }
 }

@@ -34,24 +34,37 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The packets that a client may send to a member, and the role that each needs. Any other packet ends its connection. */
+/**
+ * The table of the packets that a client may send to a member, with the access role that each needs.
+ * {@link RequestGate} enforces the roles. A packet that is not listed ends the client's connection.
+ */
 final class ClientRules {
     /** The state machines on which the caller needs the role. */
     enum Scope {
+        /** At least one of the group's state machines. */
         ANY_MACHINE,
         /** The state machine that the request is for. Its codec may change the role of a command or query. */
         ITS_MACHINE,
+        /** All of the group's state machines. */
         WHOLE_GROUP
     }
 
-    /** @param action describes a request for the audit log */
+    /**
+     * What one type of packet needs.
+     *
+     * @param requestId extracts the id that a rejection must carry
+     * @param action describes a request for the audit log
+     */
     record Rule(AccessRole role, Scope scope, ToLongFunction<Packet> requestId, Function<Packet, String> action) {}
+
+    /** For the packets whose rejection names a session instead of a request. */
+    private static final long NO_REQUEST_ID = 0;
 
     private static final Map<Class<?>, Rule> RULES = Map.ofEntries(
             rule(Status.class, MONITOR, Scope.ANY_MACHINE, Status::requestId, p -> "read status"),
             rule(ReadIndex.class, READ, Scope.ANY_MACHINE, ReadIndex::requestId, p -> "read commit index"),
             rule(OpenSession.class, READ, Scope.ANY_MACHINE, OpenSession::requestId, p -> "open session"),
-            rule(CloseSession.class, READ, Scope.ANY_MACHINE, p -> 0, p -> "close session"),
+            rule(CloseSession.class, READ, Scope.ANY_MACHINE, p -> NO_REQUEST_ID, p -> "close session"),
             rule(TailCredit.class, READ, Scope.ANY_MACHINE, TailCredit::requestId, p -> "continue tail"),
             rule(TailCancel.class, READ, Scope.ANY_MACHINE, TailCancel::requestId, p -> "cancel request"),
             rule(Query.class, READ, Scope.ITS_MACHINE, Query::requestId, p -> "query"),
@@ -59,7 +72,7 @@ final class ClientRules {
             rule(ExportOpen.class, READ, Scope.WHOLE_GROUP, ExportOpen::requestId, p -> "export snapshot"),
             rule(ExportRead.class, READ, Scope.WHOLE_GROUP, ExportRead::requestId, p -> "export snapshot"),
             rule(ExportEntries.class, READ, Scope.WHOLE_GROUP, ExportEntries::requestId, p -> "export entries"),
-            rule(Append.class, WRITE, Scope.ITS_MACHINE, p -> 0, ClientRules::describe),
+            rule(Append.class, WRITE, Scope.ITS_MACHINE, p -> NO_REQUEST_ID, ClientRules::describe),
             rule(Retire.class, ADMIN, Scope.ITS_MACHINE, Retire::requestId, p -> "retire " + p.machine()),
             rule(Reconfigure.class, ADMIN, Scope.WHOLE_GROUP, Reconfigure::requestId, ClientRules::describe),
             rule(Transfer.class, ADMIN, Scope.WHOLE_GROUP, Transfer::requestId, ClientRules::describe),

@@ -12,8 +12,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes whether this member leads and has applied the log. An applied entry of the leader's own term shows that no
- * entry of an earlier term can follow (§3.6.2). Runs on the node's event loop.
+ * An application that acts as the leader needs the effects of all earlier leaders' entries. This class therefore
+ * publishes a {@link Leadership} to the application's subscribers only once this member leads and has applied an entry
+ * of its own term. No entry of an earlier term can follow that one (§3.6.2). It publishes an empty value when the
+ * leadership ends, or a state machine halts. Runs on the node's event loop.
  */
 final class LeadershipPublisher {
     private final NodeContext node;
@@ -26,12 +28,13 @@ final class LeadershipPublisher {
     /** Set while this member leads and has committed an entry of its term. The state machines may still trail. */
     private @Nullable Leadership committed;
 
+    /** The subscribers' latest value; null if that is empty. */
     private @Nullable Leadership published;
 
     LeadershipPublisher(NodeContext node, @Nullable StateMachineRunner machines, Notifier notifier) {
         this.node = node;
         this.machines = machines;
-        this.topic = notifier.newTopic(1);
+        this.topic = notifier.newTopic(/* retainedValues= */ 1);
         topic.publish(Optional.empty());
     }
 
@@ -65,7 +68,7 @@ final class LeadershipPublisher {
             return true;
         }
         MachineHealth.Progress progress = machines.progress();
-        boolean isHalted = progress.isHalted() || machines.haltMessage(false) != null;
+        boolean isHalted = progress.isHalted() || machines.haltMessage(/* ignoringRawEntries= */ false) != null;
         return progress.index() >= index && !isHalted && !machines.isRestoring();
     }
 

@@ -13,8 +13,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Ends the waiting queries, tails and exports whose caller has lost its role. The connection and its other requests
- * continue. A member without such requests is not rechecked. Runs on the node's loop, except for {@link #recheck}.
+ * Some client requests stay open for long: queries that wait for a condition, tails of the log, and exports for a
+ * backup. The access policy may change meanwhile. {@link AccessControl} then calls {@link #recheck}, and this class
+ * ends the requests whose caller has lost its role. The connection and its other requests continue.
+ *
+ * <p>This class is registered only while it tracks a client, so a change of policy costs an idle group nothing. Runs on
+ * the node's loop, except for {@link #recheck}.
  */
 final class OpenClientRequests implements AccessControl.OpenRequests {
     private final NodeContext node;
@@ -42,7 +46,10 @@ final class OpenClientRequests implements AccessControl.OpenRequests {
         this.exports = exports;
     }
 
-    /** Must precede the decision on the request, so that no change of the policy falls between the two. */
+    /**
+     * Remembers the client if its request stays open. Call this before the request is authorized, so that no change of
+     * the policy is missed between the two.
+     */
     void track(ClientCaller client, Packet request) {
         if (!access.isEnabled() || !staysOpen(request)) {
             return;

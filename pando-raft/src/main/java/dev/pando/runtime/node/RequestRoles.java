@@ -15,8 +15,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
-/** Finds the state machine that would run a client's request, and asks its codec for the role. Runs on the node's loop. */
+/**
+ * A command usually needs the access role {@code WRITE}, and a query {@code READ}, but a state machine's codec may
+ * require another. This class finds the state machine that would run a client's request, and asks its codec for the
+ * role, on behalf of {@link RequestGate}. A state machine is <em>listed</em> if the cluster's configuration has it,
+ * even if this member has not registered it. Runs on the node's loop.
+ */
 final class RequestRoles {
+    /** The id in an append of raw entries, which are for no state machine. */
+    private static final int RAW_LOG = 0;
+
     private final MachineRegistry registry;
     private final CommandValidator validator;
     private final CallTracker calls;
@@ -30,9 +38,12 @@ final class RequestRoles {
         this.log = log;
     }
 
-    /** Returns the name to authorize. The id selects the state machine, so a stated name counts only for an unknown id. */
+    /**
+     * Returns the name of the state machine on which the caller needs its role, or {@link Authorizer#ALL}. The id
+     * decides which state machine runs the request, so the name that the client states counts only for an unknown id.
+     */
     String nameOf(int machine, Packet.@Nullable MachineRef target) {
-        if (machine == 0) {
+        if (machine == RAW_LOG) {
             return Authorizer.ALL;
         }
         MachineType<?, ?> type = registry.type(machine);
@@ -40,14 +51,20 @@ final class RequestRoles {
         if (name != null) {
             return name;
         }
-        return target != null && MachineIds.of(target.name()) == machine ? target.name() : Authorizer.ALL;
+        if (target != null && MachineIds.of(target.name()) == machine) {
+            return target.name();
+        }
+        return Authorizer.ALL;
     }
 
-    /** Returns whether the leader could run the commands only on a state machine whose codec this member has. */
+    /**
+     * Returns whether this member can tell which role the commands need. It cannot if the leader may run them on a
+     * state machine that this member lacks, including one with the same id and another name.
+     */
     boolean canJudge(Packet.Append append) {
         MachineType<?, ?> type = registry.type(append.machine());
         if (type == null) {
-            return append.machine() == 0 || validator.isRetired(append.machine());
+            return append.machine() == RAW_LOG || validator.isRetired(append.machine());
         }
         String listed = validator.listedName(append.machine());
         if (listed != null) {
@@ -63,30 +80,33 @@ final class RequestRoles {
 
     /** Returns the highest role that one of the commands needs; null if the codec fails for one. */
     @Nullable AccessRole ofCommands(int machine, List<byte[]> commands) {
-        return ask(machine, commands, AccessRole.WRITE);
+        return highestRole(machine, commands, AccessRole.WRITE);
     }
 
     /** Returns null if the codec fails. */
     @Nullable AccessRole ofQuery(Packet.Query query) {
-        return query.isTyped() ? AccessRole.READ : ask(query.machine(), List.of(query.query()), AccessRole.READ);
+        return query.isTyped()
+                ? AccessRole.READ
+                : highestRole(query.machine(), List.of(query.query()), AccessRole.READ);
     }
 
-    private @Nullable AccessRole ask(int machine, List<byte[]> requests, AccessRole usual) {
-        MachineType<?, ?> type = machine == 0 ? null : registry.type(machine);
+    private @Nullable AccessRole highestRole(int machine, List<byte[]> requests, AccessRole defaultRole) {
+        MachineType<?, ?> type = machine == RAW_LOG ? null : registry.type(machine);
         if (type == null) {
-            return usual;
+            return defaultRole;
         }
         calls.enter(type.name(), MachineCall.REQUIRED_ROLE);
         try {
             AccessRole highest = AccessRole.READ;
             for (int i = 0; i < requests.size(); i++) {
-                AccessRole role = type.commands().requiredRole(requests.get(i), usual);
+                AccessRole role = type.commands().requiredRole(requests.get(i), defaultRole);
                 highest = role.includes(highest) ? role : highest;
             }
             return highest;
         } catch (Throwable e) { // the call changes no state, so even an Error fails only this request
             failureCount++;
-            if (Long.bitCount(failureCount) == 1) { // callers can repeat the failure, so the interval doubles
+            boolean isPowerOfTwo = Long.bitCount(failureCount) == 1;
+            if (isPowerOfTwo) { // callers can repeat the failure, so the interval between warnings doubles
                 log.log(Level.WARN, Failures.contained(e), "requiredRole() of state {} failed.", type);
             }
             return null;

@@ -7,7 +7,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Removes the texts from a status that may quote a state machine's data: those of halts, failures and divergences. */
+/**
+ * A caller may be allowed to see a member's status, but not a state machine's data. The messages about halts (the
+ * status calls them {@code trouble}), failures and divergences may quote that data. This class replaces them, before
+ * {@link RequestGate} lets the status go to such a caller.
+ */
 final class StatusRedaction {
     private static final String HIDDEN = "The details need the role 'read'. They are also in the member's log.";
     private static final Set<String> QUOTING_EVENTS =
@@ -24,6 +28,7 @@ final class StatusRedaction {
         List<Packet.MachineStatus> details = machines.details().stream()
                 .map(machine -> redact(machine, mayRead))
                 .toList();
+        // The summary stays only if it repeats a message that the caller may read.
         boolean isTroubleVisible = machines.trouble().isEmpty()
                 || details.stream().anyMatch(machine -> machine.trouble().equals(machines.trouble()));
         String trouble = isTroubleVisible ? machines.trouble() : HIDDEN;

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Wraps an inbound connection at protocol level 2 or 3, and leaves out the parts of a state machine's status that need
- * level 4. Used on the threads that use the wrapped connection.
+ * A client or member at protocol level 2 or 3 cannot decode the versions of state machines, which level 4 adds to a
+ * status response. This record wraps the inbound connection from such a peer, and removes those fields from each status
+ * that is sent. Used on the threads that use the wrapped connection.
  */
 record UnversionedConnection(Connection connection) implements Connection {
     @Override
@@ -25,15 +26,15 @@ record UnversionedConnection(Connection connection) implements Connection {
         if (!(packet instanceof Packet.StatusReply status)) {
             return packet;
         }
-        Packet.MachinesStatus all = status.machines();
-        if (all == null || all.details().isEmpty()) {
+        Packet.MachinesStatus machines = status.machines();
+        if (machines == null || machines.details().isEmpty()) {
             return packet;
         }
-        List<Packet.MachineStatus> details = all.details().stream()
+        List<Packet.MachineStatus> details = machines.details().stream()
                 .map(UnversionedConnection::withoutVersions)
                 .toList();
-        return status.withMachines(
-                new Packet.MachinesStatus(all.appliedIndex(), all.haltedIndex(), all.trouble(), details));
+        return status.withMachines(new Packet.MachinesStatus(
+                machines.appliedIndex(), machines.haltedIndex(), machines.trouble(), details));
     }
 
     private static Packet.MachineStatus withoutVersions(Packet.MachineStatus status) {

@@ -3,6 +3,7 @@ package dev.pando.runtime.node;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.List;
@@ -11,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a witness's clients to a full member. The rejection has the code {@code CLOSED}, on which clients of every
- * release fail over and retry. Runs on the node's event loop.
+ * A witness votes and stores the log, but serves no application. If a client sends it a request, this class rejects the
+ * request, and names a full member (one that is not a witness) to use instead. The rejection has the code
+ * {@code CLOSED}, on which clients of every release fail over and retry. Runs on the node's event loop.
  *
  * <p>A witness does not forward admin operations either. The leader trusts what a member forwards, so a witness without
  * the application's access policy would be a way around that policy.
@@ -26,7 +28,7 @@ final class WitnessGate {
     /** Rejections before this time are delayed. */
     private long quietUntilNanos;
 
-    private int turn;
+    private int lastCandidate;
 
     WitnessGate(NodeContext node) {
         this.node = node;
@@ -45,7 +47,8 @@ final class WitnessGate {
     void redirect(Connection client, Packet request) {
         String detail = "The member at " + node.advertised()
                 + " is a witness, which serves no application. The request needs a running full member.";
-        Packet rejection = rejection(request, new Packet.Refusal(Packet.Refusal.Code.CLOSED, fullMember(), detail));
+        String address = chooseFullMember();
+        Packet rejection = rejection(request, new Packet.Refusal(Packet.Refusal.Code.CLOSED, address, detail));
         long nowNanos = node.loop().nanoTime();
         if (nowNanos - quietUntilNanos < 0) {
             node.loop().schedule(quietUntilNanos - nowNanos, () -> node.respond(client, rejection));
@@ -57,17 +60,17 @@ final class WitnessGate {
 
     private static Packet rejection(Packet request, Packet.Refusal reason) {
         if (request instanceof Packet.Append append) {
-            return new Packet.AppendRefused(append.session(), append.firstSequence(), reason, 0);
+            return new Packet.AppendRefused(append.session(), append.firstSequence(), reason, /* expected= */ 0);
         }
         if (request instanceof Packet.CloseSession close) {
-            return new Packet.AppendRefused(close.session(), 0, reason, 0);
+            return new Packet.AppendRefused(close.session(), /* firstSequence= */ 0, reason, /* expected= */ 0);
         }
         ClientRules.Rule rule = Objects.requireNonNull(ClientRules.of(request.getClass()));
         return new Packet.Refused(rule.requestId().applyAsLong(request), reason);
     }
 
     /** Returns the leader's address if the leader is a full member, and otherwise that of each full member in turn. */
-    private @Nullable String fullMember() {
+    private @Nullable String chooseFullMember() {
         List<Server> candidates = node.configuration().fullMembers();
         for (Server server : candidates) {
             if (server.id().equals(node.core().leader())) {
@@ -77,18 +80,19 @@ final class WitnessGate {
         if (candidates.isEmpty()) {
             return null;
         }
-        turn = (turn + 1) % candidates.size();
-        return candidates.get(turn).address();
+        lastCandidate = (lastCandidate + 1) % candidates.size();
+        return candidates.get(lastCandidate).address();
     }
 
     /**
-     * Adapts a witness's response for an older client. When such a client looks for a better member, it takes the first
-     * whose ping reports a quorum, and it would choose a nearby witness every time.
+     * Makes a witness report no quorum when an older client pings it. Such a client does not know witnesses. When it
+     * looks for a better member, it takes the first that reports a quorum, so it would choose a nearby witness every
+     * time.
      */
     static Packet adapt(ClientCaller client, Packet response) {
         if (client.level() >= FeatureLevel.WITNESSES
                 || !(response instanceof Packet.StatusReply status)
-                || status.requestId() != 0) {
+                || status.requestId() != StatusPoller.PING_ID) {
             return response;
         }
         return new Packet.StatusReply(

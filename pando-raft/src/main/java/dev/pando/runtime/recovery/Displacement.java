@@ -9,7 +9,11 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.storage.directory.Identity;
 import java.nio.file.Path;
 
-/** Stops a member permanently because its cluster gives way to another one. The data stays as it is. */
+/**
+ * A cluster and another that was {@linkplain dev.pando.runtime.recovery recovered} from it must not both serve. This
+ * class stops a member of the cluster that gives way, and marks its identity so that it cannot start again. The log and
+ * snapshot stay as they are.
+ */
 public final class Displacement {
     private Displacement() {}
 

@@ -13,7 +13,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** One search for running members of a recovered cluster's predecessors. Runs on the node's event loop. */
+/**
+ * One search for running members of the clusters from which this cluster was {@linkplain dev.pando.runtime.recovery
+ * recovered}, its predecessors. The survey requests the status at the given addresses, and then at every address that a
+ * predecessor's member lists. Its {@link Observer} decides what follows from the responses. Runs on the node's event
+ * loop.
+ */
 final class PredecessorSurvey implements AddressSweep.Listener {
     private final Descent descent;
     private final Observer observer;
@@ -24,6 +29,7 @@ final class PredecessorSurvey implements AddressSweep.Listener {
         /** Called for each member of a predecessor, once the survey includes that member. */
         void onFound(PredecessorSurvey survey, String address, ClusterId predecessor);
 
+        /** Called once every address has responded, failed or timed out. */
         void onSurveyed();
     }
 
@@ -39,23 +45,17 @@ final class PredecessorSurvey implements AddressSweep.Listener {
 
     /** Returns whether the member that was recovered also runs in the predecessor. */
     boolean hasOriginal(ClusterId predecessor) {
-        return membersOf(predecessor).anyMatch(status -> descent.isOriginal(predecessor, status.self()));
+        return statusesFrom(predecessor).anyMatch(status -> descent.isOriginal(predecessor, status.self()));
     }
 
     boolean canCommit(ClusterId predecessor) {
-        return membersOf(predecessor).anyMatch(Packet.StatusReply::canCommit);
+        return statusesFrom(predecessor).anyMatch(Packet.StatusReply::canCommit);
     }
 
     /** Returns whether a majority of the voters in the latest configuration has responded. It may lack a leader yet. */
     boolean hasMajority(ClusterId predecessor) {
-        List<MemberId> voters =
-                membersOf(predecessor).max(Comparator.comparingLong(Packet.StatusReply::configurationIndex)).stream()
-                        .flatMap(latest -> latest.members().stream())
-                        .filter(member ->
-                                member.role().equals("voter") || member.role().equals("leader"))
-                        .map(Packet.MemberStatus::id)
-                        .toList();
-        long responding = membersOf(predecessor)
+        List<MemberId> voters = latestVoters(predecessor);
+        long responding = statusesFrom(predecessor)
                 .map(Packet.StatusReply::self)
                 .distinct()
                 .filter(voters::contains)
@@ -63,7 +63,22 @@ final class PredecessorSurvey implements AddressSweep.Listener {
         return responding > voters.size() / 2;
     }
 
-    private Stream<Packet.StatusReply> membersOf(ClusterId cluster) {
+    private List<MemberId> latestVoters(ClusterId predecessor) {
+        List<Packet.MemberStatus> latestMembers = statusesFrom(predecessor)
+                .max(Comparator.comparingLong(Packet.StatusReply::configurationIndex))
+                .map(Packet.StatusReply::members)
+                .orElse(List.of());
+        return latestMembers.stream()
+                .filter(PredecessorSurvey::isVoter)
+                .map(Packet.MemberStatus::id)
+                .toList();
+    }
+
+    private static boolean isVoter(Packet.MemberStatus member) {
+        return member.role().equals("voter") || member.role().equals("leader");
+    }
+
+    private Stream<Packet.StatusReply> statusesFrom(ClusterId cluster) {
         return found.stream().filter(status -> status.cluster().equals(cluster));
     }
 

@@ -11,14 +11,15 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The successor's side of a recovery. Each member of a recovered cluster polls the addresses of its predecessors, since
- * members that return there may know no address of the successor. It sends its handshake to each member that it finds,
- * which makes that member's {@link SuccessorCheck} run.
+ * After a cluster was {@linkplain dev.pando.runtime.recovery recovered}, the lost members of the old cluster, its
+ * predecessor, may return. They must stop, but may know no address of the new cluster. Each member of the new cluster
+ * therefore polls the old addresses. It sends its handshake to each member that it finds, which makes that member's
+ * {@link SuccessorCheck} run.
  *
- * <p>If the recovered member's original works in a predecessor, this cluster was made from a copy, and this member stops.
- * An original without a quorum stops nothing: it may be a lost host that returns long after the recovery.
- *
- * <p>Runs on the node's event loop.
+ * <p>The poll may instead find the original: the very member from whose data this cluster was recovered. If the
+ * original's cluster has a quorum, this cluster was made from a copy, and this member stops. An original without a
+ * quorum stops nothing, because it may be a lost host that returns long after the recovery. Runs on the node's event
+ * loop.
  */
 public final class PredecessorWatch {
     /** The number of rounds, one per election timeout, after which polling slows down if it has found nothing. */
@@ -35,7 +36,7 @@ public final class PredecessorWatch {
     /** Where members of other clusters were seen since the last round. */
     private final Set<String> suspects = new LinkedHashSet<>();
 
-    private long quietRounds;
+    private long roundsWithoutFinding;
 
     public PredecessorWatch(NodeContext node, NodeResources resources, PeerDialer dialer) {
         this.node = node;
@@ -50,7 +51,7 @@ public final class PredecessorWatch {
         }
     }
 
-    /** Takes the record from another member of this cluster, unless this member has it. */
+    /** Stores the list of predecessors that another member of this cluster has sent, unless this member has one. */
     public void adopt(Descent descent) {
         if (resources.descent().isEmpty()) {
             resources.identity().setAncestry(Ancestry.NONE.withDescent(descent), this::start);
@@ -69,10 +70,11 @@ public final class PredecessorWatch {
             return;
         }
         Set<String> addresses = new LinkedHashSet<>(resources.descent().addresses());
-        node.configuration().servers().forEach(server -> addresses.remove(server.address())); // dialled anyway
+        // This member dials its own cluster's addresses anyway, and a rejection there makes the address a suspect.
+        node.configuration().servers().forEach(server -> addresses.remove(server.address()));
         addresses.addAll(suspects);
         suspects.clear();
-        quietRounds++;
+        roundsWithoutFinding++;
         new PredecessorSurvey(node, resources.environment().transport(), resources.descent(), new Round())
                 .start(addresses);
     }
@@ -80,7 +82,7 @@ public final class PredecessorWatch {
     private final class Round implements PredecessorSurvey.Observer {
         @Override
         public void onFound(PredecessorSurvey survey, String address, ClusterId predecessor) {
-            quietRounds = 0;
+            roundsWithoutFinding = 0;
             boolean hasQuorum = survey.canCommit(predecessor) || survey.hasMajority(predecessor);
             if (hasQuorum && survey.hasOriginal(predecessor)) {
                 Displacement.stop(node, resources, predecessor);
@@ -99,7 +101,7 @@ public final class PredecessorWatch {
 
         @Override
         public void onSurveyed() {
-            int timeouts = quietRounds < FAST_ROUNDS ? 1 : SLOW_ELECTION_TIMEOUTS;
+            int timeouts = roundsWithoutFinding < FAST_ROUNDS ? 1 : SLOW_ELECTION_TIMEOUTS;
             node.loop().schedule(timeouts * node.config().electionTimeoutNanos(), PredecessorWatch.this::poll);
         }
     }

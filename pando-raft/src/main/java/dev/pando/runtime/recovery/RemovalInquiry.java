@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Asks an unknown member of this cluster whether this member was removed. The Raft core asks only the members that it
- * knows, and after a long absence newer members may have all of their addresses. Runs on the node's event loop.
+ * A member that returns after a long absence may have been removed from its cluster. The Raft core asks about that only
+ * the members that it knows, but newer members may have taken over all of their addresses. When {@link RecoveryGuard}
+ * sees such a newer member, this class asks it instead, and passes the response to the core. Runs on the node's event
+ * loop.
  */
 final class RemovalInquiry implements AddressSweep.Listener {
     private final NodeContext node;
@@ -24,7 +26,7 @@ final class RemovalInquiry implements AddressSweep.Listener {
     private final PeerDialer dialer;
 
     /** The addresses that were tried during the last election timeout. */
-    private final Set<String> recent = new HashSet<>();
+    private final Set<String> recentlyTried = new HashSet<>();
 
     RemovalInquiry(NodeContext node, Transport transport, PeerDialer dialer) {
         this.node = node;
@@ -34,12 +36,12 @@ final class RemovalInquiry implements AddressSweep.Listener {
 
     /** Asks the member that runs where a peer was expected, unless this member has a leader. */
     void askAt(String address) {
-        if (node.core().leader() != null || recent.contains(address)) {
+        if (node.core().leader() != null || recentlyTried.contains(address)) {
             return;
         }
         long timeoutNanos = node.config().electionTimeoutNanos();
-        recent.add(address);
-        node.loop().schedule(timeoutNanos, () -> recent.remove(address));
+        recentlyTried.add(address);
+        node.loop().schedule(timeoutNanos, () -> recentlyTried.remove(address));
         new AddressSweep(node.loop(), transport, timeoutNanos, this).visit(List.of(address));
     }
 

@@ -1,4 +1,12 @@
-/** Decides which cluster goes on when a recovered cluster and its predecessor meet. Not used on hosts. */
+/**
+ * After a cluster has lost its quorum, an operator <em>recovers</em> a new cluster from one member's data. The old
+ * cluster is the <em>predecessor</em>, and the new one its <em>successor</em>. The successor's <em>descent</em> is its
+ * record of its predecessors and their addresses. If the data was a copy, the member that it was copied from, the
+ * <em>original</em>, may still run in the predecessor.
+ *
+ * <p>The two clusters must not both serve. This package finds out when both run, and decides which one stops. It is not
+ * used on hosts.
+ */
 @NullMarked
 package dev.pando.runtime.recovery;
 

@@ -11,9 +11,10 @@ import dev.pando.runtime.statemachine.StateMachineRunner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compacts the log of a halted follower, which cannot take snapshots, with copies of a healthy leader's. The state
- * machine stays halted until the member restarts, because the cause of its failure remains. Runs on the node's event
- * loop.
+ * A follower whose state machine has halted on an entry can take no snapshots, so its log would grow without limit.
+ * This class copies a healthy leader's snapshot instead, and compacts the log with it. A state machine that failed
+ * stays halted until the member restarts, because the cause remains. {@link StateRepair} relies on the same copy to
+ * replace a wrong state. Runs on the node's event loop.
  */
 public final class HaltedCompaction {
     private final NodeContext node;
@@ -22,6 +23,7 @@ public final class HaltedCompaction {
     private final ClusterHealth health;
     private final LogCompactor compactor;
 
+    /** The copy in progress, or null. */
     private @Nullable SnapshotCopy copy;
 
     public HaltedCompaction(
@@ -37,25 +39,35 @@ public final class HaltedCompaction {
         this.compactor = compactor;
     }
 
-    /** Tries once to copy a snapshot that covers an index. A corrupt snapshot is left to its repair. */
+    /** Tries once to copy a snapshot that covers an index. */
     public void copy(long minIndex, StateMachineRunner machines) {
         MemberId leader = node.core().leader();
-        Server source =
-                leader == null ? null : node.configuration().server(leader).orElse(null);
-        if (copy != null
-                || source == null
-                || node.isStopped()
-                || !health.isFitToLead(source.id(), minIndex)
-                || resources.store().snapshots().isDamaged()) {
+        if (copy != null || leader == null || node.isStopped()) {
             return;
         }
-        copy = new SnapshotCopy(node, resources, dialer, source, minIndex, machines::appliedIndex, result -> {
-            copy = null;
-            if (result == SnapshotCopy.Result.COPIED) {
-                compactor.copied(source.id());
-                machines.copied();
-            }
-        });
+        Server source = node.configuration().server(leader).orElse(null);
+        if (source == null || !health.isFitToLead(leader, minIndex)) {
+            return;
+        }
+        if (resources.store().snapshots().isDamaged()) {
+            return; // the repair of the corrupt snapshot makes a copy of its own
+        }
+        copy = new SnapshotCopy(
+                node,
+                resources,
+                dialer,
+                source,
+                minIndex,
+                machines::appliedIndex,
+                result -> finished(source, machines, result));
+    }
+
+    private void finished(Server source, StateMachineRunner machines, SnapshotCopy.Result result) {
+        copy = null;
+        if (result == SnapshotCopy.Result.COPIED) {
+            compactor.copied(source.id());
+            machines.copied();
+        }
     }
 
     public void close() {

@@ -20,8 +20,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to replace this member's snapshot by another member's, from which the local log continues. Runs on the
- * node's event loop; the snapshot is written on the snapshot loop.
+ * One attempt to replace this member's snapshot by another member's. A member needs that if its own snapshot is
+ * corrupt, or if it cannot take one. Unlike Raft's snapshot installation, a copy keeps the local log, so the snapshot
+ * must end at an entry of that log.
+ *
+ * <p>The constructor connects to the source. The attempt then asks for an offer, downloads the missing byte ranges in
+ * chunks, waits for {@linkplain #approveUpTo approval} if its owner requires that, and makes the snapshot the current
+ * one. Runs on the node's event loop; the snapshot is written on the snapshot loop.
  */
 final class SnapshotCopy implements RepairConnection.Handler {
     private final NodeContext node;
@@ -49,6 +54,7 @@ final class SnapshotCopy implements RepairConnection.Handler {
         COPIED,
         /** The transfer failed, or the snapshot will become usable. */
         RETRY,
+        /** The source offers no snapshot from which the local log continues. */
         UNUSABLE,
         NO_RESPONSE
     }
@@ -78,17 +84,39 @@ final class SnapshotCopy implements RepairConnection.Handler {
     @Override
     public void received(Packet packet) {
         SnapshotReceiver download = receiver;
-        if (packet instanceof Packet.SnapshotOffer offer && download == null && isUsable(offer.point())) {
-            SnapshotReceiver created = new SnapshotReceiver(offer, SnapshotReceiver.ONE_REQUEST);
-            receiver = created;
-            writeThenContinue(created, () -> created.open(resources.store().snapshots()::replace)); // never resumes
-        } else if (packet instanceof Packet.SnapshotPiece chunk && download != null && download.accept(chunk)) {
+        if (download == null) {
+            receiveOffer(packet);
+        } else {
+            receiveChunk(download, packet);
+        }
+    }
+
+    private void receiveOffer(Packet packet) {
+        if (!(packet instanceof Packet.SnapshotOffer offer)) {
+            finish(Result.UNUSABLE);
+            return;
+        }
+        if (!isUsable(offer.point())) {
+            boolean mayBecomeUsable = isInLog(offer.point()) || isAhead(offer.point());
+            finish(mayBecomeUsable ? Result.RETRY : Result.UNUSABLE);
+            return;
+        }
+        SnapshotReceiver download = new SnapshotReceiver(offer, SnapshotReceiver.ONE_REQUEST);
+        receiver = download;
+        // A copy never resumes an earlier download.
+        writeThenContinue(download, () -> download.open(resources.store().snapshots()::replace));
+    }
+
+    private void receiveChunk(SnapshotReceiver download, Packet packet) {
+        if (!(packet instanceof Packet.SnapshotPiece chunk)) {
+            finish(Result.RETRY);
+            return;
+        }
+        boolean isExpected = download.accept(chunk);
+        if (isExpected) {
             writeThenContinue(download, () -> download.write(chunk));
         } else {
-            boolean maySucceed = download != null
-                    || (packet instanceof Packet.SnapshotOffer offer
-                            && (isInLog(offer.point()) || isAhead(offer.point())));
-            finish(maySucceed ? Result.RETRY : Result.UNUSABLE);
+            finish(Result.RETRY);
         }
     }
 
@@ -117,12 +145,15 @@ final class SnapshotCopy implements RepairConnection.Handler {
         pendingWrites++;
         onDisk(() -> {
             write.run();
-            node.loop().execute(() -> {
-                if (--pendingWrites == 0) {
-                    requestNext(download);
-                }
-            });
+            node.loop().execute(() -> onWritten(download));
         });
+    }
+
+    private void onWritten(SnapshotReceiver download) {
+        pendingWrites--;
+        if (pendingWrites == 0) {
+            requestNext(download);
+        }
     }
 
     private void requestNext(SnapshotReceiver download) {
@@ -140,6 +171,7 @@ final class SnapshotCopy implements RepairConnection.Handler {
         }
     }
 
+    /** @param range the next bytes to download; null if the download is complete */
     private void continueWith(SnapshotReceiver download, SnapshotReceiver.@Nullable Range range) {
         if (range != null) {
             download.continueWith(range);
@@ -161,11 +193,14 @@ final class SnapshotCopy implements RepairConnection.Handler {
         SnapshotReceiver download = unapproved;
         if (download != null && !isEnded && download.snapshot().point().index() <= approvedIndex) {
             unapproved = null;
-            onDisk(() -> {
-                Result result = download.complete() == null ? Result.RETRY : Result.COPIED;
-                node.loop().execute(() -> finish(result));
-            });
+            onDisk(() -> makeCurrent(download));
         }
+    }
+
+    private void makeCurrent(SnapshotReceiver download) throws IOException {
+        SnapshotPoint stored = download.complete();
+        Result result = stored == null ? Result.RETRY : Result.COPIED;
+        node.loop().execute(() -> finish(result));
     }
 
     private void onDisk(DiskTask task) {
@@ -199,11 +234,11 @@ final class SnapshotCopy implements RepairConnection.Handler {
         connection.close();
         SnapshotReceiver download = receiver;
         if (download != null) {
-            resources
-                    .loops()
-                    .snapshots
-                    .execute(() -> Cleanup.close(
-                            download::close, node.log(), "Could not discard a partly received snapshot: {}"));
+            resources.loops().snapshots.execute(() -> discard(download));
         }
+    }
+
+    private void discard(SnapshotReceiver download) {
+        Cleanup.close(download::close, node.log(), "Could not discard a partly received snapshot: {}");
     }
 }

@@ -11,9 +11,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets a member whose state is wrong a snapshot to copy. The member states in its status which index it needs, a healthy
- * leader takes that snapshot, and {@link HaltedCompaction} copies it. No state is copied from a leader that a voter
- * contradicts, because the copy would decide the dispute. Runs on the node's event loop.
+ * Members compare their state machines' results. A member that a majority contradicts is <em>outvoted</em>: its state
+ * is wrong, and it needs another member's snapshot. This class arranges that through status metrics. The member states
+ * which index it needs, a healthy leader takes that snapshot, and {@link HaltedCompaction} copies it.
+ *
+ * <p>A member is <em>disputed</em> while a voter contradicts its results and has not admitted to a wrong state. No
+ * state is copied from a disputed leader, because the copy could overwrite the correct state. Runs on the node's event
+ * loop.
  */
 public final class StateRepair {
     private static final String NEEDED_SNAPSHOT = "health.neededSnapshot";
@@ -76,7 +80,11 @@ public final class StateRepair {
     public void onStatusOf(MemberId follower) {
         long neededIndex = metric(poller.of(follower), NEEDED_SNAPSHOT);
         long now = node.loop().nanoTime();
-        if (neededIndex == 0 || !node.isLeader() || now - retryAtNanos < 0 || !machines.canSnapshot() || isDisputed()) {
+        if (neededIndex == 0 || !node.isLeader()) {
+            return;
+        }
+        boolean isBackingOff = now - retryAtNanos < 0;
+        if (isBackingOff || !machines.canSnapshot() || isDisputed()) {
             return;
         }
         if (node.core().lastIndex() + 1 == neededIndex) {
@@ -91,7 +99,7 @@ public final class StateRepair {
     /** Returns whether this member may copy the leader's snapshot. */
     public boolean mayCopy() {
         boolean replacesState = machines.isSnapshotWrong() || machines.neededSnapshotIndex() != 0;
-        return !replacesState || metric(poller.ofLeader(), DISPUTED) == 0;
+        return !replacesState || !isDisputed(poller.ofLeader());
     }
 
     /** Returns whether the sender of a status has diverged since it started, and so is likely to diverge again. */
@@ -104,12 +112,16 @@ public final class StateRepair {
         return metric(status, DISPUTED) != 0;
     }
 
+    /** Returns whether this member is disputed. */
     boolean isDisputed() {
-        return divergence.contradicting().stream()
-                .anyMatch(
-                        member -> node.configuration().isVoter(member) && metric(poller.of(member), WRONG_STATE) == 0);
+        return divergence.contradicting().stream().anyMatch(this::isVoterThatMayBeRight);
     }
 
+    private boolean isVoterThatMayBeRight(MemberId member) {
+        return node.configuration().isVoter(member) && metric(poller.of(member), WRONG_STATE) == 0;
+    }
+
+    /** Returns 0 if there is no status, or it lacks the metric. */
     private static long metric(Packet.@Nullable StatusReply status, String name) {
         return status == null ? 0 : status.vitals().figures().getOrDefault(name, 0L);
     }

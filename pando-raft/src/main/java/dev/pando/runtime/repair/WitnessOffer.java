@@ -5,7 +5,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader states in its status about the snapshot that witnesses may copy.
+ * A witness runs no state machines, so it compacts its log with copies of the leader's snapshots. This record describes
+ * the snapshot that witnesses may copy. The leader's {@link WitnessSource} writes it into the metrics of its status,
+ * and the witness's {@link WitnessCompaction} reads it.
  *
  * @param snapshotIndex the index of the leader's snapshot; 0 if it has none
  * @param comparedIndex the index up to which a divergence from a responsive voter would have been detected by now

@@ -12,8 +12,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a full leader's {@link WitnessOffer}. A witness cannot judge a snapshot, so the leader offers none while it is
- * halted, and approves none while a voter contradicts its results. Runs on the node's event loop.
+ * A witness runs no state machines, so it copies the leader's snapshots, and cannot tell whether they are correct. This
+ * class makes the leader's {@link WitnessOffer}, which says how far the snapshots can be trusted. The leader offers
+ * nothing while a state machine is halted, and approves nothing while a voter contradicts its results.
+ *
+ * <p>The full members compare their results in the background. An index counts as <em>compared</em> if the voters
+ * applied it at least {@link #COMPARISON_NANOS} ago, and none has contradicted the leader since. Runs on the node's
+ * event loop.
  */
 public final class WitnessSource {
     /** Allows for a round of the divergence check on each of two members, and for the packet between them. */
@@ -22,16 +27,21 @@ public final class WitnessSource {
     /** A voter counts as lagging once it is between one and two of these periods behind the leader. */
     private static final long LAG_PERIOD_NANOS = 10_000_000_000L;
 
+    private static final long NO_TERM = 0;
+
     private final NodeContext node;
     private final NodeResources resources;
     private final ClusterHealth health;
     private final @Nullable StateMachineRunner machines;
     private final @Nullable StateRepair repair;
 
-    /** The highest index that each voter has reported. Reports expire on a busy link, which alone shows no lag. */
+    /**
+     * The highest index that each voter has reported. On a busy link, a voter's latest report may expire. That must not
+     * make the voter count as lagging.
+     */
     private final Map<MemberId, Long> reportedIndexes = new TreeMap<>();
 
-    /** The term to which the indexes below belong; 0 after a halt or dispute. */
+    /** The term to which the indexes below belong; {@link #NO_TERM} after a halt or dispute, which resets them. */
     private long term;
 
     private long comparedIndex;
@@ -64,63 +74,77 @@ public final class WitnessSource {
 
     /** Adds the offer, if there is one, to the metrics of this member's status. */
     public void addMetrics(Map<String, Long> metrics) {
-        if (!node.isLeader()
-                || node.config().isWitness()
-                || node.configuration().servers().stream().noneMatch(Server::isWitness)) {
+        boolean isFullLeader = node.isLeader() && !node.config().isWitness();
+        if (!isFullLeader || node.configuration().servers().stream().noneMatch(Server::isWitness)) {
             return;
         }
         long baseIndex = node.core().baseIndex();
-        if (machines == null || repair == null) {
+        if (machines == null || repair == null) { // without state machines, there are no results to compare
             new WitnessOffer(resources.snapshotIndex(), node.appliedIndex(), baseIndex).addTo(metrics);
-        } else if (health.halt() != null || machines.isRestoring() || machines.isSnapshotWrong()) {
-            term = 0;
+            return;
+        }
+        if (health.halt() != null || machines.isRestoring() || machines.isSnapshotWrong()) {
+            term = NO_TERM;
+            return;
+        }
+        if (repair.isDisputed()) {
+            term = NO_TERM;
+            comparedIndex = 0;
         } else {
-            if (repair.isDisputed()) {
-                term = 0;
-                comparedIndex = 0;
-            } else {
-                advance(machines.progress().index());
-            }
-            boolean keepsLog = node.config().options().compaction().equals(CompactionPolicy.never());
-            long maxBaseIndex = machines.canSnapshot() && !keepsLog ? WitnessOffer.ANY_BASE : baseIndex;
-            new WitnessOffer(resources.snapshotIndex(), comparedIndex, maxBaseIndex).addTo(metrics);
+            advanceComparedIndex(machines.progress().index());
+        }
+        boolean keepsLog = node.config().options().compaction().equals(CompactionPolicy.never());
+        boolean takesSnapshotsOnRequest = machines.canSnapshot() && !keepsLog;
+        long maxBaseIndex = takesSnapshotsOnRequest ? WitnessOffer.ANY_BASE : baseIndex;
+        new WitnessOffer(resources.snapshotIndex(), comparedIndex, maxBaseIndex).addTo(metrics);
+    }
+
+    private void advanceComparedIndex(long ownIndex) {
+        long now = node.loop().nanoTime();
+        if (term != node.term()) {
+            reset();
+        }
+        startLagPeriodIfDue(ownIndex, now);
+        if (now - sampledNanos >= COMPARISON_NANOS) {
+            comparedIndex = sampledIndex;
+        }
+        boolean needsNewSample = sampledIndex == comparedIndex;
+        if (needsNewSample) {
+            long followerIndex = sampleFollowers();
+            long appliedByAll = Math.min(ownIndex, followerIndex);
+            sampledIndex = Math.max(comparedIndex, appliedByAll);
+            sampledNanos = now;
         }
     }
 
-    private void advance(long ownIndex) {
-        long now = node.loop().nanoTime();
-        if (term != node.term()) {
-            term = node.term();
-            comparedIndex = 0;
-            sampledIndex = 0;
-            overdueIndex = 0;
-            periodStartIndex = 0;
-            reportedIndexes.clear();
-        }
+    private void reset() {
+        term = node.term();
+        comparedIndex = 0;
+        sampledIndex = 0;
+        overdueIndex = 0;
+        periodStartIndex = 0;
+        reportedIndexes.clear();
+    }
+
+    private void startLagPeriodIfDue(long ownIndex, long now) {
         if (periodStartIndex == 0 || now - periodStartNanos >= LAG_PERIOD_NANOS) {
             overdueIndex = periodStartIndex;
             periodStartIndex = ownIndex;
             periodStartNanos = now;
         }
-        if (now - sampledNanos >= COMPARISON_NANOS) {
-            comparedIndex = sampledIndex;
-        }
-        if (sampledIndex == comparedIndex) {
-            sampledIndex = Math.max(comparedIndex, Math.min(ownIndex, lowestFollowerIndex()));
-            sampledNanos = now;
-        }
     }
 
-    /** Leaves out the voters that are down, unhealthy or lagging, because the witness's log would grow meanwhile. */
-    private long lowestFollowerIndex() {
+    /**
+     * Records the other full voters' progress, and returns the lowest index that they have applied. It leaves out
+     * voters that are down, unhealthy or lagging, because the witness's log would grow while it waited for them.
+     */
+    private long sampleFollowers() {
         reportedIndexes.keySet().removeIf(id -> !node.configuration().isVoter(id));
         long lowest = Long.MAX_VALUE;
         for (Server voter : node.configuration().voters()) {
             MemberId id = voter.id();
-            if (!voter.isWitness()
-                    && !id.equals(node.self())
-                    && node.isResponsive(id)
-                    && !health.isKnownUnhealthy(id)) {
+            boolean isOtherFullVoter = !voter.isWitness() && !id.equals(node.self());
+            if (isOtherFullVoter && node.isResponsive(id) && !health.isKnownUnhealthy(id)) {
                 long checkedIndex = health.checkedIndexOf(id);
                 long reportedIndex = reportedIndexes.merge(id, checkedIndex, Math::max);
                 if (reportedIndex >= overdueIndex) {

@@ -6,30 +6,43 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The log positions of a session's latest {@link Session#WINDOW} sequence numbers. Sessions that write at the same time
- * interleave, so each number may be a run of its own. Runs between the first and the last are therefore stored as
- * differences from their predecessors, usually in one or two bytes. Not thread-safe.
+ * When a client retries an append that is already in the log, the response must say where it is. A {@link Session}
+ * therefore keeps here the log positions of its latest {@link Session#WINDOW} sequence numbers. A <em>run</em> is a
+ * range of consecutive sequence numbers at consecutive indexes of one term.
+ *
+ * <p>Sessions that write at the same time interleave, so each number may be a run of its own. To save memory, only the
+ * first and the last run are kept in fields. Each run between them is encoded relative to its predecessor, as
+ * variable-length integers (varints) that usually take one or two bytes. The first varint, the head, has two flags, and
+ * above them the number of indexes between the two runs. Not thread-safe.
  */
 final class RecentRuns {
     private static final byte[] EMPTY = {};
 
-    /** Flags in a run's first number, whose other bits are the gap after the previous run's last index. */
+    /** A flag in the head: the run's count follows. Without it, the count is 1. */
     private static final int HAS_COUNT = 1;
 
+    /** A flag in the head: the run is not relative to its predecessor. Sequence, count, index and term follow. */
     private static final int HAS_ALL_FIELDS = 2;
+
     private static final int FLAG_BITS = 2;
+
+    // Each byte of a varint has seven bits of the number, lowest first. Its top bit is set if more bytes follow.
+    private static final int VARINT_BITS = 7;
+    private static final long VARINT_MASK = 0x7F;
+    private static final int VARINT_CONTINUES = 0x80;
     private static final int MAX_NUMBER_BYTES = 10;
 
     /** The oldest run, with the position of its successor. Unused while {@link #size} is below 2. */
     private final Cursor first = new Cursor();
 
     /** The run before the last, with the position after it. Unused while {@link #size} is below 2. */
-    private final Cursor encoded = new Cursor();
+    private final Cursor lastEncoded = new Cursor();
 
     /** The run that may still grow. */
     private final Cursor last = new Cursor();
 
     private byte[] bytes = EMPTY;
+    /** The number of runs. */
     private int size;
 
     /** A run and a position in {@link #bytes}. */
@@ -55,9 +68,12 @@ final class RecentRuns {
             return new Run(sequence, count, index, term);
         }
 
+        /** Encodes the run that follows this one, and moves to it. */
         void writeNext(Cursor next) {
             long gap = next.index - index - count;
-            if (next.term != term || next.sequence != sequence + count || gap < 0 || gap > Integer.MAX_VALUE) {
+            boolean continuesInTerm = next.term == term && next.sequence == sequence + count;
+            boolean gapFits = gap >= 0 && gap <= Integer.MAX_VALUE;
+            if (!continuesInTerm || !gapFits) {
                 write(HAS_ALL_FIELDS);
                 write(next.sequence);
                 write(next.count);
@@ -72,16 +88,23 @@ final class RecentRuns {
             set(next);
         }
 
+        /** Decodes the run that follows this one, and moves to it. */
         void readNext() {
             long head = read();
             if (head == HAS_ALL_FIELDS) {
-                set(read(), (int) read(), read(), read());
+                sequence = read();
+                count = (int) read();
+                index = read();
+                term = read();
+                return;
+            }
+            long gap = head >>> FLAG_BITS;
+            sequence += count;
+            index += count + gap;
+            if ((head & HAS_COUNT) == 0) {
+                count = 1;
             } else {
-                set(
-                        sequence + count,
-                        (head & HAS_COUNT) == 0 ? 1 : (int) read(),
-                        index + count + (head >>> FLAG_BITS),
-                        term);
+                count = (int) read();
             }
         }
 
@@ -90,18 +113,22 @@ final class RecentRuns {
                 reallocate();
             }
             long rest = number;
-            for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
-                bytes[position++] = (byte) (rest | 0x80);
+            while ((rest & ~VARINT_MASK) != 0) {
+                bytes[position] = (byte) (rest | VARINT_CONTINUES);
+                position++;
+                rest >>>= VARINT_BITS;
             }
-            bytes[position++] = (byte) rest;
+            bytes[position] = (byte) rest;
+            position++;
         }
 
         private long read() {
             long number = 0;
-            for (int shift = 0; ; shift += 7) {
-                byte next = bytes[position++];
-                number |= (next & 0x7FL) << shift;
-                if (next >= 0) {
+            for (int shift = 0; ; shift += VARINT_BITS) {
+                byte next = bytes[position];
+                position++;
+                number |= (next & VARINT_MASK) << shift;
+                if ((next & VARINT_CONTINUES) == 0) {
                     return number;
                 }
             }
@@ -110,19 +137,20 @@ final class RecentRuns {
 
     /** Drops the bytes of forgotten runs, and leaves a quarter more for new ones. */
     private void reallocate() {
-        int used = encoded.position - first.position;
-        bytes = Arrays.copyOfRange(bytes, first.position, encoded.position + used / 4 + 2 * MAX_NUMBER_BYTES);
+        int used = lastEncoded.position - first.position;
+        int spare = used / 4 + 2 * MAX_NUMBER_BYTES;
+        bytes = Arrays.copyOfRange(bytes, first.position, lastEncoded.position + spare);
         first.position = 0;
-        encoded.position = used;
+        lastEncoded.position = used;
     }
 
     /** Adds a run without merging it or forgetting any. */
     void add(long sequence, int count, long index, long term) {
         if (size == 1) {
             first.set(last);
-            encoded.set(last);
+            lastEncoded.set(last);
         } else if (size > 1) {
-            encoded.writeNext(last);
+            lastEncoded.writeNext(last);
         }
         last.set(sequence, count, index, term);
         size++;
@@ -130,14 +158,26 @@ final class RecentRuns {
 
     /** Records the next entries, and forgets the runs that have left the window. */
     void append(long sequence, int count, long index, long term) {
-        boolean follows = size > 0 && last.term == term && last.index + last.count == index;
-        int recorded = follows ? Math.max(0, Math.min(count, Session.WINDOW - last.count)) : 0;
-        last.count += recorded;
-        for (; recorded < count; recorded += last.count) {
-            add(sequence + recorded, Math.min(Session.WINDOW, count - recorded), index + recorded, term);
+        int recorded = 0;
+        boolean extendsLastRun = size > 0 && last.term == term && last.index + last.count == index;
+        if (extendsLastRun) {
+            int capacity = Math.max(0, Session.WINDOW - last.count); // no run grows beyond the window
+            recorded = Math.min(count, capacity);
+            last.count += recorded;
         }
-        while (size > 1 && first.sequence + first.count <= sequence + count - Session.WINDOW) {
-            if (--size > 1) {
+        while (recorded < count) {
+            int runCount = Math.min(Session.WINDOW, count - recorded);
+            add(sequence + recorded, runCount, index + recorded, term);
+            recorded += runCount;
+        }
+        forgetBefore(sequence + count - Session.WINDOW);
+    }
+
+    /** Forgets the runs that end before a sequence number, except for the last run. */
+    private void forgetBefore(long sequence) {
+        while (size > 1 && first.sequence + first.count <= sequence) {
+            size--;
+            if (size > 1) {
                 first.readNext();
             }
         }
@@ -155,7 +195,7 @@ final class RecentRuns {
             cursor.set(first);
             cursor.position = first.position;
             runs.add(cursor.toRun());
-            while (cursor.position < encoded.position) {
+            while (cursor.position < lastEncoded.position) {
                 cursor.readNext();
                 runs.add(cursor.toRun());
             }

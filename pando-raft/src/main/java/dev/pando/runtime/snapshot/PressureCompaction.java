@@ -14,13 +14,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compacts a log with state machines when the {@link DiskBudget} asks for it. It seals the active segment before the
- * snapshot, so that the snapshot covers whole segments although writes continue. Runs on the node's event loop, except
- * for the methods that the budget calls.
+ * When disk space is short, the {@link DiskBudget} asks logs to compact before their policy would. This class does that
+ * for one member, in four steps. It seals the active segment file, waits until the sealed entries are applied, takes a
+ * snapshot, and deletes the segments that the snapshot covers. Sealing comes first, so that the snapshot covers whole
+ * segments although writes continue. Runs on the node's event loop, except for the methods that the budget calls.
  */
 public final class PressureCompaction implements DiskBudget.Compactable {
     /** How often to check whether the sealed entries are applied and replicated, spread over an election timeout. */
     private static final int ATTEMPTS = 100;
+
+    /** Only the first attempts wait for followers, so that one that is far behind does not delay every compaction. */
+    private static final int FOLLOWER_ATTEMPTS = 10;
 
     private final NodeContext node;
     private final NodeResources resources;
@@ -32,7 +36,7 @@ public final class PressureCompaction implements DiskBudget.Compactable {
     /** Null before the start, and for a log that the budget does not cover. */
     private DiskBudget.@Nullable Account account;
 
-    /** The member's state machines. Called by any thread. */
+    /** The source of snapshots: the member's state machines, or on a witness the copier. Called by any thread. */
     public interface Machines {
         long appliedIndex();
 
@@ -51,9 +55,11 @@ public final class PressureCompaction implements DiskBudget.Compactable {
     }
 
     public void start() {
-        // The metadata group's log is small, and must keep its spare segment for a full disk.
-        if (!node.config().options().compaction().equals(CompactionPolicy.never())
-                && !GroupNames.METADATA.equals(resources.environment().groupName())) {
+        boolean keepsLog = node.config().options().compaction().equals(CompactionPolicy.never());
+        // A fleet's metadata group has a small log, and must keep its spare segment for a full disk.
+        boolean isMetadataGroup =
+                GroupNames.METADATA.equals(resources.environment().groupName());
+        if (!keepsLog && !isMetadataGroup) {
             account = resources.diskBudget().open(this);
         }
     }
@@ -86,28 +92,29 @@ public final class PressureCompaction implements DiskBudget.Compactable {
 
     @Override
     public void compact(boolean isUrgent) {
-        resources.loops().writer.execute(() -> {
-            try {
-                store.shrink();
-                long sealedIndex = store.lastIndex();
-                node.loop().execute(() -> snapshotAfter(sealedIndex, isUrgent, ATTEMPTS));
-            } catch (IOException e) {
-                node.loop().execute(() -> node.storageFailed(e));
-            }
-        });
+        resources.loops().writer.execute(() -> seal(isUrgent));
     }
 
-    private void snapshotAfter(long sealedIndex, boolean isUrgent, int attempts) {
+    /** Runs on the writer's loop. */
+    private void seal(boolean isUrgent) {
+        try {
+            store.shrink();
+            long sealedIndex = store.lastIndex();
+            node.loop().execute(() -> snapshotAfter(sealedIndex, isUrgent, /* attempt= */ 0));
+        } catch (IOException e) {
+            node.loop().execute(() -> node.storageFailed(e));
+        }
+    }
+
+    private void snapshotAfter(long sealedIndex, boolean isUrgent, int attempt) {
         if (node.isStopped()) {
             return;
         }
-        // A follower that is far behind must not delay every compaction for long.
-        boolean awaitsFollower = attempts > ATTEMPTS * 9 / 10 && compactor.minFollowerMatchIndex() < sealedIndex;
-        if (awaitsFollower || (attempts > 0 && machines.appliedIndex() < sealedIndex)) {
-            node.loop()
-                    .schedule(
-                            node.config().electionTimeoutNanos() / ATTEMPTS,
-                            () -> snapshotAfter(sealedIndex, isUrgent, attempts - 1));
+        boolean awaitsFollower = attempt < FOLLOWER_ATTEMPTS && compactor.minFollowerMatchIndex() < sealedIndex;
+        boolean awaitsMachines = attempt < ATTEMPTS && machines.appliedIndex() < sealedIndex;
+        if (awaitsFollower || awaitsMachines) {
+            long delayNanos = node.config().electionTimeoutNanos() / ATTEMPTS;
+            node.loop().schedule(delayNanos, () -> snapshotAfter(sealedIndex, isUrgent, attempt + 1));
             return;
         }
         if (throttle.isDue()) {
@@ -119,13 +126,15 @@ public final class PressureCompaction implements DiskBudget.Compactable {
         machines.snapshot(taken);
     }
 
+    /** @param isUrgent whether to delete even the entries that are kept for lagging members */
     private void delete(long sealedIndex, boolean isUrgent) {
         if (node.isStopped()) {
             return;
         }
         DiskBudget.Account own = Objects.requireNonNull(account);
         CompletableFuture<Void> deleted = new CompletableFuture<>();
-        deleted.thenRunAsync(() -> own.finished(store.baseIndex() >= sealedIndex), resources.loops().writer);
+        deleted.thenRunAsync(
+                () -> own.finished(/* isComplete= */ store.baseIndex() >= sealedIndex), resources.loops().writer);
         if (isUrgent) {
             compactor.deleteAllCovered(deleted);
         } else {
