@@ -11,12 +11,27 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Sets off the application's defects at the planned times, and plays an operator who responds, wisely or not. */
+/**
+ * Triggers the defects of the simulated application, and plays the operator of its cluster.
+ *
+ * <p>{@link OperatorFaults} calls this class at the planned times, on the simulation's thread. An action either
+ * triggers a defect (see {@link Trait}) or runs one of the {@link Procedures}. A defect may halt a state machine, which
+ * then applies no more commands. The operator responds at random, so the response is often the wrong one.
+ */
 public final class AppOperator implements OperatorFaults.Operator {
     private static final long SECOND = 1_000_000_000;
-    private static final long LOOK_NANOS = SECOND / 20;
+    private static final long POLL_NANOS = SECOND / 20;
     private static final int MAX_RESPONSES = 4;
     private static final int DEFECT_PER_MILLE = 350;
+    private static final int STALL_EVERYWHERE_PER_MILLE = 250;
+    private static final long MAX_STALL_NANOS = 20 * SECOND;
+    private static final int MAX_POSTPONEMENT_SECONDS = 20;
+
+    /** For how long after a defect the operator watches for halts. */
+    private static final long WATCH_NANOS = 10 * SECOND;
+
+    /** With fewer members, no majority could show which member is wrong. */
+    private static final int MIN_MEMBERS_TO_DIVERGE = 3;
 
     final Procedures procedures;
 
@@ -61,7 +76,7 @@ public final class AppOperator implements OperatorFaults.Operator {
         procedures.backUp(site.nodes().get(0));
     }
 
-    /** Cancels the pending steps, and ends the troubles that pass by themselves. */
+    /** Cancels the pending steps, ends all stalls and broken hooks, and starts the nodes that are down. */
     public void end() {
         isOver = true;
         site.nodes().forEach(node -> deployment.process(node).endTroubles());
@@ -75,8 +90,10 @@ public final class AppOperator implements OperatorFaults.Operator {
 
     @Override
     public boolean disaster(SeededRandom random, long lastsNanos) {
-        if (random.nextBoolean()) {
-            procedures.restore(random.oneOf(site.nodes()));
+        boolean usesBackup = random.nextBoolean();
+        if (usesBackup) {
+            Node first = random.oneOf(site.nodes());
+            procedures.restore(first);
         } else {
             procedures.recover();
         }
@@ -92,17 +109,20 @@ public final class AppOperator implements OperatorFaults.Operator {
         Node node = random.oneOf(serving);
         boolean isDefect = random.happens(DEFECT_PER_MILLE);
         if (isDefect && !defects.isEmpty()) {
-            strike(random.oneOf(defects), node, random, lastsNanos);
-            awaitHalt(random, random.nextInt(MAX_RESPONSES + 1), site.world.nowNanos() + 10 * SECOND);
+            Trait defect = random.oneOf(defects);
+            trigger(defect, node, random, lastsNanos);
+            int responses = random.nextInt(MAX_RESPONSES + 1);
+            respondToHalts(random, responses, site.world.nowNanos() + WATCH_NANOS);
         } else {
-            take(random.oneOf(List.of(Action.values())), node, random);
+            Action action = random.oneOf(List.of(Action.values()));
+            take(action, node, random);
         }
         return true;
     }
 
-    private void strike(Trait defect, Node node, SeededRandom random, long lastsNanos) {
+    private void trigger(Trait defect, Node node, SeededRandom random, long lastsNanos) {
         site.note(node, "is where " + defect + " begins");
-        int affected = random.nextBoolean() ? Command.ALL_MACHINES : random.nextInt() | Command.bitOf(node);
+        int affected = chooseAffectedMachines(node, random);
         switch (defect) {
             case POISON -> submit(node, Command.Kind.POISON, affected, random);
             case FAILING_DEADLINE -> submit(node, Command.Kind.TIMER, affected, random);
@@ -114,26 +134,43 @@ public final class AppOperator implements OperatorFaults.Operator {
         }
     }
 
-    private void submit(Node node, Command.Kind kind, int affected, SeededRandom random) {
-        CompletableFuture<?> unused = traffic.submit(node, Traffic.chooseLedger(random), kind, affected);
+    /** Returns a mask for {@link Command#affected}: all machines, or the node's and a random set of others. */
+    private static int chooseAffectedMachines(Node node, SeededRandom random) {
+        boolean affectsAll = random.nextBoolean();
+        if (affectsAll) {
+            return Command.ALL_MACHINES;
+        }
+        int randomMachines = random.nextInt();
+        return randomMachines | Command.bitOf(node);
     }
 
+    private void submit(Node node, Command.Kind kind, int affected, SeededRandom random) {
+        String ledger = Traffic.chooseLedger(random);
+        CompletableFuture<?> unused = traffic.submit(node, ledger, kind, affected);
+    }
+
+    /** Gives one member a wrong state, and sometimes asks that member to take a snapshot soon afterwards. */
     private void diverge(Node node, SeededRandom random) {
-        if (site.nodes().size() < 3) {
-            return; // no majority could show which member is wrong
+        if (site.nodes().size() < MIN_MEMBERS_TO_DIVERGE) {
+            return;
         }
-        Node victim = deployment.divergence.victim(node);
+        Node victim = deployment.divergence.chooseVictim(node);
         submit(node, Command.Kind.DEPOSIT, Command.bitOf(victim), random);
-        if (random.nextBoolean()) {
-            later(random.nextLong(SECOND), () -> procedures.compact(victim));
+        boolean takesSnapshot = random.nextBoolean();
+        if (takesSnapshot) {
+            long delayNanos = random.nextLong(SECOND);
+            later(delayNanos, () -> procedures.compact(victim));
         }
     }
 
     /** Stalls the leader's store, and sometimes those of all members. */
     private void stall(SeededRandom random) {
-        boolean isEverywhere = random.happens(250);
-        site.nodes(node -> isEverywhere || node.machine == site.leader())
-                .forEach(node -> deployment.process(node).stall(random.nextLong(20 * SECOND)));
+        boolean isEverywhere = random.happens(STALL_EVERYWHERE_PER_MILLE);
+        List<Node> victims = site.nodes(node -> isEverywhere || node.machine == site.leader());
+        for (Node victim : victims) {
+            long stallNanos = random.nextLong(MAX_STALL_NANOS);
+            deployment.process(victim).stall(stallNanos);
+        }
     }
 
     private void breakHook(Node node, SeededRandom random, long lastsNanos) {
@@ -144,31 +181,48 @@ public final class AppOperator implements OperatorFaults.Operator {
                 new IOException(message),
                 new AssertionError(message),
                 new StackOverflowError(message));
-        if (hook != Hook.FACTORY && hook != Hook.RESTORE) {
-            procedures.compact(node);
-        } else if (random.nextBoolean()) {
-            procedures.restart(node);
-        } else {
-            submit(node, Command.Kind.POISON, Command.bitOf(node), random); // causes a rebuild
-        }
-        deployment.process(node).breakHook(hook, random.oneOf(failures), lastsNanos);
+        provokeCall(hook, node, random);
+        Throwable failure = random.oneOf(failures);
+        deployment.process(node).breakHook(hook, failure, lastsNanos);
     }
 
-    /** Responds to a halt as often as the status shows one, mostly with a skip, a postponement or a restart. */
-    private void awaitHalt(SeededRandom random, int responses, long untilNanos) {
-        if (responses == 0 || site.world.nowNanos() > untilNanos) {
+    /** A member calls some hooks only for a snapshot or for a new instance, so this method gives it a reason. */
+    private void provokeCall(Hook hook, Node node, SeededRandom random) {
+        boolean needsNewInstance = hook == Hook.FACTORY || hook == Hook.RESTORE;
+        if (!needsNewInstance) {
+            procedures.compact(node);
+            return;
+        }
+        boolean restarts = random.nextBoolean();
+        if (restarts) {
+            procedures.restart(node);
+        } else {
+            // After a command has thrown, the member rebuilds the state in a new instance.
+            submit(node, Command.Kind.POISON, Command.bitOf(node), random);
+        }
+    }
+
+    /**
+     * Polls until a member has halted, and then responds, mostly with a skip, a postponement or a restart. Repeats that
+     * until the responses or the time are used up.
+     */
+    private void respondToHalts(SeededRandom random, int responsesLeft, long untilNanos) {
+        if (responsesLeft == 0 || site.world.nowNanos() > untilNanos) {
             return;
         }
         List<Node> halted = site.nodes(node -> !HealthChecks.halts(node).isEmpty());
         if (halted.isEmpty()) {
-            later(LOOK_NANOS, () -> awaitHalt(random, responses, untilNanos));
+            later(POLL_NANOS, () -> respondToHalts(random, responsesLeft, untilNanos));
             return;
         }
-        Action any = random.oneOf(List.of(Action.values()));
-        Action response = random.oneOf(List.of(Action.SKIP, Action.SKIP, Action.POSTPONE, Action.RESTART, any, any));
-        later(random.skewed(0, 2 * SECOND), () -> {
-            take(response, random.oneOf(halted), random);
-            awaitHalt(random, responses - 1, untilNanos);
+        Action anyAction = random.oneOf(List.of(Action.values()));
+        Action response =
+                random.oneOf(List.of(Action.SKIP, Action.SKIP, Action.POSTPONE, Action.RESTART, anyAction, anyAction));
+        long reactionNanos = random.skewed(0, 2 * SECOND);
+        later(reactionNanos, () -> {
+            Node target = random.oneOf(halted);
+            take(response, target, random);
+            respondToHalts(random, responsesLeft - 1, untilNanos);
         });
     }
 
@@ -177,7 +231,8 @@ public final class AppOperator implements OperatorFaults.Operator {
         switch (action) {
             case SKIP -> HealthChecks.halts(node).forEach(halt -> procedures.skip(node, halt.haltedIndex()));
             case POSTPONE -> {
-                Duration delay = Duration.ofSeconds(random.nextInt(1, 20));
+                int delaySeconds = random.nextInt(1, MAX_POSTPONEMENT_SECONDS);
+                Duration delay = Duration.ofSeconds(delaySeconds);
                 HealthChecks.halts(node).forEach(halt -> procedures.postponeDeadline(node, halt.haltedIndex(), delay));
             }
             case RETIRE -> procedures.retireSpare(node);
@@ -190,7 +245,10 @@ public final class AppOperator implements OperatorFaults.Operator {
             case COMPACT -> procedures.compact(node);
             case LEAD -> procedures.lead(node);
             case BACK_UP -> procedures.backUp(node);
-            case UPGRADE_ONE -> procedures.deploy(node, deployment.publishRelease());
+            case UPGRADE_ONE -> {
+                int release = deployment.publishRelease();
+                procedures.deploy(node, release);
+            }
             case UPGRADE_ALL -> upgradeAll(random);
             case ROLL_BACK -> rollBack(node, random);
         }
@@ -201,10 +259,16 @@ public final class AppOperator implements OperatorFaults.Operator {
         int release = deployment.publishRelease();
         long spanNanos = random.skewed(SECOND, 10 * SECOND);
         for (Node node : site.nodes()) {
-            later(random.nextLong(spanNanos), () -> procedures.deploy(node, release));
+            long delayNanos = random.nextLong(spanNanos);
+            later(delayNanos, () -> procedures.deploy(node, release));
         }
-        if (random.nextBoolean()) {
-            later(spanNanos + random.skewed(0, 5 * SECOND), () -> rollBack(random.oneOf(site.nodes()), random));
+        boolean rollsBack = random.nextBoolean();
+        if (rollsBack) {
+            long delayNanos = spanNanos + random.skewed(0, 5 * SECOND);
+            later(delayNanos, () -> {
+                Node node = random.oneOf(site.nodes());
+                rollBack(node, random);
+            });
         }
     }
 
@@ -212,7 +276,8 @@ public final class AppOperator implements OperatorFaults.Operator {
     private void rollBack(Node node, SeededRandom random) {
         int release = deployment.process(node).release;
         procedures.deploy(node, Math.max(0, release - 1));
-        later(random.skewed(SECOND, 5 * SECOND), () -> {
+        long reactionNanos = random.skewed(SECOND, 5 * SECOND);
+        later(reactionNanos, () -> {
             if (node.failure != null) {
                 procedures.deploy(node, release);
             }

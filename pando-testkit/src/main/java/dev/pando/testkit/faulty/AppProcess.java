@@ -14,7 +14,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** One run of the application on one machine: its release, its instances, its local troubles and what it has done. */
+/**
+ * One process of the simulated application. {@link Deployment} creates one each time that a node starts.
+ *
+ * <p>The process creates the node's {@link Ledger} instances, and holds the faults that affect only this node: a
+ * {@link Hook} that throws, a stalled store, and corrupt files. It also records how the application has misbehaved, so
+ * that {@link HealthChecks} can tell whether Pando had a cause to halt a ledger. A {@code name} parameter is the name
+ * of a ledger. Runs on the simulation's thread.
+ */
 final class AppProcess {
     final Node node;
     final int release;
@@ -22,12 +29,12 @@ final class AppProcess {
     private final Deployment deployment;
     private final Site site;
 
-    /** The latest instance of the main ledger, if that is held or in files. */
-    private @Nullable Ledger main;
+    /** The latest instance of the main ledger, kept only to reuse it or to corrupt its files; otherwise null. */
+    private @Nullable Ledger mainLedger;
 
-    private final Set<String> withCauseToHalt = new TreeSet<>();
-    private final Set<String> created = new TreeSet<>();
-    private @Nullable BrokenHook broken;
+    private final Set<String> ledgersWithCauseToHalt = new TreeSet<>();
+    private final Set<String> ledgersWithFactoryCall = new TreeSet<>();
+    private @Nullable BrokenHook brokenHook;
     private boolean hasFailedToStart;
     private boolean wasCorrupted;
     private long stalledUntilNanos;
@@ -46,7 +53,9 @@ final class AppProcess {
         return Ledger.type(name, deployment.resultsOf(release)).withVersion(deployment.versionOf(release));
     }
 
-    /** Returns whether a later release declares a higher version, which may be active. */
+    /**
+     * Returns whether a later release declares a higher state machine version, which the cluster may have activated.
+     */
     boolean isOutdated() {
         return deployment.versionOf(release) < deployment.versionOf(deployment.latestRelease());
     }
@@ -54,34 +63,39 @@ final class AppProcess {
     RaftOptions register(String name, RaftOptions options) {
         boolean isInFiles =
                 name.equals(Ledger.MAIN) && deployment.has(Trait.CORRUPTION) && !deployment.has(Trait.HELD_INSTANCE);
-        return isInFiles
-                ? options.machineInDirectory(type(name), this::open)
-                : options.machine(type(name), () -> create(name));
+        if (isInFiles) {
+            return options.machineInDirectory(type(name), this::open);
+        }
+        return options.machine(type(name), () -> create(name));
     }
 
+    /** The factory of a ledger on the heap. With {@link Trait#HELD_INSTANCE}, it wrongly returns a used instance. */
     private Ledger create(String name) {
         enterFactory(name);
         if (!name.equals(Ledger.MAIN) || !deployment.holdsInstance(release)) {
             return new Ledger(deployment, this, name);
         }
-        if (main == null) {
-            main = new Ledger(deployment, this, name);
+        if (mainLedger == null) {
+            mainLedger = new Ledger(deployment, this, name);
         } else {
-            site.reached.reachedIf(!main.statement().lines().isEmpty(), Situation.INSTANCE_REUSED);
+            site.reached.reachedIf(!mainLedger.statement().lines().isEmpty(), Situation.INSTANCE_REUSED);
             gaveCauseToHalt(name);
         }
-        return main;
+        return mainLedger;
     }
 
+    /** The factory of a ledger in files. */
     private Ledger open(MachineContext context) {
         enterFactory(Ledger.MAIN);
-        main = new StoredLedger(deployment, this, context);
-        return main;
+        mainLedger = new StoredLedger(deployment, this, context);
+        return mainLedger;
     }
 
     private void enterFactory(String name) {
-        boolean isFirst = created.add(name);
-        hasFailedToStart |= isFirst && isBroken(Hook.FACTORY);
+        boolean isFirst = ledgersWithFactoryCall.add(name);
+        if (isFirst && isBroken(Hook.FACTORY)) {
+            hasFailedToStart = true;
+        }
         enter(Hook.FACTORY, name);
     }
 
@@ -92,7 +106,7 @@ final class AppProcess {
 
     /** Corrupts the live files of the main ledger, if it has any. */
     void corrupt(SeededRandom random) {
-        if (main instanceof StoredLedger stored) {
+        if (mainLedger instanceof StoredLedger stored) {
             site.reached.reached(Situation.STORE_CORRUPTED);
             wasCorrupted = true;
             stored.corrupt(random);
@@ -108,6 +122,7 @@ final class AppProcess {
         stalledUntilNanos = site.world.nowNanos() + nanos;
     }
 
+    /** Responds to the member's call of {@link Ledger#writeStall}, and remembers the response. */
     Optional<String> reportStall() {
         hasReportedStall = site.world.nowNanos() < stalledUntilNanos;
         return hasReportedStall ? Optional.of("too many files await compaction") : Optional.empty();
@@ -118,6 +133,7 @@ final class AppProcess {
         return hasReportedStall && site.world.nowNanos() < stalledUntilNanos;
     }
 
+    /** Records an applied command, and checks that this release supports the state machine version of the command. */
     void applied(Command command, int version) {
         deployment.skips.applied(node, command.id());
         site.reached.reachedIf(version > 0, Situation.MACHINE_VERSION_ACTIVATED);
@@ -128,20 +144,20 @@ final class AppProcess {
     }
 
     void gaveCauseToHalt(String name) {
-        withCauseToHalt.add(name);
+        ledgersWithCauseToHalt.add(name);
     }
 
     boolean hasCauseToHalt(String name) {
-        return withCauseToHalt.contains(name);
+        return ledgersWithCauseToHalt.contains(name);
     }
 
     void breakHook(Hook hook, Throwable failure, long nanos) {
         site.note(node, "throws " + failure + " from " + hook + " for " + nanos / 1_000_000 + " ms");
-        broken = new BrokenHook(hook, failure, site.world.nowNanos() + nanos);
+        brokenHook = new BrokenHook(hook, failure, site.world.nowNanos() + nanos);
     }
 
     boolean isBroken(Hook hook) {
-        return broken != null && broken.hook == hook && site.world.nowNanos() < broken.untilNanos;
+        return brokenHook != null && brokenHook.hook == hook && site.world.nowNanos() < brokenHook.untilNanos;
     }
 
     /** Throws if the hook is broken now. */
@@ -152,9 +168,11 @@ final class AppProcess {
         if (hook.mayHalt) {
             gaveCauseToHalt(name);
         }
-        hasReportedStall &= hook != Hook.WRITE_STALL;
+        if (hook == Hook.WRITE_STALL) {
+            hasReportedStall = false; // the member gets an exception instead of the report
+        }
         site.reached.reached(Situation.HOOK_THREW);
-        AppProcess.<RuntimeException>throwUnchecked(Objects.requireNonNull(broken).failure);
+        AppProcess.<RuntimeException>throwUnchecked(Objects.requireNonNull(brokenHook).failure);
     }
 
     @SuppressWarnings("unchecked") // throws a checked exception without declaring it, as other JVM languages do
@@ -163,7 +181,7 @@ final class AppProcess {
     }
 
     void endTroubles() {
-        broken = null;
+        brokenHook = null;
         stalledUntilNanos = 0;
     }
 }

@@ -20,8 +20,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/** Downloads one backup with the requests of {@code pando backup}, but without blocking. It gives up at any failure. */
+/**
+ * Downloads a backup inside the simulation. The code of {@code pando backup} blocks, so it cannot run on the
+ * simulation's only thread. This class sends the same requests without blocking: it opens a member's snapshot, reads
+ * the snapshot in chunks, and then reads the committed entries that follow. After any failure, it gives up silently.
+ */
 final class BackupClient {
+    private static final int ANY_CONNECTION = 0;
+
     private final ExportConnection export;
     private final ClusterId cluster;
     private final long committedIndex;
@@ -30,8 +36,8 @@ final class BackupClient {
     private final List<LogEntry> entries = new ArrayList<>();
     private SnapshotPoint point = SnapshotPoint.NONE;
 
-    /** The number of the connection that has opened the snapshot; 0 before that. */
-    private int connection;
+    /** The number of the connection that has opened the snapshot. All later requests must use that connection. */
+    private int connection = ANY_CONNECTION;
 
     record Downloaded(ByteArrayOutputStream bytes, ClusterId cluster, long lastIndex) {}
 
@@ -49,7 +55,8 @@ final class BackupClient {
         machine.startClient((loop, transport) -> {
             ExportConnection export = new ExportConnection(
                     loop, transport, random, new KnownAddresses(List.of(address)), () -> address, closed -> {});
-            new BackupClient(export, source, onDone).request(id -> new Packet.ExportOpen(id, true));
+            BackupClient client = new BackupClient(export, source, onDone);
+            client.request(id -> new Packet.ExportOpen(id, /* forBackup= */ true));
         });
     }
 
@@ -61,33 +68,36 @@ final class BackupClient {
         connection = response.connection();
         if (response.packet() instanceof Packet.ExportOpened opened) {
             point = opened.point();
-            proceed(point.index() > 0);
+            boolean hasSnapshot = point.index() > 0;
+            requestNext(hasSnapshot);
         } else if (response.packet() instanceof Packet.ExportChunk chunk) {
             byte[] bytes = new byte[chunk.bytes().remaining()];
             chunk.bytes().duplicate().get(bytes);
             snapshot.writeBytes(bytes);
-            proceed(bytes.length > 0);
+            boolean mayHaveMoreChunks = bytes.length > 0; // an empty chunk ends the snapshot
+            requestNext(mayHaveMoreChunks);
         } else if (response.packet() instanceof Packet.TailEntries batch) {
             entries.addAll(batch.entries());
-            proceed(false);
+            requestNext(/* needsChunk= */ false);
         } else {
             export.close();
         }
     }
 
-    private void proceed(boolean isInSnapshot) {
+    /** Requests the next chunk or the next entries. If nothing is missing, delivers the backup. */
+    private void requestNext(boolean needsChunk) {
         long lastIndex = point.index() + entries.size();
-        if (isInSnapshot) {
+        if (needsChunk) {
             request(Packet.ExportRead::new);
         } else if (lastIndex < committedIndex) {
             request(id -> new Packet.ExportEntries(id, lastIndex + 1, committedIndex));
         } else {
             export.close();
-            onDone.accept(new Downloaded(write(), cluster, lastIndex));
+            onDone.accept(new Downloaded(encodeBackup(), cluster, lastIndex));
         }
     }
 
-    private ByteArrayOutputStream write() {
+    private ByteArrayOutputStream encodeBackup() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
             BackupWriter writer =

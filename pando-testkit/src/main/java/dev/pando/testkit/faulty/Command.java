@@ -6,16 +6,22 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A command of the {@link Ledger}. It names the code that mishandles it, so a replay on the same code fails again.
+ * A command of the {@link Ledger}, the state machine of the simulated application.
  *
- * @param id positive, and unique in the run
- * @param affected the machines that mishandle the command, with a bit for each machine number
+ * <p>To simulate a bug, a command itself states which machines and which releases of the application mishandle it. A
+ * replay therefore fails again, until the operator deploys a fix. The {@link Kind} determines what goes wrong.
+ *
+ * @param id positive, and unique in the run; 0 in {@link #QUERY}
+ * @param affected the simulated machines that mishandle the command, with a bit for each machine number
  * @param fixedIn the first release that handles the command correctly everywhere
  */
 record Command(int id, Kind kind, int affected, int fixedIn) {
     static final int BYTES = 4 * Integer.BYTES;
     static final int ALL_MACHINES = -1;
-    static final Command QUERY = new Command(0, Kind.REPORT, 0, 0);
+    static final int NO_MACHINES = 0;
+
+    /** The argument of every read. The ledger ignores its content. */
+    static final Command QUERY = new Command(0, Kind.REPORT, NO_MACHINES, 0);
 
     static final Codec<Command> CODEC = new Codec<>() {
         @Override
@@ -31,13 +37,17 @@ record Command(int id, Kind kind, int affected, int fixedIn) {
         @Override
         public Command decode(byte[] bytes) {
             ByteBuffer in = ByteBuffer.wrap(bytes);
-            return new Command(in.getInt(), KINDS.get(in.getInt()), in.getInt(), in.getInt());
+            int id = in.getInt();
+            Kind kind = KINDS.get(in.getInt());
+            int affected = in.getInt();
+            int fixedIn = in.getInt();
+            return new Command(id, kind, affected, fixedIn);
         }
     };
 
     private static final List<Kind> KINDS = List.of(Kind.values());
 
-    /** Every kind adds a line to the ledger. */
+    /** What a command does, besides adding a line to the ledger. */
     enum Kind {
         /** Returns the whole state. The results of the other kinds reveal nothing. */
         REPORT,

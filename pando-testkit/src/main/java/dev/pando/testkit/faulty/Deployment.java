@@ -12,7 +12,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** The application of one run: its traits, the release on each machine, and the checks that its instances report to. */
+/**
+ * The simulated application of one run, on all nodes. The seed chooses its defects and habits, the {@link Trait}s.
+ *
+ * <p>During the run, the operator publishes numbered releases of the application, and installs them on nodes. Each time
+ * that a node starts, it calls {@link #register}, which creates an {@link AppProcess} of the installed release. This
+ * class also holds the checks that all processes report to. Runs on the simulation's thread.
+ */
 public final class Deployment implements Site.Application {
     private static final int ENTRIES_PER_SNAPSHOT = 12;
 
@@ -39,7 +45,8 @@ public final class Deployment implements Site.Application {
         this.divergence = new DivergenceChecks(site);
         SeededRandom random = site.world.newRandom("traits");
         for (Trait trait : Trait.values()) {
-            if (random.nextBoolean()) {
+            boolean isChosen = random.nextBoolean();
+            if (isChosen) {
                 traits.add(trait);
             }
         }
@@ -56,9 +63,11 @@ public final class Deployment implements Site.Application {
         }
         AppProcess process = new AppProcess(this, node, installed.getOrDefault(node, 0));
         processes.put(node, process);
-        boolean areMixed = site.serving().stream()
-                .anyMatch(other -> !resultsOf(process(other).release).equals(resultsOf(process.release)));
-        site.reached.reachedIf(areMixed, Situation.RESULT_ENCODINGS_MIXED);
+        Codec<Statement> codec = resultsOf(process.release);
+        boolean areEncodingsMixed = site.serving().stream()
+                .map(other -> resultsOf(process(other).release))
+                .anyMatch(otherCodec -> !otherCodec.equals(codec));
+        site.reached.reachedIf(areEncodingsMixed, Situation.RESULT_ENCODINGS_MIXED);
         divergence.starting(node);
         skips.starting(node);
         RaftOptions options = base;
@@ -85,21 +94,29 @@ public final class Deployment implements Site.Application {
         return latestRelease;
     }
 
-    /** Publishes a release that also fixes the factory. */
+    /** Like {@link #publishRelease}, but the release also fixes {@link Trait#HELD_INSTANCE}. */
     int publishSoundRelease() {
         factoryFixedIn = publishRelease();
         return factoryFixedIn;
     }
 
+    /** Returns whether a release's factory wrongly returns the same instance at every call. */
     boolean holdsInstance(int release) {
         return has(Trait.HELD_INSTANCE) && release < factoryFixedIn;
     }
 
+    /**
+     * Returns the state machine version that a release declares. If versions are declared, each odd release raises it.
+     */
     int versionOf(int release) {
         return has(Trait.DECLARED_VERSIONS) ? (release + 1) / 2 : 0;
     }
 
-    /** Returns a release's codec for results. An encoding changes with the declared version or the codec's class. */
+    /**
+     * Returns a release's codec for results. With {@link Trait#CHANGING_RESULTS}, every release has its own encoding.
+     * Two releases may declare the same version, so odd releases use another codec class. Any two encodings thus differ
+     * in the version or in the class, by which Pando can tell them apart.
+     */
     Codec<Statement> resultsOf(int release) {
         if (!has(Trait.CHANGING_RESULTS)) {
             return Statement.CODEC;

@@ -16,16 +16,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Compares what each member reports about its health with what its application has done. */
+/**
+ * Checks that Pando halts a state machine, or stops a member, only for a cause.
+ *
+ * <p>A halted state machine applies no more commands, and its status names a {@link Remedy}. The run polls every member
+ * through {@link #observe}, on the simulation's thread. This class compares each new halt or failure with the
+ * misbehaviour that the member's {@link AppProcess} has recorded. Other classes use the static methods to read a
+ * member's health.
+ */
 public final class HealthChecks {
     private final Deployment deployment;
     private final Site site;
     private final StallChecks stalls;
 
-    /** The halts of each machine at the last look. */
+    /** The halts of each node at the previous poll. */
     private final Map<Node, List<MachineStatus>> lastHalts = new HashMap<>();
 
-    /** The latest failure of each machine that has been checked. */
+    /** The latest failure of each node that has been checked. */
     private final Map<Node, Throwable> lastFailures = new HashMap<>();
 
     public HealthChecks(Deployment deployment) {
@@ -34,7 +41,7 @@ public final class HealthChecks {
         this.stalls = new StallChecks(deployment);
     }
 
-    /** Returns the halted state machines of a machine's member, which may still be joining. */
+    /** Returns the halted state machines of a node's member, which may still be joining. */
     static List<MachineStatus> halts(Node node) {
         LocalMember member = node.machine.member();
         if (member == null || member.readiness().state() != Readiness.State.HALTED) {
@@ -54,7 +61,7 @@ public final class HealthChecks {
         return member != null && member.readiness().isReady();
     }
 
-    /** Returns whether a member serves, and lists a voter for every machine. */
+    /** Returns whether a node's member serves, is a voter, and lists as many voters as there are nodes. */
     static boolean hasAllVoters(Node node, Site site) {
         LocalMember member = node.serving();
         return member != null
@@ -65,16 +72,25 @@ public final class HealthChecks {
     /** Looks at every member. Call it after each slice of virtual time. */
     public void observe() {
         for (Node node : site.nodes()) {
-            List<MachineStatus> halts = halts(node);
-            List<MachineStatus> before = lastHalts.getOrDefault(node, List.of());
-            halts.stream().filter(halt -> !before.contains(halt)).forEach(halt -> checkHalt(node, halt));
-            lastHalts.put(node, halts);
+            checkNewHalts(node);
             checkFailure(node);
             stalls.observe(node);
-            if (isReady(node) && site.isCalmSince(site.world.nowNanos() - site.electionTimeoutNanos)) {
-                deployment.divergence.settled(node);
+            boolean hadNoRecentFault = site.isCalmSince(site.world.nowNanos() - site.electionTimeoutNanos);
+            if (isReady(node) && hadNoRecentFault) {
+                deployment.divergence.noteNoSnapshotInFlight(node);
             }
         }
+    }
+
+    private void checkNewHalts(Node node) {
+        List<MachineStatus> halts = halts(node);
+        List<MachineStatus> alreadyChecked = lastHalts.getOrDefault(node, List.of());
+        for (MachineStatus halt : halts) {
+            if (!alreadyChecked.contains(halt)) {
+                checkHalt(node, halt);
+            }
+        }
+        lastHalts.put(node, halts);
     }
 
     private void checkHalt(Node node, MachineStatus halt) {
@@ -87,8 +103,10 @@ public final class HealthChecks {
         }
         boolean hasCause =
                 switch (remedy) {
-                    case AWAIT_SNAPSHOT ->
-                        deployment.divergence.canBeOutvoted(node, halt.name(), node.serving() != null);
+                    case AWAIT_SNAPSHOT -> {
+                        boolean isVoter = node.serving() != null; // a member serves once its join has completed
+                        yield deployment.divergence.canBeOutvoted(node, halt.name(), isVoter);
+                    }
                     case AWAIT_SNAPSHOT_OR_SKIP -> deployment.skips.hasAnyRequest();
                     case RESTART -> process.hasCauseToHalt(halt.name()) || process.isOutdated();
                     default -> process.hasCauseToHalt(halt.name());

@@ -1,20 +1,23 @@
 package dev.pando.testkit.faulty;
 
-/** The calls into the application that may throw on one member, whatever the log holds. */
+/**
+ * The calls that Pando makes into the simulated application, other than to apply a command or a deadline. Most are
+ * named after a method of {@link Ledger}. {@link AppProcess#breakHook} makes one of them throw for a while on one node.
+ */
 enum Hook {
-    FACTORY(true),
-    RESTORE(true),
-    END_BATCH(true),
-    NEXT_DEADLINE(true),
-    QUERY(false),
-    USAGE(false),
-    WRITE_STALL(false),
-    SNAPSHOT(false),
-    VIEW(false),
-    RELEASE_VIEW(false),
-    CLOSE(false);
+    FACTORY(/* mayHalt= */ true),
+    RESTORE(/* mayHalt= */ true),
+    END_BATCH(/* mayHalt= */ true),
+    NEXT_DEADLINE(/* mayHalt= */ true),
+    QUERY(/* mayHalt= */ false),
+    USAGE(/* mayHalt= */ false),
+    WRITE_STALL(/* mayHalt= */ false),
+    SNAPSHOT(/* mayHalt= */ false),
+    VIEW(/* mayHalt= */ false),
+    RELEASE_VIEW(/* mayHalt= */ false),
+    CLOSE(/* mayHalt= */ false);
 
-    /** Whether a failure of this call is a cause for a halt. */
+    /** Whether Pando may halt the state machine if this call throws. Otherwise the state machine must keep running. */
     final boolean mayHalt;
 
     Hook(boolean mayHalt) {

@@ -16,7 +16,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The faulty state machine. It lists its commands, so that one result shows the whole history of its state. */
+/**
+ * The state machine of the simulated application. Its state is the list of the commands that it has applied, so a
+ * single result, a {@link Statement}, shows the whole history to the checks.
+ *
+ * <p>The ledger misbehaves on purpose in two ways. It mishandles a {@link Command} that names its node and release, and
+ * it throws from a {@link Hook} that its {@link AppProcess} has broken. Its member calls it on the simulation's thread.
+ */
 sealed class Ledger implements StateMachine<Command, Statement>, AutoCloseable permits StoredLedger {
     static final String MAIN = "ledger";
 
@@ -34,12 +40,12 @@ sealed class Ledger implements StateMachine<Command, Statement>, AutoCloseable p
 
     // The state. See Statement.
     private final List<Statement.Line> lines = new ArrayList<>();
-    private int deadlines;
-    private int error;
+    private int deadlinesHash;
+    private int error = Statement.NO_ERROR;
     private boolean isTorn;
     private long dueMs = NO_DEADLINE;
 
-    /** The command that has set the deadline, if there is one. */
+    /** The command that has set the deadline. Meaningless while there is no deadline. */
     private Command timer = Command.QUERY;
 
     Ledger(Deployment deployment, AppProcess process, String name) {
@@ -57,9 +63,9 @@ sealed class Ledger implements StateMachine<Command, Statement>, AutoCloseable p
         boolean isMishandled = command.isMishandledBy(process.node, process.release);
         if (isMishandled && command.kind() == Command.Kind.POISON) {
             deployment.skips.failed(context.index(), command.id());
-            throw fail("command " + command.id());
+            throw tearState("command " + command.id());
         }
-        if (isMishandled && command.kind() == Command.Kind.DEPOSIT && error == 0) {
+        if (isMishandled && command.kind() == Command.Kind.DEPOSIT && error == Statement.NO_ERROR) {
             error = command.id();
             deployment.divergence.began(name, error);
         }
@@ -68,18 +74,23 @@ sealed class Ledger implements StateMachine<Command, Statement>, AutoCloseable p
             dueMs = context.timeMs() + TIMER_MS;
         }
         int version = context.version();
-        lines.add(new Statement.Line(command.id(), (int) context.index(), version, takeIds(context, command)));
+        int idsHash = generateIds(context, command);
+        lines.add(new Statement.Line(command.id(), (int) context.index(), version, idsHash));
         process.applied(command, version);
         if (process.isBroken(Hook.NEXT_DEADLINE)) {
-            deployment.skips.failed(context.index(), command.id()); // for all that Pando knows, it is the cause
+            // nextDeadlineMs() is about to throw. Pando blames this command, so the operator may skip it.
+            deployment.skips.failed(context.index(), command.id());
         }
         return command.kind() == Command.Kind.REPORT ? statement() : Statement.EMPTY;
     }
 
-    /** Returns a hash of the ids. */
-    private int takeIds(CommandContext context, Command command) {
+    /** Generates random ids, checks that no other command got them, and returns their hash. */
+    private int generateIds(CommandContext context, Command command) {
+        if (!deployment.has(Trait.RANDOM_IDS)) {
+            return 0;
+        }
         int hash = 0;
-        for (int i = 0; i < IDS_PER_COMMAND && deployment.has(Trait.RANDOM_IDS); i++) {
+        for (int i = 0; i < IDS_PER_COMMAND; i++) {
             long id = context.random().nextLong();
             deployment.results.checkDistinct(id, command);
             hash ^= Long.hashCode(id);
@@ -91,20 +102,21 @@ sealed class Ledger implements StateMachine<Command, Statement>, AutoCloseable p
     public void onDeadline(CommandContext context) {
         if (timer.isMishandledBy(process.node, process.release)) {
             deployment.site.reached.reached(Situation.DEADLINE_FAILED);
-            throw fail("the deadline of command " + timer.id());
+            throw tearState("the deadline of command " + timer.id());
         }
-        deadlines = Objects.hash(deadlines, timer.id(), context.index());
+        deadlinesHash = Objects.hash(deadlinesHash, timer.id(), context.index());
         dueMs = NO_DEADLINE;
     }
 
-    private IllegalStateException fail(String subject) {
+    /** Marks the state as half-changed, which no caller may ever see, and returns the exception to throw. */
+    private IllegalStateException tearState(String subject) {
         isTorn = true;
         process.gaveCauseToHalt(name);
         return new IllegalStateException("Release " + process.release + " cannot handle " + subject + ".");
     }
 
     Statement statement() {
-        return new Statement(List.copyOf(lines), deadlines, error, isTorn);
+        return new Statement(List.copyOf(lines), deadlinesHash, error, isTorn);
     }
 
     @Override
@@ -133,7 +145,10 @@ sealed class Ledger implements StateMachine<Command, Statement>, AutoCloseable p
     @Override
     public Optional<String> writeStall() {
         enter(Hook.WRITE_STALL);
-        return name.equals(MAIN) ? process.reportStall() : Optional.empty();
+        if (!name.equals(MAIN)) {
+            return Optional.empty();
+        }
+        return process.reportStall();
     }
 
     @Override
@@ -152,14 +167,14 @@ sealed class Ledger implements StateMachine<Command, Statement>, AutoCloseable p
 
     @Override
     public void restore(InputStream in) throws IOException {
-        isTorn = true;
+        isTorn = true; // stays set if the restore throws
         enter(Hook.RESTORE);
         dueMs = ByteBuffer.wrap(in.readNBytes(Long.BYTES)).getLong();
         timer = Command.CODEC.decode(in.readNBytes(Command.BYTES));
         Statement stored = Statement.CODEC.decode(in.readAllBytes());
         lines.clear();
         lines.addAll(stored.lines());
-        deadlines = stored.deadlines();
+        deadlinesHash = stored.deadlinesHash();
         error = stored.error();
         isTorn = stored.isTorn();
         deployment.divergence.restored(process.node, name, error);
@@ -191,7 +206,7 @@ sealed class Ledger implements StateMachine<Command, Statement>, AutoCloseable p
         enter(Hook.CLOSE);
     }
 
-    /** Called at the start of each hook. */
+    /** Throws if the hook is broken now. Called at the start of each hook. */
     final void enter(Hook hook) {
         process.enter(hook, name);
     }

@@ -14,7 +14,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The operator's procedures. Each informs the checks of what the operator has agreed to lose. */
+/**
+ * What the simulated operator can do to the cluster, such as restart a member, skip a command or restore a backup.
+ *
+ * <p>Some procedures lose data on purpose. They inform the checks, which then accept that loss. A request to a node
+ * without a serving member does nothing. {@link AppOperator} and {@link WayOut} call this class on the simulation's
+ * thread, and no method waits for the outcome.
+ */
 final class Procedures {
     private final Deployment deployment;
     private final Site site;
@@ -23,9 +29,10 @@ final class Procedures {
     private final SimulatedMachine backupMachine;
     private final SeededRandom random;
 
-    /** The last index of the latest backup, and the errors that were known when it began. */
+    /** The last log index in the latest backup. */
     private long backupIndex;
 
+    /** The wrong states that Pando had detected when that backup began. See {@link DivergenceChecks}. */
     private Set<Integer> knownAtBackup = Set.of();
 
     Procedures(Deployment deployment, Traffic traffic) {
@@ -48,6 +55,7 @@ final class Procedures {
         restart(node);
     }
 
+    /** Asks the cluster to skip the command at which a state machine has halted. */
     void skip(Node node, long index) {
         LocalMember member = node.serving();
         if (member == null) {
@@ -104,6 +112,7 @@ final class Procedures {
         }
     }
 
+    /** Transfers the leadership to a node. */
     void lead(Node node) {
         LocalMember member = node.serving();
         if (member != null) {
@@ -119,6 +128,7 @@ final class Procedures {
                 && others.stream().allMatch(other -> other.canCommit() && HealthChecks.hasAllVoters(other, site));
     }
 
+    /** Deletes a node's data, and joins the node as a new member. */
     void replace(Node node) {
         deployment.divergence.wiped(node);
         site.reached.reached(Situation.MEMBER_WIPED);
@@ -136,12 +146,14 @@ final class Procedures {
         if (!node.canCommit()) {
             return;
         }
-        Set<Integer> known = deployment.divergence.known();
-        BackupClient.start(backupMachine, random.split(), Objects.requireNonNull(node.serving()), backup -> {
+        Set<Integer> knownErrors = deployment.divergence.knownErrors();
+        SeededRandom clientRandom = random.split();
+        LocalMember source = Objects.requireNonNull(node.serving());
+        BackupClient.start(backupMachine, clientRandom, source, backup -> {
             site.note(node, "was the first choice for a backup up to entry " + backup.lastIndex());
             commands.keepBackup(backup.bytes(), backup.cluster(), backup.lastIndex());
             backupIndex = backup.lastIndex();
-            knownAtBackup = known;
+            knownAtBackup = knownErrors;
         });
     }
 
@@ -156,16 +168,24 @@ final class Procedures {
         joinOthers(first);
     }
 
-    /** Replaces the cluster by one that is recovered from the latest log. */
+    /** Replaces the cluster by one that is recovered from the latest log. If that fails, restarts the old cluster. */
     void recover() {
         stopAll();
         Node best = commands.bestOf(site.nodes());
-        boolean isRecovered = best != null && commands.recover(best);
-        if (best != null && isRecovered) {
+        if (best == null) {
+            startAll();
+            return;
+        }
+        boolean isRecovered = commands.recover(best);
+        if (isRecovered) {
             joinOthers(best);
         } else {
-            site.nodes().forEach(Node::start);
+            startAll();
         }
+    }
+
+    private void startAll() {
+        site.nodes().forEach(Node::start);
     }
 
     private void stopAll() {

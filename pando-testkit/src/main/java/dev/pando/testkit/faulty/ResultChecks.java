@@ -9,8 +9,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks that all results of a ledger show one history, and that this history has every committed command once. Only
- * the operator's skips and restores account for a missing command.
+ * Checks that the results of a {@link Ledger} never contradict one another.
+ *
+ * <p>A result lists all commands that the ledger has applied. Of any two results, one must therefore be a prefix of the
+ * other, and no command may appear twice. A committed command may be missing from a linearizable result only if the
+ * operator has skipped it, or has restored an older backup. {@link Traffic} passes in the results, on the simulation's
+ * thread.
  */
 final class ResultChecks {
     private final Site site;
@@ -22,7 +26,7 @@ final class ResultChecks {
     /** The ids of each ledger's commands that a caller knows to be committed. */
     private final Map<String, BitSet> committed = new TreeMap<>();
 
-    private final Map<Long, Command> takers = new HashMap<>();
+    private final Map<Long, Command> commandsByRandomId = new HashMap<>();
 
     ResultChecks(Site site, SkipChecks skips) {
         this.site = site;
@@ -30,7 +34,8 @@ final class ResultChecks {
     }
 
     void committed(String ledger, int id) {
-        committed.computeIfAbsent(ledger, name -> new BitSet()).set(id);
+        BitSet ids = committed.computeIfAbsent(ledger, name -> new BitSet());
+        ids.set(id);
     }
 
     /** Returns the ids that a linearizable call must find if it begins now. */
@@ -38,7 +43,12 @@ final class ResultChecks {
         return (BitSet) committed.getOrDefault(ledger, new BitSet()).clone();
     }
 
-    /** @param source describes the call */
+    /**
+     * Checks one result, and records its commands as committed.
+     *
+     * @param source describes the call
+     * @param required the ids of the commands that the result must show
+     */
     void check(String source, String ledger, BitSet required, Statement result) {
         BitSet found = new BitSet();
         for (Statement.Line line : result.lines()) {
@@ -62,14 +72,14 @@ final class ResultChecks {
     }
 
     private void checkHistory(String source, String ledger, List<Statement.Line> lines) {
-        List<Statement.Line> known = withoutSkipped(histories.getOrDefault(ledger, List.of()));
+        List<Statement.Line> longest = withoutSkipped(histories.getOrDefault(ledger, List.of()));
         List<Statement.Line> shown = withoutSkipped(lines);
-        for (int i = 0; i < Math.min(known.size(), shown.size()); i++) {
-            if (!known.get(i).equals(shown.get(i))) {
-                contradiction(source + " shows " + shown.get(i) + ", where an earlier result had " + known.get(i));
+        for (int i = 0; i < Math.min(longest.size(), shown.size()); i++) {
+            if (!longest.get(i).equals(shown.get(i))) {
+                contradiction(source + " shows " + shown.get(i) + ", where an earlier result had " + longest.get(i));
             }
         }
-        if (shown.size() > known.size()) {
+        if (shown.size() > longest.size()) {
             histories.put(ledger, lines);
         }
     }
@@ -78,15 +88,16 @@ final class ResultChecks {
         return lines.stream().filter(line -> !skips.mayBeSkipped(line.id())).toList();
     }
 
+    /** Checks that no other command got the same number from its context's random generator. */
     void checkDistinct(long randomId, Command command) {
-        Command earlier = takers.putIfAbsent(randomId, command);
+        Command earlier = commandsByRandomId.putIfAbsent(randomId, command);
         if (earlier != null && !earlier.equals(command)) {
             site.violated(OperatorCheck.DISTINCT_IDS.violation(
                     "commands " + earlier.id() + " and " + command.id() + " both got the random id " + randomId));
         }
     }
 
-    /** Gives up the commands after a backup's last index. */
+    /** Forgets the commands that the operator gives up by restoring a backup that ends at this index. */
     void restored(long lastIndex) {
         histories.replaceAll((ledger, lines) ->
                 lines.stream().filter(line -> line.index() <= lastIndex).toList());

@@ -11,21 +11,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Knows which commands the operator may have skipped, and checks that no responsive member had applied them. */
+/**
+ * Checks that Pando skips only commands that it may skip.
+ *
+ * <p>When a command throws, its state machine halts, and the operator can ask the cluster to skip the command. Pando
+ * must reject that request if a responsive member has applied the command, because a caller may have seen the result.
+ * This class tracks where each command was applied or has thrown, and which skips were requested. Runs on the
+ * simulation's thread.
+ */
 final class SkipChecks {
     /** A member counts as responsive after this many election timeouts without a fault. */
     private static final int RESPONSIVE_TIMEOUTS = 2;
 
     private final Site site;
 
-    /** The ids of the commands that any process has applied with each host's present data. */
+    /** The ids of the commands that each node has applied since its disk was last empty. */
     private final Map<Node, BitSet> appliedIds = new HashMap<>();
 
     /** The id of each command that has thrown, by index. No other command may be skipped. */
     private final Map<Long, Integer> failedIds = new HashMap<>();
 
     /** How many requests to skip a command were not rejected, by id. */
-    private final Map<Integer, Integer> requests = new HashMap<>();
+    private final Map<Integer, Integer> unrejectedRequests = new HashMap<>();
 
     private boolean hasAnyRequest;
 
@@ -40,19 +47,22 @@ final class SkipChecks {
     }
 
     void applied(Node node, int id) {
-        appliedOn(node).set(id);
+        BitSet ids = appliedIds.computeIfAbsent(node, unused -> new BitSet());
+        ids.set(id);
     }
 
-    private BitSet appliedOn(Node node) {
-        return appliedIds.computeIfAbsent(node, each -> new BitSet());
+    private boolean hasApplied(Node node, int id) {
+        BitSet ids = appliedIds.get(node);
+        return ids != null && ids.get(id);
     }
 
     void failed(long index, int id) {
         failedIds.put(index, id);
     }
 
+    /** Returns whether a request to skip this command has taken effect, or still could. */
     boolean mayBeSkipped(int id) {
-        return requests.getOrDefault(id, 0) > 0;
+        return unrejectedRequests.getOrDefault(id, 0) > 0;
     }
 
     /** Forgets the indexes that a restored cluster uses again. */
@@ -70,7 +80,7 @@ final class SkipChecks {
         hasAnyRequest = true;
     }
 
-    /** Follows a request that the operator has just made. */
+    /** Records the operator's request to skip the entry at an index, and checks the outcome when it arrives. */
     void requested(long index, CompletableFuture<Void> outcome) {
         hasAnyRequest = true;
         Integer id = failedIds.get(index);
@@ -78,26 +88,32 @@ final class SkipChecks {
             return;
         }
         long sinceNanos = site.world.nowNanos() - RESPONSIVE_TIMEOUTS * site.electionTimeoutNanos;
-        List<Node> witnesses = mayBeSkipped(id)
-                ? List.of()
-                : site.nodes(node ->
-                        isResponsive(node, sinceNanos) && appliedOn(node).get(id));
-        site.reached.reachedIf(!witnesses.isEmpty(), Situation.SKIP_OF_APPLIED_COMMAND);
-        requests.merge(id, 1, Integer::sum);
+        List<Node> appliers = nodesThatPreventSkip(id, sinceNanos);
+        site.reached.reachedIf(!appliers.isEmpty(), Situation.SKIP_OF_APPLIED_COMMAND);
+        unrejectedRequests.merge(id, 1, Integer::sum);
         CompletableFuture<?> unused = outcome.whenComplete((done, failure) -> {
             if (failure instanceof NotDoneException) {
-                requests.merge(id, -1, Integer::sum);
+                unrejectedRequests.merge(id, -1, Integer::sum);
             } else if (failure == null) {
                 site.reached.reached(Situation.COMMAND_SKIPPED);
-                witnesses.forEach(witness -> checkUnresponsive(witness, index, sinceNanos));
+                appliers.forEach(applier -> checkUnresponsive(applier, index, sinceNanos));
             }
         });
     }
 
-    private void checkUnresponsive(Node witness, long index, long sinceNanos) {
-        if (isResponsive(witness, sinceNanos)) {
+    /** Returns the responsive nodes that have applied a command; none if an earlier request may have skipped it. */
+    private List<Node> nodesThatPreventSkip(int id, long sinceNanos) {
+        if (mayBeSkipped(id)) {
+            return List.of();
+        }
+        return site.nodes(node -> isResponsive(node, sinceNanos) && hasApplied(node, id));
+    }
+
+    /** The skip has succeeded, which is right only if the node became unresponsive during the request. */
+    private void checkUnresponsive(Node applier, long index, long sinceNanos) {
+        if (isResponsive(applier, sinceNanos)) {
             site.violated(OperatorCheck.NO_WRONG_SKIP.violation(
-                    "entry " + index + " was skipped, although the responsive " + witness + " had applied it"));
+                    "entry " + index + " was skipped, although the responsive " + applier + " had applied it"));
         }
     }
 

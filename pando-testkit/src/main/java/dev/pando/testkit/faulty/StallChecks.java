@@ -10,16 +10,25 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks that a member whose store stalls becomes unready, and then gives up leadership if all others are ready. */
+/**
+ * Checks how a member reacts when its state machine reports that its store has stalled its writes. The member must
+ * become unready in time. If it leads, it must then give up the leadership, provided that all other members are
+ * healthy. {@link HealthChecks} polls each node through {@link #observe}, on the simulation's thread.
+ */
 final class StallChecks {
-    /** A member tolerates a stall for this long, or for two election timeouts, which are shorter in these runs. */
+    /** How long a member tolerates a stall. Its other limit, two election timeouts, is shorter in these runs. */
     private static final long TOLERATED_NANOS = 5_000_000_000L;
 
+    /** How many election timeouts a member gets for each reaction. */
     private static final int REACTION_TIMEOUTS = 3;
 
     private final Deployment deployment;
     private final Site site;
+
+    /** Since when each node has been ready despite its stall. */
     private final Map<Node, Long> readySinceNanos = new HashMap<>();
+
+    /** Since when each node has been leading healthy voters although it is stuck. */
     private final Map<Node, Long> leadingSinceNanos = new HashMap<>();
 
     StallChecks(Deployment deployment) {
@@ -37,11 +46,11 @@ final class StallChecks {
         boolean isStuck = member.readiness().state() == Readiness.State.STUCK;
         site.reached.reachedIf(isStuck, Situation.MEMBER_STUCK);
         long reactionNanos = REACTION_TIMEOUTS * site.electionTimeoutNanos;
-        long readyNanos = measure(readySinceNanos, node, member.readiness().isReady());
+        long readyNanos = updateTimer(readySinceNanos, node, member.readiness().isReady());
         if (readyNanos > TOLERATED_NANOS + reactionNanos) {
             fail(node + " stays ready");
         }
-        long leadingNanos = measure(leadingSinceNanos, node, isStuck && leadsHealthyVoters(node));
+        long leadingNanos = updateTimer(leadingSinceNanos, node, isStuck && leadsHealthyVoters(node));
         if (leadingNanos > reactionNanos) {
             fail(node + " keeps leading healthy voters");
         }
@@ -52,13 +61,15 @@ final class StallChecks {
         return site.leader() == node.machine
                 && site.isCalmSince(site.world.nowNanos() - site.electionTimeoutNanos)
                 && !others.isEmpty()
-                && others.stream()
-                        .allMatch(other -> HealthChecks.isReady(other)
-                                && !deployment.process(other).isKnownToStall());
+                && others.stream().allMatch(this::isHealthy);
     }
 
-    /** Returns for how long a condition has held. */
-    private long measure(Map<Node, Long> sinceNanos, Node node, boolean holds) {
+    private boolean isHealthy(Node node) {
+        return HealthChecks.isReady(node) && !deployment.process(node).isKnownToStall();
+    }
+
+    /** Starts or resets a node's timer for a condition, and returns for how long the condition has held. */
+    private long updateTimer(Map<Node, Long> sinceNanos, Node node, boolean holds) {
         if (!holds) {
             sinceNanos.remove(node);
             return 0;

@@ -6,24 +6,32 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The state of a {@link Ledger}, as a caller sees it.
+ * The result type of the simulated application. Like a bank statement, it shows the whole state of a {@link Ledger}.
  *
  * @param lines one for each applied command, in order
- * @param deadlines a hash of the handled deadlines and their indexes
- * @param error the id of the command that made this state wrong; 0 if it is right
+ * @param deadlinesHash a hash of the handled deadlines and their indexes
+ * @param error the id of the command that made this state wrong, or {@link #NO_ERROR}
  * @param isTorn whether the state has the partial effect of a call that threw
  */
-record Statement(List<Line> lines, int deadlines, int error, boolean isTorn) {
-    static final Statement EMPTY = new Statement(List.of(), 0, 0, false);
-    static final Codec<Statement> CODEC = new Format(0);
+record Statement(List<Line> lines, int deadlinesHash, int error, boolean isTorn) {
+    static final int NO_ERROR = 0;
+    static final Statement EMPTY = new Statement(List.of(), 0, NO_ERROR, /* isTorn= */ false);
+    static final Codec<Statement> CODEC = new Format(/* addedFields= */ 0);
 
-    private static final int HEADER_BYTES = 3 * Integer.BYTES + 1;
+    private static final int FIXED_BYTES = 3 * Integer.BYTES + 1;
     private static final int LINE_BYTES = 3 * Integer.BYTES + 1;
 
-    /** A command, with what its context gave it. */
+    /**
+     * One applied command. Every member must record the same values.
+     *
+     * @param id the command's id
+     * @param index the command's log index
+     * @param version the state machine version at which the command was applied
+     * @param random a hash of the random ids that the command generated
+     */
     record Line(int id, int index, int version, int random) {}
 
-    /** A codec of another class. */
+    /** Wraps a format, to simulate a release that changes the class of its codec. See {@link Deployment#resultsOf}. */
     record OtherFormat(Format format) implements Codec<Statement> {
         @Override
         public byte[] encode(Statement value) {
@@ -36,16 +44,19 @@ record Statement(List<Line> lines, int deadlines, int error, boolean isTorn) {
         }
     }
 
-    /** A codec that adds some fields, which every release ignores when it decodes. */
+    /**
+     * A codec that appends one zero byte for each added field, to simulate a release that changes the encoding.
+     * Decoding ignores these bytes, so every release can read every format.
+     */
     record Format(int addedFields) implements Codec<Statement> {
         @Override
         public byte[] encode(Statement value) {
-            ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + value.lines.size() * LINE_BYTES + addedFields);
+            ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + value.lines.size() * LINE_BYTES + addedFields);
             out.putInt(value.lines.size());
             for (Line line : value.lines) {
                 out.putInt(line.id).putInt(line.index).put((byte) line.version).putInt(line.random);
             }
-            out.putInt(value.deadlines).putInt(value.error).put((byte) (value.isTorn ? 1 : 0));
+            out.putInt(value.deadlinesHash).putInt(value.error).put((byte) (value.isTorn ? 1 : 0));
             return out.array();
         }
 
@@ -53,10 +64,18 @@ record Statement(List<Line> lines, int deadlines, int error, boolean isTorn) {
         public Statement decode(byte[] bytes) {
             ByteBuffer in = ByteBuffer.wrap(bytes);
             List<Line> lines = new ArrayList<>();
-            for (int left = in.getInt(); left > 0; left--) {
-                lines.add(new Line(in.getInt(), in.getInt(), in.get(), in.getInt()));
+            int lineCount = in.getInt();
+            for (int i = 0; i < lineCount; i++) {
+                int id = in.getInt();
+                int index = in.getInt();
+                int version = in.get();
+                int random = in.getInt();
+                lines.add(new Line(id, index, version, random));
             }
-            return new Statement(lines, in.getInt(), in.getInt(), in.get() != 0);
+            int deadlinesHash = in.getInt();
+            int error = in.getInt();
+            boolean isTorn = in.get() != 0;
+            return new Statement(lines, deadlinesHash, error, isTorn);
         }
     }
 }

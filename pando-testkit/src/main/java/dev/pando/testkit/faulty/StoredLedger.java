@@ -15,12 +15,18 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** A ledger whose snapshots are checkpoints of files. Its live files can become corrupt; its checkpoints stay intact. */
+/**
+ * A {@link Ledger} that behaves like an embedded store such as RocksDB: its snapshots are checkpoints of files, and it
+ * can discover that its live files are corrupt.
+ *
+ * <p>The corruption is only pretended. After {@link #corrupt}, the ledger reports it in one randomly chosen way, and
+ * fails every new checkpoint. Earlier checkpoints stay intact. Runs on the simulation's thread.
+ */
 final class StoredLedger extends Ledger implements FileStateMachine<Command, Statement> {
     private final MachineContext context;
     private final StateFiles files;
 
-    /** The call that meets the corruption; null while the files are intact. */
+    /** The activity that discovers the corruption; null while the files are intact. */
     private @Nullable Finder finder;
 
     private enum Finder {

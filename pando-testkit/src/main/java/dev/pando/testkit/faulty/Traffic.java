@@ -19,15 +19,24 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Submits commands and reads through members and through a client, and passes every outcome to the checks. */
+/**
+ * The callers of the simulated application. At a fixed rate, they submit a command to a {@link Ledger} or read one, and
+ * pass the outcome to the checks of the {@link Deployment}.
+ *
+ * <p>A call goes either directly to the member on a node, or through a remote client. The parameter {@code via} is that
+ * node, or {@link #VIA_CLIENT}. Runs on the simulation's thread.
+ */
 public final class Traffic {
     /** A low rate is enough, because a result shows all commands. */
     private static final int MAX_PER_SECOND = 6;
 
-    private static final int MAX_PENDING = 6;
+    private static final int MAX_PENDING_CLIENT_CALLS = 6;
     private static final int SPARE_PER_MILLE = 200;
     private static final int CLIENT_PER_MILLE = 300;
     private static final int TIMER_PER_MILLE = 100;
+    private static final int MIN_REPORT_PER_MILLE = 100;
+    private static final int MAX_REPORT_PER_MILLE = 700;
+    private static final @Nullable Node VIA_CLIENT = null;
 
     private final Deployment deployment;
     private final Site site;
@@ -41,7 +50,7 @@ public final class Traffic {
 
     private final List<CompletableFuture<?>> clientCalls = new ArrayList<>();
     private @Nullable ThreadlessClient client;
-    private int remaining;
+    private int remainingCalls;
     private int lastId;
     private long completed;
 
@@ -49,11 +58,11 @@ public final class Traffic {
     public Traffic(Deployment deployment, int maxOperations, int maxPerSecond, LongConsumer onResult) {
         this.deployment = deployment;
         this.site = deployment.site;
-        this.remaining = maxOperations;
+        this.remainingCalls = maxOperations;
         this.intervalNanos = 1_000_000_000L / Math.min(maxPerSecond, MAX_PER_SECOND);
         this.onResult = onResult;
         this.random = site.world.newRandom("callers");
-        this.reportPerMille = random.nextInt(100, 700);
+        this.reportPerMille = random.nextInt(MIN_REPORT_PER_MILLE, MAX_REPORT_PER_MILLE);
         this.clientMachine = site.newClientMachine();
     }
 
@@ -63,23 +72,25 @@ public final class Traffic {
 
     /** Makes calls until {@link #stop}. */
     public void run() {
-        if (remaining == 0) {
+        if (remainingCalls == 0) {
             return;
         }
-        remaining--;
+        remainingCalls--;
         clientCalls.removeIf(CompletableFuture::isDone);
         List<Node> serving = site.serving();
         boolean prefersClient = random.happens(CLIENT_PER_MILLE);
-        if (prefersClient && clientCalls.size() < MAX_PENDING) {
-            clientCalls.add(call(null));
+        if (prefersClient && clientCalls.size() < MAX_PENDING_CLIENT_CALLS) {
+            CompletableFuture<?> outcome = callAtRandom(VIA_CLIENT);
+            clientCalls.add(outcome);
         } else if (!serving.isEmpty()) {
-            CompletableFuture<?> unused = call(random.oneOf(serving));
+            Node node = random.oneOf(serving);
+            CompletableFuture<?> unused = callAtRandom(node);
         }
         site.world.time().schedule(intervalNanos, this::run);
     }
 
     public void stop() {
-        remaining = 0;
+        remainingCalls = 0;
     }
 
     /** Ends the client with its pending calls. The next call opens another. */
@@ -90,15 +101,21 @@ public final class Traffic {
     }
 
     static String chooseLedger(SeededRandom random) {
-        return random.happens(SPARE_PER_MILLE) ? Ledger.SPARE : Ledger.MAIN;
+        boolean isSpare = random.happens(SPARE_PER_MILLE);
+        return isSpare ? Ledger.SPARE : Ledger.MAIN;
     }
 
-    private CompletableFuture<?> call(@Nullable Node via) {
+    /** Half of the calls are reads, and half are commands that every node handles correctly. */
+    private CompletableFuture<?> callAtRandom(@Nullable Node via) {
         String ledger = chooseLedger(random);
-        return switch (random.nextInt(4)) {
+        int choice = random.nextInt(4);
+        return switch (choice) {
             case 0 -> read(via, ledger, Consistency.LINEARIZABLE);
             case 1 -> read(via, ledger, Consistency.LOCAL);
-            default -> submit(via, ledger, chooseKind(), 0);
+            default -> {
+                Command.Kind kind = chooseKind();
+                yield submit(via, ledger, kind, Command.NO_MACHINES);
+            }
         };
     }
 
@@ -111,24 +128,20 @@ public final class Traffic {
     }
 
     /**
-     * @param via a serving member, or null for the client
-     * @param affected the machines that mishandle the command until the next release
+     * Submits a new command, and checks its outcome.
+     *
+     * @param affected a mask of the machines that mishandle the command until the next release
      */
     CompletableFuture<Statement> submit(@Nullable Node via, String ledger, Command.Kind kind, int affected) {
         lastId++;
-        Command command = new Command(lastId, kind, affected, deployment.latestRelease() + 1);
+        int fixedIn = deployment.latestRelease() + 1;
+        Command command = new Command(lastId, kind, affected, fixedIn);
         BitSet required = deployment.results.required(ledger);
         required.set(command.id());
         Consumer<Statement> check = checker("the result of command " + command.id(), via, ledger, required);
-        CompletableFuture<Statement> outcome = via == null
-                ? client().submit(Ledger.type(ledger, Statement.CODEC), command)
-                : machine(via, ledger).submitAsync(command);
+        CompletableFuture<Statement> outcome = sendCommand(via, ledger, command);
         return outcome.whenComplete((result, failure) -> {
-            if (failure == null || failure instanceof MachineHaltedException) {
-                deployment.results.committed(ledger, command.id());
-            } else if (failure instanceof CommandRejectedException) {
-                deployment.skips.rejected(command, failure);
-            }
+            recordOutcome(ledger, command, failure);
             if (failure == null && kind == Command.Kind.REPORT) {
                 check.accept(result);
             }
@@ -140,9 +153,7 @@ public final class Traffic {
         boolean isLocal = consistency.equals(Consistency.LOCAL);
         BitSet required = isLocal ? new BitSet() : deployment.results.required(ledger);
         Consumer<Statement> check = checker(isLocal ? "a local read" : "a read", via, ledger, required);
-        CompletableFuture<Statement> outcome = via == null
-                ? client().read(Ledger.type(ledger, Statement.CODEC), Command.QUERY, consistency)
-                : machine(via, ledger).readAsync(Command.QUERY, consistency);
+        CompletableFuture<Statement> outcome = sendRead(via, ledger, consistency);
         return outcome.thenApply(result -> {
             check.accept(result);
             count(result);
@@ -150,6 +161,30 @@ public final class Traffic {
         });
     }
 
+    private CompletableFuture<Statement> sendCommand(@Nullable Node via, String ledger, Command command) {
+        if (via == null) {
+            return client().submit(Ledger.type(ledger, Statement.CODEC), command);
+        }
+        return machine(via, ledger).submitAsync(command);
+    }
+
+    private CompletableFuture<Statement> sendRead(@Nullable Node via, String ledger, Consistency consistency) {
+        if (via == null) {
+            return client().read(Ledger.type(ledger, Statement.CODEC), Command.QUERY, consistency);
+        }
+        return machine(via, ledger).readAsync(Command.QUERY, consistency);
+    }
+
+    private void recordOutcome(String ledger, Command command, @Nullable Throwable failure) {
+        boolean isCommitted = failure == null || failure instanceof MachineHaltedException;
+        if (isCommitted) {
+            deployment.results.committed(ledger, command.id());
+        } else if (failure instanceof CommandRejectedException) {
+            deployment.skips.rejected(command, failure);
+        }
+    }
+
+    /** Returns the check for the result of a call that begins now, which must show the required command ids. */
     private Consumer<Statement> checker(String call, @Nullable Node via, String ledger, BitSet required) {
         long beganNanos = site.world.nowNanos();
         String source = call + " of " + ledger + " through " + (via == null ? "the client" : via.address());
@@ -173,8 +208,10 @@ public final class Traffic {
 
     private ThreadlessClient client() {
         if (client == null) {
-            clientMachine.startClient((loop, transport) ->
-                    client = new ThreadlessClient(loop, transport, random.split(), site.addresses()));
+            clientMachine.startClient((loop, transport) -> {
+                SeededRandom clientRandom = random.split();
+                client = new ThreadlessClient(loop, transport, clientRandom, site.addresses());
+            });
         }
         return Objects.requireNonNull(client);
     }

@@ -1,8 +1,11 @@
 package dev.pando.testkit.faulty;
 
-/** The defects and habits that the application may have. A seed chooses about half of them. */
+/**
+ * The defects and habits that the simulated application, the {@link Ledger}, may have. {@link Deployment} chooses about
+ * half of them for each run.
+ */
 enum Trait {
-    /** The factory returns one instance per process. */
+    /** The state machine's factory wrongly returns the same instance whenever a process calls it. */
     HELD_INSTANCE,
     /** Some commands throw, on all members or on some. */
     POISON,
@@ -12,7 +15,7 @@ enum Trait {
     FAILING_DEADLINE,
     /** Each release encodes the results differently. */
     CHANGING_RESULTS,
-    /** Every second release declares a new version. */
+    /** Every second release of the application declares a new state machine version. */
     DECLARED_VERSIONS,
     /** Commands take ids from their context's random generator. */
     RANDOM_IDS,
@@ -20,7 +23,7 @@ enum Trait {
     THROWING_HOOKS,
     /** The store stalls its writes for a while. */
     STALLS,
-    /** The state is in files, unless the instance is held, and the store reports corruption. */
+    /** The state is in files, and the store sometimes reports corruption. Has no effect with {@link #HELD_INSTANCE}. */
     CORRUPTION,
     /** Snapshots are written from views. */
     VIEWS,

@@ -8,25 +8,35 @@ import dev.pando.testkit.fault.OperatorCheck;
 import dev.pando.testkit.recovery.Node;
 import dev.pando.testkit.recovery.Site;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
 /**
- * Checks {@code AWayOut}. After the faults have ended, it follows the remedy of each halt and failure, until every
- * machine runs a ready voter and all serve the same state.
+ * Checks that an operator who follows Pando's advice ends up with a healthy cluster ({@link OperatorCheck#A_WAY_OUT}).
+ *
+ * <p>When the faults of a run end, members may be down, and state machines may be halted. The status of each halt names
+ * a {@link Remedy}. This class works in rounds: it waits for the cluster to become healthy, and otherwise follows the
+ * remedies. The cluster is healthy if every node runs a ready voter, and all serve the same state. Runs on the
+ * simulation's thread.
  */
 public final class WayOut {
     private static final int MAX_ROUNDS = 16;
+
+    /** The round in which the operator resorts to the backup, if a wrong state may have reached a majority. */
     private static final int RESTORE_ROUND = 10;
-    private static final int ROUND_TIMEOUTS = 4;
+
+    private static final int ELECTION_TIMEOUTS_PER_ROUND = 4;
 
     private final Deployment deployment;
     private final Site site;
     private final Procedures procedures;
     private final Traffic traffic;
     private final LongConsumer pass;
+
+    /** The release of the application that fixes all defects. */
     private final int soundRelease;
 
     /** @param pass advances virtual time by some nanoseconds */
@@ -41,16 +51,29 @@ public final class WayOut {
 
     public void follow() {
         for (int round = 0; round < MAX_ROUNDS; round++) {
-            for (int i = 0; i < ROUND_TIMEOUTS; i++) {
-                List<CompletableFuture<Boolean>> probes = areAllReady() ? probe() : List.of();
-                pass.accept(site.electionTimeoutNanos);
-                if (!probes.isEmpty() && probes.stream().allMatch(probe -> probe.getNow(false)) && areAllReady()) {
-                    return;
-                }
+            boolean isHealthy = awaitHealthy();
+            if (isHealthy) {
+                return;
             }
-            step(round);
+            followRemedies(round);
         }
         throw OperatorCheck.A_WAY_OUT.violation("the remedies did not lead to a healthy cluster: " + site.describe());
+    }
+
+    /** Advances time by up to one round, and returns whether the cluster has proved healthy. */
+    private boolean awaitHealthy() {
+        for (int i = 0; i < ELECTION_TIMEOUTS_PER_ROUND; i++) {
+            List<CompletableFuture<Boolean>> probes = List.of();
+            if (areAllReady()) {
+                probes = probeLedgers();
+            }
+            pass.accept(site.electionTimeoutNanos);
+            boolean haveProbesPassed = !probes.isEmpty() && probes.stream().allMatch(probe -> probe.getNow(false));
+            if (haveProbesPassed && areAllReady()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean areAllReady() {
@@ -59,28 +82,35 @@ public final class WayOut {
     }
 
     /** Writes to each ledger, and then compares it on all members. */
-    private List<CompletableFuture<Boolean>> probe() {
+    private List<CompletableFuture<Boolean>> probeLedgers() {
         Node first = site.nodes().get(0);
-        return HealthChecks.machines(Objects.requireNonNull(first.serving())).stream()
-                .filter(machine -> !machine.state().equals("retired"))
-                .map(machine -> traffic.submit(first, machine.name(), Command.Kind.REPORT, 0)
-                        .thenCompose(result -> isServedByAll(machine.name(), result))
-                        .exceptionally(failure -> false))
-                .toList();
+        List<CompletableFuture<Boolean>> probes = new ArrayList<>();
+        for (MachineStatus ledger : HealthChecks.machines(Objects.requireNonNull(first.serving()))) {
+            if (!ledger.state().equals("retired")) {
+                CompletableFuture<Boolean> probe = probeLedger(first, ledger.name());
+                probes.add(probe);
+            }
+        }
+        return probes;
+    }
+
+    private CompletableFuture<Boolean> probeLedger(Node via, String ledger) {
+        return traffic.submit(via, ledger, Command.Kind.REPORT, Command.NO_MACHINES)
+                .thenCompose(result -> isServedByAll(ledger, result))
+                .exceptionally(failure -> false);
     }
 
     private CompletableFuture<Boolean> isServedByAll(String ledger, Statement expected) {
-        CompletableFuture<Boolean> all =
-                CompletableFuture.completedFuture(expected.error() == 0 || deployment.divergence.mayHavePrevailed());
+        boolean isAcceptable = expected.error() == Statement.NO_ERROR || deployment.divergence.mayHavePrevailed();
+        CompletableFuture<Boolean> allAgree = CompletableFuture.completedFuture(isAcceptable);
         for (Node node : site.nodes()) {
-            all = all.thenCombine(
-                    traffic.read(node, ledger, Consistency.LINEARIZABLE),
-                    (soFar, read) -> soFar && read.equals(expected));
+            CompletableFuture<Statement> read = traffic.read(node, ledger, Consistency.LINEARIZABLE);
+            allAgree = allAgree.thenCombine(read, (agreeSoFar, actual) -> agreeSoFar && actual.equals(expected));
         }
-        return all;
+        return allAgree;
     }
 
-    private void step(int round) {
+    private void followRemedies(int round) {
         if (round == RESTORE_ROUND && deployment.divergence.mayHavePrevailed()) {
             site.nodes().forEach(node -> deployment.install(node, soundRelease));
             procedures.restore(site.nodes().get(0)); // no majority has the right state
@@ -101,12 +131,11 @@ public final class WayOut {
 
     /** Members whose releases differ may not compare their results, so a divergence can last as long as an upgrade. */
     private void finishUpgrade() {
-        boolean areMixed = site.nodes().stream()
-                        .map(node -> deployment.process(node).release)
-                        .distinct()
-                        .count()
-                > 1;
-        if (areMixed) {
+        long runningReleases = site.nodes().stream()
+                .map(node -> deployment.process(node).release)
+                .distinct()
+                .count();
+        if (runningReleases > 1) {
             site.nodes(node -> deployment.process(node).release != soundRelease)
                     .forEach(node -> procedures.deploy(node, soundRelease));
         }
@@ -122,15 +151,21 @@ public final class WayOut {
         }
     }
 
-    /** If all members offer a skip or a postponement, that alone must end the halt. A diverged member heals itself. */
+    /**
+     * If all members have the same halt and offer a skip or a postponement, that operation alone must end the halt.
+     * Otherwise, a member that awaits a snapshot must recover without help, and any other member gets the fixed
+     * release.
+     */
     private void followRemedy(Node node, MachineStatus halt) {
         Remedy remedy = Remedy.ofText(halt.remedy());
-        boolean isShared = site.nodes().stream().allMatch(each -> isHaltedAlike(each, halt));
-        if (isShared && (remedy == Remedy.SKIP || remedy == Remedy.AWAIT_SNAPSHOT_OR_SKIP)) {
+        boolean areAllHaltedAlike = site.nodes().stream().allMatch(other -> isHaltedAlike(other, halt));
+        boolean offersSkip = remedy == Remedy.SKIP || remedy == Remedy.AWAIT_SNAPSHOT_OR_SKIP;
+        boolean awaitsSnapshot = remedy == Remedy.AWAIT_SNAPSHOT || remedy == Remedy.AWAIT_SNAPSHOT_OR_SKIP;
+        if (areAllHaltedAlike && offersSkip) {
             procedures.skip(node, halt.haltedIndex());
-        } else if (isShared && remedy == Remedy.POSTPONE_DEADLINE) {
+        } else if (areAllHaltedAlike && remedy == Remedy.POSTPONE_DEADLINE) {
             procedures.postponeDeadline(node, halt.haltedIndex(), Duration.ofHours(1));
-        } else if (remedy != Remedy.AWAIT_SNAPSHOT && remedy != Remedy.AWAIT_SNAPSHOT_OR_SKIP) {
+        } else if (!awaitsSnapshot) {
             procedures.deploy(node, soundRelease);
         }
     }
