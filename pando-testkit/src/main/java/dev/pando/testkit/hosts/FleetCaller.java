@@ -22,7 +22,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** A process that administers a fleet with the production client, as {@link dev.pando.Groups} does without blocking. */
+/**
+ * A simulated process that administers a fleet: a set of hosts that manage many Raft groups together.
+ *
+ * <p>Applications use {@link dev.pando.Groups} for that, but its calls block, which the simulation's only thread must
+ * not do. This class therefore calls the underlying {@link FleetClient}, from a simulated machine of its own.
+ */
 final class FleetCaller {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -41,7 +46,7 @@ final class FleetCaller {
         client = connections.fleetClient(newLoop(), TIMEOUT, process::random);
     }
 
-    /** The machine's owner receives the loop's failures. */
+    /** Creates a loop without a failure handler, because the simulated machine already reports a task that throws. */
     EventLoop newLoop() {
         return process.loop(LoopKind.RAFT, "caller", failure -> {});
     }
@@ -58,26 +63,30 @@ final class FleetCaller {
         return client;
     }
 
+    /** Brings the hosts into one fleet if necessary, and then commits a command to the fleet's metadata. */
     CompletableFuture<Boolean> commit(Command.OfClient command) {
-        return client.enrol(List.of(), false).thenCompose(enrolled -> client.commit(command));
+        return client.enrol(List.of(), /* excusesDead= */ false).thenCompose(enrolled -> client.commit(command));
     }
 
-    /** Records an operation, and returns its token. */
+    /** Asks the fleet to begin an operation. Returns the token, a random number that identifies the operation. */
     CompletableFuture<Long> submit(Goal goal) {
-        long token = process.random() | Long.MIN_VALUE;
+        long token = process.random() | Long.MIN_VALUE; // negative, to differ from every operation id
         return commit(new Command.Submit(token, goal)).thenApply(done -> token);
     }
 
-    /** Records an operation, and follows it to its end. */
+    /** Asks the fleet to begin an operation, and polls until the operation has ended. */
     CompletableFuture<Progress> run(Goal goal) {
         return submit(goal).thenCompose(token -> follow(token, Optional.empty()));
     }
 
     private CompletableFuture<Progress> follow(long token, Optional<Fleet.Operation> seen) {
-        return client.follow(new Request.Follow(token, seen, 0))
-                .thenCompose(update -> update.operation().state() == Fleet.Operation.State.RUNNING
-                        ? follow(token, Optional.of(update.operation()))
-                        : completedFuture(update.progress()));
+        Request.Follow request = new Request.Follow(token, seen, /* knownSteps= */ 0);
+        return client.follow(request).thenCompose(update -> {
+            if (update.operation().state() == Fleet.Operation.State.RUNNING) {
+                return follow(token, Optional.of(update.operation()));
+            }
+            return completedFuture(update.progress());
+        });
     }
 
     CompletableFuture<GroupListing> list() {

@@ -31,15 +31,26 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Replays the committed commands of every metadata group, and checks them against what the hosts do. */
+/**
+ * Tracks what the simulated fleets have decided, and checks those decisions.
+ *
+ * <p>A fleet is a set of hosts that manage many Raft groups together. It records which cluster owns each group name in
+ * a Raft group of its own, the <i>metadata group</i>. This class applies each committed command of a metadata group to
+ * a private copy of the state. It checks that a name has one cluster, that a group is deleted only on request, and that
+ * a deleted cluster never returns. A run can have several fleets until they merge. Runs on the simulation's thread.
+ */
 public final class FleetHistory {
     private final SimulatedHosts hosts;
+
+    /** Every cluster that a fleet has ever recorded. */
     private final Map<ClusterId, GroupHistory> clusters = new HashMap<>();
+
+    /** The cluster that owns each group name now. */
     private final Map<String, GroupHistory> active = new HashMap<>();
 
     private Consumer<String> onDeleted = name -> {};
 
-    /** The fleet that has committed last, and was not dissolved by that. */
+    /** The fleet that has most recently committed a command without being dissolved; null before the first. */
     private @Nullable MetadataChecker current;
 
     private record Context(long index, long timeMs, RandomGenerator random) implements CommandContext {}
@@ -75,13 +86,16 @@ public final class FleetHistory {
     /** Returns whether the metadata group, if there is one, keeps its quorum if this host's replica loses data. */
     public boolean mayHarm(SimulatedHost host) {
         GroupHistory group = metadata();
-        return group == null
-                || (group.configuration().voters().size() >= Placement.REPLICAS
-                        && !group.configuration().isJoint()
-                        && state().running().findAny().isEmpty()
-                        && hosts.all().stream()
-                                .noneMatch(other -> state().isDrained(other.address())
-                                        || (other != host && group.history().isSuspect(other.machine()))));
+        if (group == null) {
+            return true;
+        }
+        boolean hasEnoughVoters = group.configuration().voters().size() >= Placement.REPLICAS;
+        boolean mayVotersChange = group.configuration().isJoint()
+                || state().running().findAny().isPresent()
+                || hosts.all().stream().anyMatch(other -> state().isDrained(other.address()));
+        boolean isAnotherHarmed = hosts.all().stream()
+                .anyMatch(other -> other != host && group.history().isSuspect(other.machine()));
+        return hasEnoughVoters && !mayVotersChange && !isAnotherHarmed;
     }
 
     /** Records that the host's replica of the metadata group, if it has one, may have lost data. */
@@ -91,22 +105,30 @@ public final class FleetHistory {
         }
     }
 
-    /** Checks that no host gives its application a cluster that could still lose its name to another. */
+    /**
+     * Checks that no host serves a provisional cluster to its application. A new cluster is provisional until the fleet
+     * activates it, because a concurrent creation may still win the name.
+     */
     void scan() {
         for (GroupHistory group : hosts.histories()) {
             if (group.standing() == GroupHistory.Standing.PROVISIONAL) {
-                for (SimulatedHost host : hosts.all()) {
-                    LocalMember member = host.member(group.name());
-                    if (member != null && hosts.historyOf(member.self().id()) == group) {
-                        group.violated(new Violation(
-                                "OneNameOneCluster",
-                                host + " serves cluster " + member.cluster() + ", which was never activated"));
-                    }
-                }
+                checkIsNotServed(group);
             }
         }
     }
 
+    private void checkIsNotServed(GroupHistory group) {
+        for (SimulatedHost host : hosts.all()) {
+            LocalMember member = host.member(group.name());
+            if (member != null && hosts.historyOf(member.self().id()) == group) {
+                group.violated(new Violation(
+                        "OneNameOneCluster",
+                        host + " serves cluster " + member.cluster() + ", which was never activated"));
+            }
+        }
+    }
+
+    /** Replays the log of one metadata group. */
     private final class MetadataChecker implements Observer {
         private final GroupHistory group;
         private final MetadataMachine machine = new MetadataMachine(() -> {});
@@ -132,6 +154,12 @@ public final class FleetHistory {
                 current = this;
             }
             Command command = sent instanceof Command.Fenced fenced ? fenced.command() : sent;
+            checkChanges(command, before);
+            countSituations(command, before);
+        }
+
+        /** Checks the groups that a command has deleted or left, and the operations that it has ended. */
+        private void checkChanges(Command command, Metadata before) {
             before.allGroups()
                     .filter(old -> state.find(old.name(), old.cluster()).isEmpty())
                     .forEach(old -> noteDeleted(old, command));
@@ -139,15 +167,17 @@ public final class FleetHistory {
             before.running()
                     .filter(old -> !state.isRunning(old.token()))
                     .forEach(old -> noteEnded(state.operation(old.token())));
-            count(command, before);
+        }
+
+        private static boolean requestsDeletion(Command command, GroupRecord record) {
+            if (command instanceof Command.Submit submit) {
+                return submit.goal().deletes() && submit.goal().names().contains(record.name());
+            }
+            return command instanceof Command.Forget forget && forget.cluster().equals(record.cluster());
         }
 
         private void noteDeleted(GroupRecord record, Command command) {
-            boolean isRequested = command instanceof Command.Submit submit
-                    ? submit.goal().deletes() && submit.goal().names().contains(record.name())
-                    : command instanceof Command.Forget forget
-                            && forget.cluster().equals(record.cluster());
-            if (!isRequested) {
+            if (!requestsDeletion(command, record)) {
                 throw new Violation("DeletedOnlyOnRequest", command + " has deleted " + record);
             }
             deleted.add(record.cluster());
@@ -160,29 +190,38 @@ public final class FleetHistory {
             }
         }
 
-        /** Only an import may bring a second cluster of a name. */
+        /**
+         * Checks a group that the metadata lists. Two clusters may share a name only if the fleet has imported one of
+         * them, instead of creating it.
+         */
         private void noteRecorded(GroupRecord record, Command command) {
             if (deleted.contains(record.cluster())) {
                 throw new Violation("DeletedNeverReturns", command + " has brought back " + record);
             }
             List<GroupRecord> rivals = state.active(record.name());
-            if (rivals.size() > 1
-                    && rivals.stream().noneMatch(rival -> state.imported().contains(rival.cluster()))) {
+            boolean isAnyImported =
+                    rivals.stream().anyMatch(rival -> state.imported().contains(rival.cluster()));
+            if (rivals.size() > 1 && !isAnyImported) {
                 throw new Violation("OneNameOneCluster", command + " has left " + rivals);
             }
             for (HostPacket.RosterEntry member : record.members()) {
                 GroupHistory history = hosts.historyOf(member.server().id());
-                if (history != null && clusters.putIfAbsent(record.cluster(), history) == null) {
+                if (history != null && !clusters.containsKey(record.cluster())) {
+                    clusters.put(record.cluster(), history);
                     history.setStanding(GroupHistory.Standing.ACTIVE);
                     active.putIfAbsent(record.name(), history);
                 }
             }
         }
 
+        /** Checks that a failed operation names a specific Pando exception, and counts what the operation has done. */
         private void noteEnded(OperationRecord operation) {
             Progress end = operation.progress();
-            if (end.exception().startsWith("java.") || end.exception().equals(QueryFailedException.class.getName())) {
-                throw new Violation("TypedErrors", operation.summary() + " has failed with " + end.exception());
+            String exceptionClass = end.exception();
+            boolean isUntyped =
+                    exceptionClass.startsWith("java.") || exceptionClass.equals(QueryFailedException.class.getName());
+            if (isUntyped) {
+                throw new Violation("TypedErrors", operation.summary() + " has failed with " + exceptionClass);
             }
             SituationCounter reached = hosts.reached();
             boolean hasMoved = end.steps().stream().anyMatch(step -> step.action() == RebalanceReport.Action.MOVE);
@@ -194,16 +233,15 @@ public final class FleetHistory {
             reached.reachedIf(end.state() == Fleet.Operation.State.CANCELLED, Situation.OPERATION_CANCELLED);
         }
 
-        private void count(Command command, Metadata before) {
+        private void countSituations(Command command, Metadata before) {
             SituationCounter reached = hosts.reached();
-            reached.reachedIf(
-                    command instanceof Command.TakeOver
-                            && before.running().findAny().isPresent(),
-                    Situation.OPERATION_INHERITED);
-            reached.reachedIf(
-                    before.bindings().values().stream()
-                            .anyMatch(binding -> state.isDeleted(binding.name(), binding.cluster())),
-                    Situation.CREATION_ABANDONED);
+            boolean isNewController = command instanceof Command.TakeOver;
+            boolean wasOperationRunning = before.running().findAny().isPresent();
+            reached.reachedIf(isNewController && wasOperationRunning, Situation.OPERATION_INHERITED);
+            // A binding is a cluster that is being created.
+            boolean isCreationAbandoned = before.bindings().values().stream()
+                    .anyMatch(binding -> state.isDeleted(binding.name(), binding.cluster()));
+            reached.reachedIf(isCreationAbandoned, Situation.CREATION_ABANDONED);
         }
     }
 }

@@ -11,7 +11,12 @@ import dev.pando.testkit.world.SeededRandom;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A placement that a fleet's controller decides. Changes are requests to the fleet, and may overlap. */
+/**
+ * The {@link Placement} of a group in a fleet, where the fleet's controller chooses the hosts of the replicas.
+ *
+ * <p>The simulation accepts whatever the controller has chosen. A fault that changes the placement sends a request
+ * through the {@link FleetOperator} and does not wait, so changes may overlap. Runs on the simulation's thread.
+ */
 public final class FleetPlacement extends Placement {
     private final FleetOperator operator;
 
@@ -20,6 +25,7 @@ public final class FleetPlacement extends Placement {
         this.operator = operator;
     }
 
+    /** Returns the hosts of the current voters, or all hosts while the group does not exist. */
     @Override
     public List<SimulatedHost> wanted() {
         List<String> voters =
@@ -45,24 +51,35 @@ public final class FleetPlacement extends Placement {
         return true;
     }
 
-    /** Bypasses the controller. The change is conditional, so that the group keeps enough voters to lose one. */
+    /**
+     * Removes a surplus voter through a member, without the controller. The change applies only if the configuration is
+     * still the same, so that concurrent removals cannot leave too few voters.
+     */
     @Override
     public boolean removeReplica(SeededRandom random, boolean byForce) {
-        LocalMember member = random.oneOf(wanted()).member(name);
+        SimulatedHost host = random.oneOf(wanted());
+        LocalMember member = host.member(name);
         if (member == null || member.roster().voters().size() <= REPLICAS) {
             return false;
         }
         Roster roster = member.roster();
-        Peer removed = byForce ? random.oneOf(roster.voters()) : member.self();
-        member.reconfigureAsync(
-                        Reconfiguration.of(new Change.Remove(removed.id())).ifCurrentIs(roster.index()))
-                .thenRun(() -> hosts.reached().reached(byForce ? Situation.REPLICA_REMOVED : Situation.REPLICA_LEFT));
+        Peer removed;
+        if (byForce) {
+            removed = random.oneOf(roster.voters());
+        } else {
+            removed = member.self();
+        }
+        Reconfiguration removal =
+                Reconfiguration.of(new Change.Remove(removed.id())).ifCurrentIs(roster.index());
+        Situation situation = byForce ? Situation.REPLICA_REMOVED : Situation.REPLICA_LEFT;
+        member.reconfigureAsync(removal).thenRun(() -> hosts.reached().reached(situation));
         return true;
     }
 
     @Override
     public boolean moveReplica(SeededRandom random) {
-        operator.drainAndRefill(random.oneOf(wanted()));
+        SimulatedHost host = random.oneOf(wanted());
+        operator.drainAndRefill(host);
         return true;
     }
 

@@ -39,10 +39,10 @@ public final class GroupOperator extends ReplicaOperator {
             }
         } else if (placement.live() == null) {
             if (isFirst) {
-                ask(host, Step.START, host.runtime().start(name, /* evenIfLeft= */ true));
+                track(host, Step.START, host.runtime().start(name, /* evenIfLeft= */ true));
             }
         } else if (placement.wanted().contains(host) && serverAt(host) == null) {
-            ask(host, Step.JOIN, host.runtime().join(name, via(host)));
+            track(host, Step.JOIN, host.runtime().join(name, via(host)));
         }
     }
 
@@ -52,10 +52,10 @@ public final class GroupOperator extends ReplicaOperator {
             return; // a removed replica must find that out by itself
         } else if (!placement.wanted().contains(host)) {
             if (!placement.removesByForce() && placement.hasWantedVoters()) {
-                ask(host, Step.LEAVE, member.leaveAsync());
+                track(host, Step.LEAVE, member.leaveAsync());
             }
         } else if (placement.isDeleting() && placement.hasOnlyWantedVoters()) {
-            ask(host, Step.DELETE, host.runtime().delete(name));
+            track(host, Step.DELETE, host.runtime().delete(name));
         } else {
             removeOneFor(host, member);
         }
@@ -88,7 +88,7 @@ public final class GroupOperator extends ReplicaOperator {
         for (SimulatedHost host : hosts.all()) {
             Server server = serverAt(host);
             if (server != null && host != asked && mustBeRemoved(host, server)) {
-                ask(asked, Step.REMOVE, member.removeAsync(server.id()));
+                track(asked, Step.REMOVE, member.removeAsync(server.id()));
                 return;
             }
         }
@@ -96,7 +96,7 @@ public final class GroupOperator extends ReplicaOperator {
         placement.configuration().learners().stream()
                 .filter(learner -> UnknownAddress.is(learner.address()))
                 .findFirst()
-                .ifPresent(learner -> ask(asked, Step.REMOVE, member.removeAsync(learner.id())));
+                .ifPresent(learner -> track(asked, Step.REMOVE, member.removeAsync(learner.id())));
     }
 
     /** A join that is rolled back can leave a learner in the configuration. */

@@ -7,19 +7,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A placement on standalone hosts, which a {@link GroupOperator} applies. A change is refused while another is in
- * progress, or if it could take the group's quorum away permanently.
+ * The {@link Placement} of a group on standalone hosts, where no controller chooses the hosts of the replicas.
+ *
+ * <p>A fault changes only the list of wanted hosts here. A {@link GroupOperator} then adds and removes replicas until
+ * the group matches that list. A change is rejected while another is in progress, or if it could take the group's
+ * quorum away permanently. Runs on the simulation's thread.
  */
 public final class ManualPlacement extends Placement {
     /** The hosts that should have a voter. The first one bootstraps the group, and is the last to be deleted. */
     private final List<SimulatedHost> wanted = new ArrayList<>();
 
+    /** The most recently deleted cluster of this name; null if none was deleted. */
     private @Nullable GroupHistory deleted;
 
     private boolean isDeleting;
 
     private boolean isMoving;
 
+    /** Whether another member removes an unwanted replica. Otherwise the replica leaves by itself. */
     private boolean removesByForce;
 
     public ManualPlacement(String name, SimulatedHosts hosts, SeededRandom random) {
@@ -30,8 +35,22 @@ public final class ManualPlacement extends Placement {
     private void chooseHosts(SeededRandom random) {
         wanted.clear();
         while (wanted.size() < Math.min(REPLICAS, hosts.all().size())) {
-            wanted.add(random.oneOf(unwanted()));
+            addRandomHost(random);
         }
+    }
+
+    private void addRandomHost(SeededRandom random) {
+        SimulatedHost host = random.oneOf(unwanted());
+        wanted.add(host);
+    }
+
+    /** Prefers a replica that has lost data, because the group needs the intact ones for its quorum. */
+    private SimulatedHost chooseHostToRemove(SeededRandom random) {
+        SimulatedHost harmed = harmedHost();
+        if (harmed != null) {
+            return harmed;
+        }
+        return random.oneOf(wanted);
     }
 
     private List<SimulatedHost> unwanted() {
@@ -46,7 +65,10 @@ public final class ManualPlacement extends Placement {
     @Override
     public @Nullable GroupHistory live() {
         GroupHistory latest = hosts.latest(name);
-        return latest == null || latest == deleted || latest.configuration().isEmpty() ? null : latest;
+        if (latest == null || latest == deleted || latest.configuration().isEmpty()) {
+            return null;
+        }
+        return latest;
     }
 
     @Override
@@ -56,7 +78,11 @@ public final class ManualPlacement extends Placement {
 
     @Override
     public boolean addReplica(SeededRandom random) {
-        return isSettled() && !unwanted().isEmpty() && wanted.add(random.oneOf(unwanted()));
+        if (!isSettled() || unwanted().isEmpty()) {
+            return false;
+        }
+        addRandomHost(random);
+        return true;
     }
 
     @Override
@@ -65,8 +91,9 @@ public final class ManualPlacement extends Placement {
             return false;
         }
         removesByForce = byForce;
-        SimulatedHost weakest = harmedHost();
-        return wanted.remove(weakest != null ? weakest : random.oneOf(wanted));
+        SimulatedHost host = chooseHostToRemove(random);
+        wanted.remove(host);
+        return true;
     }
 
     /** Adds a replica, and removes another once the new one has joined. */
@@ -75,11 +102,12 @@ public final class ManualPlacement extends Placement {
         if (!isSettled() || unwanted().isEmpty()) {
             return false;
         }
-        SimulatedHost weakest = harmedHost();
-        SimulatedHost from = weakest != null ? weakest : random.oneOf(wanted);
+        SimulatedHost from = chooseHostToRemove(random);
         removesByForce = random.nextBoolean();
-        isMoving = addReplica(random) && wanted.remove(from);
-        return isMoving;
+        addRandomHost(random);
+        wanted.remove(from);
+        isMoving = true;
+        return true;
     }
 
     /** Shrinks the group to one member, deletes it, and starts the name again. */
@@ -90,14 +118,17 @@ public final class ManualPlacement extends Placement {
         }
         isDeleting = true;
         removesByForce = random.nextBoolean();
-        wanted.retainAll(List.of(random.oneOf(wanted)));
+        SimulatedHost lastHost = random.oneOf(wanted);
+        wanted.retainAll(List.of(lastHost));
         return true;
     }
 
     /** Returns whether a move has completed since the last call. */
     boolean takeFinishedMove() {
         boolean isFinished = isMoving && isSettled();
-        isMoving &= !isFinished;
+        if (isFinished) {
+            isMoving = false;
+        }
         return isFinished;
     }
 
@@ -109,6 +140,7 @@ public final class ManualPlacement extends Placement {
         return isDeleting;
     }
 
+    /** Notes that the last replica is gone, and chooses the hosts for the next cluster of this name. */
     void noteDeleted(SeededRandom random) {
         deleted = live();
         isDeleting = false;

@@ -16,8 +16,12 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acts as an operator who closes, resumes and replaces the replicas of one group name, with one request at a time on
- * each host. It looks only at the present state, so a crash may interrupt any step. It is a violation if a replica
+ * A simulated operator who keeps the replicas of one group running. Faults close replicas, make them fail, or corrupt
+ * their data, and the group's {@link Placement} records that. This operator stops, resumes and replaces the replicas
+ * accordingly. In a fleet, the controller does the rest; on standalone hosts, the subclass {@link GroupOperator} does.
+ *
+ * <p>The run calls {@link #step} repeatedly, on the simulation's thread. Each host gets one request at a time, chosen
+ * from its present state, so a crash may interrupt any request. The operator also reports a violation if a replica
  * fails for a reason that no fault of its own group or of its disk explains.
  */
 public sealed class ReplicaOperator permits GroupOperator {
@@ -74,62 +78,81 @@ public sealed class ReplicaOperator permits GroupOperator {
 
     /** Returns whether the wanted replicas run, and no host has another. */
     public boolean isDone() {
-        return placement.isSettled()
-                && hosts.all().stream()
-                        .allMatch(host -> isAvailable(host)
-                                && (placement.wanted().contains(host)
-                                        ? host.member(name) != null
-                                        : host.state(name) == null));
+        return placement.isSettled() && hosts.all().stream().allMatch(this::isDoneOn);
+    }
+
+    private boolean isDoneOn(SimulatedHost host) {
+        if (!isAvailable(host)) {
+            return false;
+        }
+        if (placement.wanted().contains(host)) {
+            return host.member(name) != null;
+        }
+        return host.state(name) == null;
     }
 
     /** Describes where the replicas should be, and what the operator waits for. */
     public String describe() {
         List<String> pending = hosts.all().stream()
                 .filter(host -> !isAvailable(host))
-                .map(host -> {
-                    Call last = lastRequest(host);
-                    return (last != null && !last.result().isDone() ? last.step() : "the restart") + " on " + host;
-                })
+                .map(this::describeWait)
                 .toList();
         return name + " is wanted on " + placement.wanted() + ", has " + placement.configuration() + ", and waits for "
                 + pending;
     }
 
+    private String describeWait(SimulatedHost host) {
+        Call last = lastRequest(host);
+        if (last != null && !last.result().isDone()) {
+            return last.step() + " on " + host;
+        }
+        return "the restart on " + host;
+    }
+
     /** Makes the next request to each host that is waiting for one. */
     public void step() {
-
         for (SimulatedHost host : hosts.all()) {
             LocalMember member = host.member(name);
             if (member != null) {
                 placement.noteEstablished(host, member.self().id());
             }
             if (isAvailable(host)) {
-                HostedGroup hosted = host.state(name);
-                if (hosted == null) {
-                    whenAbsent(host);
-                } else if (member != null && (placement.isClosed(host) || isOrphan(host))) {
-                    ask(host, Step.STOP, host.runtime().stop(name));
-                } else if (member != null) {
-                    whenRunning(host, member);
-                } else if (hosted.state() != HostedGroup.State.STARTING) {
-                    whenNotRunning(host, hosted);
-                }
+                makeNextRequest(host, member);
             }
         }
     }
 
+    private void makeNextRequest(SimulatedHost host, @Nullable LocalMember member) {
+        HostedGroup hosted = host.state(name);
+        if (hosted == null) {
+            whenAbsent(host);
+        } else if (member == null) {
+            if (hosted.state() != HostedGroup.State.STARTING) {
+                whenNotRunning(host, hosted);
+            }
+        } else if (placement.isClosed(host) || isOrphan(host)) {
+            track(host, Step.STOP, host.runtime().stop(name));
+        } else {
+            whenRunning(host, member);
+        }
+    }
+
+    /** Returns whether a host has finished starting, and has no request of this operator in flight. */
     boolean isAvailable(SimulatedHost host) {
         Call last = lastRequest(host);
         return host.isResumed() && (last == null || last.result().isDone());
     }
 
+    /** Returns the last request to the host's current process, or null if that process has received none. */
     @Nullable Call lastRequest(SimulatedHost host) {
         Call last = requests.get(host);
         return last != null && last.process() == host.machine().processes() ? last : null;
     }
 
+    /** Lets a subclass act on an available host that has no replica of the group. */
     void whenAbsent(SimulatedHost host) {}
 
+    /** Lets a subclass act on an available host whose replica runs. */
     void whenRunning(SimulatedHost host, LocalMember member) {}
 
     /** Returns whether the operator must discard the host's replica. A fleet deletes obsolete replicas by itself. */
@@ -145,24 +168,31 @@ public sealed class ReplicaOperator permits GroupOperator {
                     new Violation("FailuresStayLocal", name + " has failed on " + host + ": " + hosted.problem()));
         }
         Call last = lastRequest(host);
-        boolean isBeyondRepair = hasFailed && placement.isHarmed(host) && last != null && last.step() == Step.RESUME;
+        boolean hasTriedToResume = last != null && last.step() == Step.RESUME;
+        boolean isBeyondRepair = hasFailed && placement.isHarmed(host) && hasTriedToResume;
         if (isOrphan(host) || (isBeyondRepair && serverAt(host) == null)) {
-            ask(host, Step.DISCARD, host.runtime().discard(name));
+            track(host, Step.DISCARD, host.runtime().discard(name));
         } else if (isBeyondRepair && placement.wanted().contains(host)) {
-            ask(host, Step.REPLACE, host.runtime().replace(name, via(host)));
+            track(host, Step.REPLACE, host.runtime().replace(name, via(host)));
         } else if (!placement.isClosed(host)) {
-            ask(host, Step.RESUME, host.runtime().resume(name));
+            track(host, Step.RESUME, host.runtime().resume(name));
         }
     }
 
-    /** A join can time out for many reasons. After a crash it is repeated, and refused if the member was removed. */
+    /** Returns whether the replica had a legitimate reason to fail. */
     private boolean isFailureExplained(SimulatedHost host, String problem) {
-        return supervisor.hasDiskTrouble(host)
-                || placement.isHarmed(host)
-                || !placement.isEstablished(host)
-                || (serverAt(host) == null && problem.contains(RejectionMarks.JOIN_REJECTED));
+        if (supervisor.hasDiskTrouble(host) || placement.isHarmed(host)) {
+            return true;
+        }
+        if (!placement.isEstablished(host)) {
+            return true; // the replica was still joining, which can time out for many reasons
+        }
+        // A host may repeat a join after a crash. The group rejects that join if it has since removed the member.
+        boolean isRemoved = serverAt(host) == null;
+        return isRemoved && problem.contains(RejectionMarks.JOIN_REJECTED);
     }
 
+    /** Returns the server that the group's configuration lists at a host's address, or null. */
     @Nullable Server serverAt(SimulatedHost host) {
         return placement.configuration().servers().stream()
                 .filter(server -> server.address().equals(host.address()))
@@ -170,7 +200,9 @@ public sealed class ReplicaOperator permits GroupOperator {
                 .orElse(null);
     }
 
-    /** Leaves out the other hosts, where a replica of a deleted cluster may remain. */
+    /**
+     * Returns the addresses to join through: only voters, since other hosts may have a replica of a deleted cluster.
+     */
     List<String> via(SimulatedHost joiner) {
         return placement.configuration().voters().stream()
                 .map(Server::address)
@@ -178,7 +210,8 @@ public sealed class ReplicaOperator permits GroupOperator {
                 .toList();
     }
 
-    void ask(SimulatedHost host, Step step, CompletableFuture<?> result) {
+    /** Records a request that was just made, and checks that it fails only with a {@link RaftException}. */
+    void track(SimulatedHost host, Step step, CompletableFuture<?> result) {
         onStep.accept(host, step);
         requests.put(host, new Call(step, host.machine().processes(), result));
         result.whenComplete((done, failure) -> {
