@@ -8,7 +8,13 @@ import dev.pando.testkit.recovery.Runbook;
 import dev.pando.testkit.recovery.Site;
 import dev.pando.testkit.trace.Trace;
 
-/** A run in which a simulated operator loses and recovers a cluster without hosts. */
+/**
+ * A simulation of disaster recovery for one cluster of plain members, as opposed to hosts with many groups.
+ *
+ * <p>While {@link Callers} write and read, a {@link ClusterOperator} loses machines and recovers the cluster. At the
+ * end, following the {@link Runbook} must lead to a healthy cluster. {@link Run} calls the phases in order, on the
+ * simulation's thread.
+ */
 final class ClusterOperatorRun extends Run {
     private static final long SLICE_NANOS = 50_000_000;
 
@@ -60,6 +66,7 @@ final class ClusterOperatorRun extends Run {
         new Runbook(site, operator, callers, this::pass).follow();
     }
 
+    /** Advances virtual time, and checks the members after each slice of it. */
     private void pass(long nanos) {
         for (long left = nanos; left > 0; left -= SLICE_NANOS) {
             world.time().runFor(Math.min(left, SLICE_NANOS));

@@ -28,22 +28,36 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A run of one cluster, which grows member by member before the faults begin. */
+/**
+ * The standard simulation: one cluster under a workload and random faults, with Raft's invariants checked throughout.
+ *
+ * <p>{@link Run} calls the phases in order. The cluster grows member by member, and then serves the workload during the
+ * faults. After the faults, it must <i>settle</i>: every member reaches the same log and state. The workload is either
+ * built in or an application's own. The built-in one includes {@link Mistakes} of callers and {@link LocalDefects} of
+ * single members. Everything runs on the simulation's thread, in virtual time.
+ */
 final class ClusterRun extends Run implements Cluster.Host {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;
     private static final long SLICE_NANOS = 20 * MILLI;
 
-    /** A restarted member holds the reads of a store without a checkpoint until it has its leader's status. */
+    /**
+     * Allows for the final reads of a state machine in files. If that has no checkpoint, a restarted member delays its
+     * reads until the member has received the leader's status.
+     */
     private static final long HELD_READ_NANOS = 2_000 * MILLI;
 
+    /** The interval of the checks that do not run after every task. */
     private static final long SCAN_NANOS = 5 * SECOND;
 
     /** How long a member may keep running after a disk failure. Allows for a pause and a stalled disk. */
     private static final long FAIL_STOP_NANOS = 15 * SECOND;
 
     private static final long GROW_NANOS = 60 * SECOND;
+
+    /** How long the workload continues after the faults have ended. */
     private static final long AFTERMATH_NANOS = 3 * SECOND;
+
     private static final long SETTLE_NANOS = 60 * SECOND;
 
     /** Detects livelock. Many times the number of tasks in the busiest time slice of a healthy run. */
@@ -51,6 +65,10 @@ final class ClusterRun extends Run implements Cluster.Host {
 
     /** The share of members that get a non-default leader priority. */
     private static final int PREFERRED_PER_MILLE = 300;
+
+    // Heartbeats never stop, so the queues count as drained below these sizes.
+    private static final int QUIET_BACKLOG_TASKS = 10;
+    private static final int QUIET_NETWORK_BYTES = 100_000;
 
     private final ClusterHistory history;
     private final Cluster cluster;
@@ -77,9 +95,9 @@ final class ClusterRun extends Run implements Cluster.Host {
                     "A simulation of the operator runs only the built-in workload. Set operator to false.");
         }
         history = new ClusterHistory(this::violated);
-        int preferred =
-                plan.faults().isEmpty() ? 0 : PREFERRED_PER_MILLE; // without faults, only elections choose the leader
-        cluster = new Cluster(world, preferred, plan.olderPerMille(), history, this, reached, this::violated);
+        // Without faults, only elections choose the leader.
+        int preferredPerMille = plan.faults().isEmpty() ? 0 : PREFERRED_PER_MILLE;
+        cluster = new Cluster(world, preferredPerMille, plan.olderPerMille(), history, this, reached, this::violated);
         int operations = options.plan().operations();
         defects = new LocalDefects(world, cluster, history, reached, this::violated);
         MistakeFaults mistakeFaults = null;
@@ -139,7 +157,7 @@ final class ClusterRun extends Run implements Cluster.Host {
             if (plan.witnesses().contains(cluster.memberships().size())) {
                 cluster.joinAsWitness();
             } else {
-                cluster.join(false);
+                cluster.join(/* isReplica= */ false);
             }
         }
         await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster to reach its planned size");
@@ -148,9 +166,10 @@ final class ClusterRun extends Run implements Cluster.Host {
     @Override
     void runWorkload() {
         load.begin(cluster.running().stream().map(SimulatedMachine::address).toList());
-        int preVotes = leaders.preVotes();
+        int preVotesBefore = leaders.preVotes();
         pass(plan.faultNanos());
-        if (faults.counts().keySet().equals(Set.of(FaultKind.SLOW_LINK)) && leaders.preVotes() > preVotes) {
+        boolean hadOnlySlowLinks = faults.counts().keySet().equals(Set.of(FaultKind.SLOW_LINK));
+        if (hadOnlySlowLinks && leaders.preVotes() > preVotesBefore) {
             throw new Violation("StableLeadership", "slow links alone made a member time out and start an election");
         }
     }
@@ -162,28 +181,30 @@ final class ClusterRun extends Run implements Cluster.Host {
         if (plan.leavesMinorityDead()) {
             cluster.quorumGuard().crashMinorityPermanently(world.newRandom("burial"));
         }
-        cluster.down().forEach(cluster::start);
-        cluster.upgrade();
+        restartAndUpgrade();
         pass(AFTERMATH_NANOS);
         cluster.restartStrandedMembers();
         load.stop();
-        await(this::isSettled, SETTLE_NANOS, "all members to have the same log after the faults were healed");
-        List<CompletableFuture<?>> probes = load.probes(FullMembers.among(cluster.running()));
-        await(
-                () -> probes.stream().allMatch(CompletableFuture::isDone) && isSettled(),
-                SETTLE_NANOS,
-                "every member and client to append and read after the faults were healed");
-        probes.forEach(Run::checkSucceeded);
+        settle("all members to have the same log after the faults were healed");
+        checkThatCallsSucceed();
         if (mistakes != null) {
             mistakes.repeatAfterHealing(faults.counts().keySet(), this::await);
-            await(this::isSettled, SETTLE_NANOS, "all members to have the same state after the last mistakes");
+            settle("all members to have the same state after the last mistakes");
             mistakes.repeatDefect(faults.counts().keySet(), this::await);
-            await(this::isSettled, SETTLE_NANOS, "all members to have the same state after the last defect");
+            settle("all members to have the same state after the last defect");
         }
         if (!witnesses.areLogsBounded()) {
-            await(() -> witnesses.areLogsBounded() && isSettled(), SETTLE_NANOS, "the witnesses to compact their logs");
+            settleAfter(witnesses::areLogsBounded, "the witnesses to compact their logs");
         }
         await(this::isQuiet, SETTLE_NANOS, "the task and network queues to drain");
+    }
+
+    private void checkThatCallsSucceed() {
+        List<CompletableFuture<?>> probes = load.probes(FullMembers.among(cluster.running()));
+        settleAfter(
+                () -> probes.stream().allMatch(CompletableFuture::isDone),
+                "every member and client to append and read after the faults were healed");
+        probes.forEach(Run::checkSucceeded);
     }
 
     @Override
@@ -192,9 +213,10 @@ final class ClusterRun extends Run implements Cluster.Host {
         history.scan();
         throwViolation();
         if (plan.bounds().preVote()) {
-            leaders.check(faults.counts().values().stream()
+            int faultCount = faults.counts().values().stream()
                     .mapToInt(Integer::intValue)
-                    .sum());
+                    .sum();
+            leaders.check(faultCount);
         }
         checkStoredLogs(history);
         FullMembers.among(cluster.running()).forEach(machine -> load.checkIsSame(machine, history.committed()));
@@ -205,51 +227,81 @@ final class ClusterRun extends Run implements Cluster.Host {
 
     // Progress checks
 
-    private boolean isSettled() {
+    private void settle(String what) {
+        settleAfter(() -> true, what);
+    }
+
+    /** Waits for the precondition, and then keeps restarting stopped members until the cluster has settled. */
+    private void settleAfter(BooleanSupplier precondition, String what) {
+        BooleanSupplier attempt = () -> {
+            if (!precondition.getAsBoolean()) {
+                return false;
+            }
+            restartAndUpgrade();
+            return isSettled();
+        };
+        await(attempt, SETTLE_NANOS, what);
+    }
+
+    private void restartAndUpgrade() {
         cluster.down().forEach(cluster::start);
         cluster.upgrade();
-        if (!cluster.down().isEmpty()
-                || cluster.isSettling()
-                || cluster.administration().hasInFlight()
-                || !cluster.with(MembershipStatus.LEAVING).isEmpty()
-                || cluster.leader() == null
-                || witnesses.isLeading()
-                || cluster.misplaced() != null
-                || !cluster.isLevelRaised()) {
+    }
+
+    private boolean isSettled() {
+        if (isMembershipChanging() || !hasServingLeader()) {
             return false;
         }
-        long last = history.committedIndex();
-        for (SimulatedMachine machine : cluster.running()) {
-            LocalMember member = machine.member();
-            MemberHistory known = history.on(machine);
-            if (member == null
-                    || known == null
-                    || known.durable().size() != last) { // the others can commit without its disk
-                return false;
-            }
-            Status status = member.status();
-            if (status.leader().isEmpty()
-                    || status.lastIndex() != last
-                    || status.appliedIndex() != last
-                    || (!machine.isWitness() && !load.isAt(machine, last))) {
-                return false;
-            }
+        boolean isConfiguredAsPlanned = cluster.misplaced() == null && cluster.isLevelRaised();
+        if (!isConfiguredAsPlanned) {
+            return false;
         }
-        return load.open() == 0;
+        long committedIndex = history.committedIndex();
+        boolean haveAllCaughtUp = cluster.running().stream().allMatch(machine -> hasCaughtUp(machine, committedIndex));
+        return haveAllCaughtUp && load.open() == 0;
+    }
+
+    private boolean isMembershipChanging() {
+        return !cluster.down().isEmpty()
+                || cluster.isSettling()
+                || cluster.administration().hasInFlight()
+                || !cluster.with(MembershipStatus.LEAVING).isEmpty();
+    }
+
+    private boolean hasServingLeader() {
+        return cluster.leader() != null && !witnesses.isLeading();
+    }
+
+    private boolean hasCaughtUp(SimulatedMachine machine, long committedIndex) {
+        LocalMember member = machine.member();
+        MemberHistory memberHistory = history.on(machine);
+        if (member == null || memberHistory == null) {
+            return false;
+        }
+        // The others can commit an entry before this member has synced it, so its status is not enough.
+        if (memberHistory.durable().size() != committedIndex) {
+            return false;
+        }
+        Status status = member.status();
+        boolean hasAppliedLog = status.lastIndex() == committedIndex && status.appliedIndex() == committedIndex;
+        if (status.leader().isEmpty() || !hasAppliedLog) {
+            return false;
+        }
+        return machine.isWitness() || load.isAt(machine, committedIndex);
     }
 
     private boolean isQuiet() {
-        return world.machines().stream().allMatch(machine -> machine.backlog() < 10)
-                && world.network().queuedBytes() < 100_000;
+        return world.machines().stream().allMatch(machine -> machine.backlog() < QUIET_BACKLOG_TASKS)
+                && world.network().queuedBytes() < QUIET_NETWORK_BYTES;
     }
 
     // Time
 
     /** Advances virtual time until the condition holds. Reports a liveness violation after the timeout. */
     private void await(BooleanSupplier condition, long withinNanos, String what) {
-        long end = world.nowNanos() + withinNanos;
+        long endNanos = world.nowNanos() + withinNanos;
         while (!condition.getAsBoolean()) {
-            if (world.nowNanos() >= end) {
+            if (world.nowNanos() >= endNanos) {
                 throw new Violation(
                         "Liveness",
                         "timed out after " + withinNanos / SECOND + " s waiting for " + what + "; current state: "
@@ -259,10 +311,11 @@ final class ClusterRun extends Run implements Cluster.Host {
         }
     }
 
+    /** Advances virtual time, and throws the first violation that occurs. */
     private void pass(long nanos) {
-        long end = world.nowNanos() + nanos;
-        while (world.nowNanos() < end) {
-            slice(Math.min(end, world.nowNanos() + SLICE_NANOS));
+        long endNanos = world.nowNanos() + nanos;
+        while (world.nowNanos() < endNanos) {
+            runTasksUntil(Math.min(endNanos, world.nowNanos() + SLICE_NANOS));
             if (world.nowNanos() - lastScanNanos >= SCAN_NANOS) {
                 lastScanNanos = world.nowNanos();
                 cluster.checkThatFailedDisksStopMembers(FAIL_STOP_NANOS);
@@ -272,20 +325,21 @@ final class ClusterRun extends Run implements Cluster.Host {
         }
     }
 
-    private void slice(long end) {
+    private void runTasksUntil(long endNanos) {
         int tasks = 0;
-        while (world.time().nextNanos() <= end) {
+        while (world.time().nextNanos() <= endNanos) {
             world.time().runNext();
             if (hasWitnesses()) {
                 witnesses.checkSnapshots();
             }
             throwViolation();
-            if (++tasks > MAX_TASKS_PER_SLICE) {
+            tasks++;
+            if (tasks > MAX_TASKS_PER_SLICE) {
                 throw new Violation(
                         "Liveness", "livelock: tasks keep scheduling further tasks, so virtual time does not advance");
             }
         }
-        world.time().runFor(end - world.nowNanos());
+        world.time().runFor(endNanos - world.nowNanos());
     }
 
     private String describe() {
@@ -293,13 +347,13 @@ final class ClusterRun extends Run implements Cluster.Host {
         cluster.memberships().forEach((machine, membership) -> {
             LocalMember member = machine.member();
             text.append(machine).append(' ').append(membership).append(machine.isWitness() ? " witness " : " ");
-            MemberHistory known = history.on(machine);
-            text.append(member == null || known == null ? "down" : known);
-            if (member != null && known != null && known.isUp()) {
+            MemberHistory memberHistory = history.on(machine);
+            text.append(member == null || memberHistory == null ? "down" : memberHistory);
+            if (member != null && memberHistory != null && memberHistory.isUp()) {
                 text.append(", applied to ").append(member.status().appliedIndex());
             }
-            if (known != null && known.leads()) {
-                text.append(", followers ").append(known.core().followers());
+            if (memberHistory != null && memberHistory.leads()) {
+                text.append(", followers ").append(memberHistory.core().followers());
             }
             text.append("; ");
         });
@@ -312,7 +366,10 @@ final class ClusterRun extends Run implements Cluster.Host {
 
     @Override
     public RaftOptions options(SimulatedMachine machine, RaftOptions base) {
-        return registrations == null ? load.options(machine, base) : registrations.register(machine, base);
+        if (registrations == null) {
+            return load.options(machine, base);
+        }
+        return registrations.register(machine, base);
     }
 
     @Override

@@ -8,8 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk of one run of a member. After {@link #crash}, no further change begins, so the files stay as a killed process
- * would leave them. Files and locks can still be closed. Called by any thread.
+ * Lets a {@link TestCluster} crash a member without killing the JVM. The member's threads keep running for a moment,
+ * and must not tidy up its files.
+ *
+ * <p>This class forwards every call to another disk. After {@link #crash}, it rejects every further change, so the
+ * files stay as a killed process would leave them. Files and locks can still be closed. Called by any thread.
  */
 final class CrashableDisk implements Disk {
     private final Disk disk;

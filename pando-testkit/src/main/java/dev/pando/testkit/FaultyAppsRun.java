@@ -10,7 +10,13 @@ import dev.pando.testkit.faulty.WayOut;
 import dev.pando.testkit.recovery.Site;
 import dev.pando.testkit.trace.Trace;
 
-/** A run in which a simulated operator looks after a cluster whose application has defects. */
+/**
+ * A simulation of a cluster whose application has defects, such as commands that throw or that leave a wrong state.
+ *
+ * <p>While {@link Traffic} calls the application, an {@link AppOperator} triggers the defects and responds to them. At
+ * the end, {@link WayOut} checks that the cluster can be repaired. {@link Run} calls the phases in order, on the
+ * simulation's thread.
+ */
 final class FaultyAppsRun extends Run {
     private static final long SLICE_NANOS = 50_000_000;
 
@@ -69,6 +75,7 @@ final class FaultyAppsRun extends Run {
         new WayOut(deployment, operator, traffic, this::pass).follow();
     }
 
+    /** Advances virtual time, and checks the members after each slice of it. */
     private void pass(long nanos) {
         for (long left = nanos; left > 0; left -= SLICE_NANOS) {
             world.time().runFor(Math.min(left, SLICE_NANOS));

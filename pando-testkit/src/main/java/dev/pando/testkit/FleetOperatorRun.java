@@ -7,8 +7,17 @@ import dev.pando.testkit.trace.Trace;
 import dev.pando.testkit.world.SimulatedMachine;
 import org.jspecify.annotations.Nullable;
 
-/** A run of a fleet with a simulated operator. Disks go back in time here, so Raft's invariants are not checked. */
+/**
+ * A simulation of disaster recovery for a fleet: a set of hosts that manage many Raft groups together. This class
+ * adapts {@link FleetSimulation} to the phases of a {@link Run}, on the simulation's thread.
+ *
+ * <p>The simulated operator may restore old copies of disks. Raft assumes that this never happens, so these runs do not
+ * check Raft's invariants.
+ */
 final class FleetOperatorRun extends Run {
+    /** What an event that concerns no single machine adds to the fingerprint. */
+    private static final int NO_MACHINE = -1;
+
     private final FleetSimulation fleet;
     private final OperatorFaults faults;
     private final int maxOperations;
@@ -61,7 +70,7 @@ final class FleetOperatorRun extends Run {
         @Override
         public void happened(@Nullable SimulatedMachine machine, String event) {
             reporter.happened(machine, event);
-            fingerprint(machine == null ? -1 : machine.number());
+            fingerprint(machine == null ? NO_MACHINE : machine.number());
         }
     }
 }

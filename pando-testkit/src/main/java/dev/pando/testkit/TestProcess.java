@@ -9,9 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * One run of a {@link TestCluster}'s member, from its start until it stops or crashes. Thread-safe.
+ * Stands in for the process of a {@link TestCluster}'s member, from one start until the member stops or crashes. Each
+ * process has its own disk wrapper and transport, so that a test can crash it inside the shared JVM. Thread-safe.
  *
- * @param options the options without this run's disk and transport, for a restart
+ * @param options the options without this process's disk and transport, for a restart
  */
 record TestProcess(LocalMember member, RaftOptions options, CrashableDisk disk, Transport transport) {
 
@@ -22,7 +23,7 @@ record TestProcess(LocalMember member, RaftOptions options, CrashableDisk disk, 
         return new TestProcess((LocalMember) member, options, disk, transport);
     }
 
-    /** Takes away the network and the disk first, so that nothing of the shutdown reaches either. */
+    /** Stops the member as if it were killed. The network and the disk go first, so the shutdown reaches neither. */
     void crash() {
         if (member.closed().isDone()) {
             return;

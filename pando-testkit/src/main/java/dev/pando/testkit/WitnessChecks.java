@@ -15,7 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Checks what a witness does outside the Raft core: it serves no caller, and compacts with the others' snapshots. */
+/**
+ * Checks what a witness does outside the Raft core. A witness votes and stores the log, but unlike a full member it
+ * runs no state machine. It must therefore reject an application's calls, and can compact its log only by copying a
+ * full member's snapshot. {@link ClusterRun} calls this class on the simulation's thread.
+ */
 final class WitnessChecks {
     private static final long CALL_INTERVAL_NANOS = 1_000_000_000;
 
@@ -37,6 +41,7 @@ final class WitnessChecks {
         this.onViolation = onViolation;
     }
 
+    /** Returns whether the current leader is a witness. */
     boolean isLeading() {
         SimulatedMachine leader = cluster.leader();
         return leader != null && leader.isWitness();
@@ -69,14 +74,18 @@ final class WitnessChecks {
                 .allMatch(witness -> hasCompactedLike(witness, leader));
     }
 
-    /** A member deletes only whole segments, and a segment may exceed its size by one entry. */
+    /**
+     * Measures the entries that the leader has compacted and the witness still has. Some may remain, because a member
+     * deletes only whole segments, and a segment may exceed its size by one entry.
+     */
     private boolean hasCompactedLike(MemberHistory witness, MemberHistory leader) {
         LongSummaryStatistics excessBytes = history.committed().stream()
                 .limit(leader.baseIndex())
                 .skip(witness.baseIndex())
                 .mapToLong(entry -> LogEntry.HEADER_BYTES + entry.payload().length)
                 .summaryStatistics();
-        long allowedBytes = segmentBytes + Math.max(0, excessBytes.getMax());
+        long largestEntryBytes = Math.max(0, excessBytes.getMax());
+        long allowedBytes = segmentBytes + largestEntryBytes;
         return snapshotIndex(witness) >= snapshotIndex(leader) && excessBytes.getSum() <= allowedBytes;
     }
 

@@ -3,7 +3,10 @@ package dev.pando.testkit.cluster;
 import dev.pando.testkit.world.SimulatedMachine;
 import java.util.List;
 
-/** Selects the machines that run the application. */
+/**
+ * Selects the full members, which run the application. The other members are witnesses: they vote and store the log,
+ * but run no state machine.
+ */
 public final class FullMembers {
     private FullMembers() {}
 

@@ -8,8 +8,12 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers distinct values in the order in which they are added. For each value and each permutation of member names,
- * it stores the number and the hash of the renamed value.
+ * Numbers distinct values in the order in which they are added. The exhaustive exploration visits millions of cluster
+ * states that share their parts, such as messages, so a state holds only the numbers of its parts.
+ *
+ * <p>Two states are equivalent if they differ only in the names of the members. To detect that quickly, this class also
+ * records what each value becomes under each renaming of the members, which is an index into {@link Permutations}. Not
+ * thread-safe.
  */
 abstract class Interner<T> {
     final Permutations permutations;
@@ -17,9 +21,10 @@ abstract class Interner<T> {
     private final List<T> values = new ArrayList<>();
     private final Map<T, Integer> numbers = new HashMap<>();
 
-    /** Indexed by value and permutation. */
+    /** The number of each value after each renaming, indexed by {@link #slot}. */
     private final Longs renamed = new Longs();
 
+    /** The hashes of those numbers, with the same index. */
     private final Longs hashes = new Longs();
 
     /** @param hashTag the tag in {@link Hashes} for this kind of value */
@@ -40,39 +45,51 @@ abstract class Interner<T> {
         return numbers.get(value);
     }
 
+    /** Returns the number of a value, and adds the value if it is new. */
     int add(T value) {
-        Integer known = numbers.putIfAbsent(value, values.size());
-        if (known != null) {
-            return known;
+        Integer existingNumber = numbers.putIfAbsent(value, values.size());
+        if (existingNumber != null) {
+            return existingNumber;
         }
         values.add(value);
         return values.size() - 1;
     }
 
-    /** Adds a new value under each permutation, and returns its number under the first, which is the identity. */
+    /**
+     * Adds a value and all its renamed variants, and returns the number of the value itself.
+     *
+     * @param byPermutation returns the value under a permutation; permutation 0 renames nothing
+     */
     final int addAll(IntFunction<T> byPermutation) {
-        int[] orbit = new int[permutations.count()];
-        for (int p = 0; p < orbit.length; p++) {
-            orbit[p] = add(byPermutation.apply(p));
+        int[] variants = new int[permutations.count()];
+        for (int permutation = 0; permutation < variants.length; permutation++) {
+            T variant = byPermutation.apply(permutation);
+            variants[permutation] = add(variant);
         }
-        for (int p = 0; p < orbit.length; p++) {
-            for (int q = 0; q < orbit.length; q++) {
-                setRenamed(orbit[p], q, orbit[permutations.composed(q, p)]);
+        for (int first = 0; first < variants.length; first++) {
+            for (int second = 0; second < variants.length; second++) {
+                // Renaming a variant again gives the variant of the combined permutation.
+                int combined = permutations.composed(second, first);
+                setRenamed(variants[first], second, variants[combined]);
             }
         }
-        return orbit[0];
+        return variants[0];
     }
 
-    final void setRenamed(int number, int permutation, int name) {
-        renamed.set(number * permutations.count() + permutation, name);
-        hashes.set(number * permutations.count() + permutation, Hashes.of(hashTag, name));
+    final void setRenamed(int number, int permutation, int renamedNumber) {
+        renamed.set(slot(number, permutation), renamedNumber);
+        hashes.set(slot(number, permutation), Hashes.of(hashTag, renamedNumber));
     }
 
     final int renamed(int number, int permutation) {
-        return (int) renamed.get(number * permutations.count() + permutation);
+        return (int) renamed.get(slot(number, permutation));
     }
 
     final long hash(int number, int permutation) {
-        return hashes.get(number * permutations.count() + permutation);
+        return hashes.get(slot(number, permutation));
+    }
+
+    private int slot(int number, int permutation) {
+        return number * permutations.count() + permutation;
     }
 }

@@ -13,20 +13,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 
 /**
- * Crashes half of the full members, and the other half when the first returns. Only a witness then has the entries
- * that were committed in between. Independent crashes rarely achieve that with more than two full members.
+ * A fault that makes the cluster depend on a witness: a member that votes and stores the log, but unlike a full member
+ * runs no state machine.
+ *
+ * <p>The fault crashes half of the full members. When they return, it crashes the other half. Of the running members,
+ * only a witness then has the entries that were committed in between. Independent crashes rarely achieve that with more
+ * than two full members. {@link ClusterFaults} calls this class on the simulation's thread.
  */
 final class AlternatingCrashes {
     /** The share of crashes that alternate. */
-    private static final int PER_MILLE = 600;
+    private static final int ALTERNATING_PER_MILLE = 600;
 
     /** How long each half stays down at least. Allows for an election and some writes. */
     private static final long MIN_DOWN_NANOS = 2_000_000_000;
 
-    /** Allows for a snapshot, for the comparison of results that precedes its copy, and for the witness's compaction. */
+    /** Long enough for a full member to take and verify a snapshot, and for the witness to copy it and compact. */
     private static final long COMPACTION_NANOS = 7_000_000_000L;
 
-    /** More than a segment of a run that compacts. */
+    /** Fills a log segment, so that compaction has a segment to delete. */
     private static final int LARGE_WRITE_BYTES = 20_000;
 
     private final World world;
@@ -53,39 +57,56 @@ final class AlternatingCrashes {
         this.workload = workload;
     }
 
-    /** Decides whether a planned fault takes this form. Uses its random source only if a witness runs. */
+    /** Decides at random whether a planned crash becomes an alternating one, if that is possible now. */
     boolean suits(Injection injection) {
-        return (injection.kind() == FaultKind.CRASH || injection.kind() == FaultKind.KILL)
-                && !isInProgress
-                && cluster.running().stream().anyMatch(SimulatedMachine::isWitness)
-                && cluster.down().isEmpty()
-                && injection.random().happens(PER_MILLE);
+        boolean isCrash = injection.kind() == FaultKind.CRASH || injection.kind() == FaultKind.KILL;
+        if (!isCrash || isInProgress) {
+            return false;
+        }
+        boolean hasWitness = cluster.running().stream().anyMatch(SimulatedMachine::isWitness);
+        if (!hasWitness || !cluster.down().isEmpty()) {
+            return false;
+        }
+        return injection.random().happens(ALTERNATING_PER_MILLE);
     }
 
+    /** Crashes the first half, and schedules the rest. Returns whether any member has crashed. */
     boolean inject(Injection injection) {
-        List<SimulatedMachine> second = new ArrayList<>(FullMembers.among(cluster.running()));
-        List<SimulatedMachine> first = new ArrayList<>();
-        while (first.size() < second.size()) {
-            first.add(second.remove(injection.random().nextInt(second.size())));
+        List<SimulatedMachine> secondHalf = new ArrayList<>(FullMembers.among(cluster.running()));
+        List<SimulatedMachine> firstHalf = new ArrayList<>();
+        while (firstHalf.size() < secondHalf.size()) {
+            int position = injection.random().nextInt(secondHalf.size());
+            SimulatedMachine chosen = secondHalf.remove(position);
+            firstHalf.add(chosen);
         }
         long downNanos = MIN_DOWN_NANOS + injection.lastsNanos();
-        boolean missesSnapshot = workload.compactEvery() > 0
-                && (workload.hasMachines() || injection.random().nextBoolean());
-        long absentNanos = missesSnapshot ? MIN_DOWN_NANOS + COMPACTION_NANOS : downNanos;
+        boolean missesSnapshot = chooseWhetherToCompact(injection);
+        long firstHalfDownNanos = missesSnapshot ? MIN_DOWN_NANOS + COMPACTION_NANOS : downNanos;
         if (missesSnapshot) {
             later(MIN_DOWN_NANOS / 2, () -> largeWrites.accept(LARGE_WRITE_BYTES));
             later(MIN_DOWN_NANOS, this::requestSnapshots);
         }
         isInProgress = true;
-        crashFor(first, absentNanos);
-        later(absentNanos, () -> {
-            crashFor(second, downNanos);
+        crashFor(firstHalf, firstHalfDownNanos);
+        later(firstHalfDownNanos, () -> {
+            crashFor(secondHalf, downNanos);
             isInProgress = false;
         });
-        return !first.isEmpty();
+        return !firstHalf.isEmpty();
     }
 
-    /** The application of a raw log chooses its own times. */
+    /** Decides whether the log is to be compacted while the first half is down, which then needs a snapshot. */
+    private boolean chooseWhetherToCompact(Injection injection) {
+        if (workload.compactEvery() <= 0) {
+            return false;
+        }
+        if (workload.hasMachines()) {
+            return true;
+        }
+        return injection.random().nextBoolean();
+    }
+
+    /** Asks the witnesses to compact. A workload without state machines takes its snapshots on its own schedule. */
     private void requestSnapshots() {
         if (!workload.hasMachines()) {
             return;

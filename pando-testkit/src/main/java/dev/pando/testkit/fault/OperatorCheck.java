@@ -2,13 +2,19 @@ package dev.pando.testkit.fault;
 
 import dev.pando.testkit.Violation;
 
-/** The checks of a run with a simulated operator. */
+/**
+ * The guarantees that are checked in a simulation with an operator, who recovers from disasters and from an
+ * application's defects. The comment of each constant describes a <i>violation</i> of the guarantee.
+ */
 public enum OperatorCheck {
-    /** A linearizable read misses an acknowledged write, and no confirmed plan or destroyed quorum accounts for it. */
+    /**
+     * A linearizable read misses an acknowledged write, although the operator has not agreed to that loss, and no
+     * destroyed quorum explains it.
+     */
     NO_SILENT_LOSS("NoSilentLoss"),
-    /** A client or host that has seen a successor is served by its predecessor. */
+    /** A recovery has replaced a cluster, and the old cluster serves a client or host that has seen the new one. */
     NO_WAY_BACK("NoWayBack"),
-    /** Pando deletes the last copy of acknowledged data, and no command named it. */
+    /** Pando deletes the last copy of acknowledged data, although the operator did not ask for that. */
     THE_LAST_COPY("TheLastCopy"),
     /** A result contradicts an acknowledged one, and no skip or restore accounts for it. */
     NO_CONTRADICTION("NoContradiction"),
@@ -22,7 +28,7 @@ public enum OperatorCheck {
     DISTINCT_IDS("DistinctIds"),
     /** A member whose store stalls stays ready, or keeps leading beside healthy voters. */
     NO_STUCK_LEADER("NoStuckLeader"),
-    /** Following the remedies does not end in a healthy cluster. */
+    /** The operator follows the advice in Pando's errors and statuses, but the cluster does not become healthy. */
     A_WAY_OUT("AWayOut");
 
     private final String label;

@@ -7,14 +7,21 @@ import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.List;
 
-/** The faults of a run with a simulated operator: its actions, and some process and network faults between them. */
+/**
+ * Injects the planned faults of a simulation with an operator. The plan of such a run lists disasters and the
+ * operator's actions as faults. This class passes those to the {@link Operator}, and leaves ordinary process and
+ * network faults to its superclass. Runs on the simulation's thread.
+ */
 public final class OperatorFaults extends Faults {
     private static final long RESTART_INTERVAL_NANOS = 250_000_000;
 
     private final World world;
     private final Operator operator;
 
-    /** The operator of a cluster or a fleet. It takes all choices from the given random source, so that runs shrink. */
+    /**
+     * The operator of a cluster or a fleet. It must take all choices from the given random source, which belongs to one
+     * fault. A failing run can then be shrunk by omitting faults, without changing the random numbers of the others.
+     */
     public interface Operator {
         /**
          * Destroys a quorum and begins the recovery. Returns false if that is impossible now.
@@ -32,7 +39,8 @@ public final class OperatorFaults extends Faults {
 
     public OperatorFaults(
             World world, FaultTargets targets, FaultListener listener, Plan.Workload workload, Operator operator) {
-        super(world, targets, listener, bytes -> {}, workload);
+        // Some faults ask the workload for a large write. The workloads of these runs ignore that.
+        super(world, targets, listener, largeWriteBytes -> {}, workload);
         this.world = world;
         this.operator = operator;
         restartPeriodically(RESTART_INTERVAL_NANOS, operator::restartable);

@@ -11,15 +11,32 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A corruption target well before the last sync mark: a number of bytes from the start of a file or block. */
+/**
+ * The part of a file that a simulated fault may corrupt. The static methods find such parts on a machine's disk, and
+ * return null if there is none.
+ *
+ * <p>A member must be able to detect the corruption, but corruption at the end of a log looks like a write that a crash
+ * has interrupted. In a log, a place therefore ends with an entry that the caller knows to be synced.
+ *
+ * @param bytes the length of the part, from the start of the file or of a block that the caller chooses
+ */
 record Place(Path file, int bytes) {
+    private static final int NOT_FOUND = -1;
+
     /** Returns one of the checkpoint files under a directory in half of the calls, and otherwise null. */
     static @Nullable Place checkpointFile(SeededRandom random, SimulatedMachine victim, Path directory) {
         List<Place> files = files(victim, directory, ".file").stream()
                 .map(Place::whole)
                 .filter(place -> place.bytes() > 0)
                 .toList();
-        return files.isEmpty() || random.nextBoolean() ? null : random.oneOf(files);
+        if (files.isEmpty()) {
+            return null;
+        }
+        boolean sparesCheckpoint = random.nextBoolean();
+        if (sparesCheckpoint) {
+            return null;
+        }
+        return random.oneOf(files);
     }
 
     /** Returns the current snapshot file under a directory, or null. */
@@ -37,10 +54,13 @@ record Place(Path file, int bytes) {
             @Nullable LogEntry entry, SimulatedMachine victim, Path directory, FaultKind kind) {
         List<Map.Entry<Path, byte[]>> segments = files(victim, directory, ".log");
         // A truncated last segment just looks like a shorter log.
-        int spared = kind == FaultKind.TRUNCATED_FILE ? 1 : 0;
-        return find(entry, segments.subList(0, Math.max(0, segments.size() - spared)));
+        if (kind == FaultKind.TRUNCATED_FILE && !segments.isEmpty()) {
+            return find(entry, segments.subList(0, segments.size() - 1));
+        }
+        return find(entry, segments);
     }
 
+    /** Returns the path and content of each file under a directory whose name has the suffix. */
     static List<Map.Entry<Path, byte[]>> files(SimulatedMachine victim, Path directory, String suffix) {
         return victim.disk().files().entrySet().stream()
                 .filter(file -> file.getKey().startsWith(directory)
@@ -50,21 +70,33 @@ record Place(Path file, int bytes) {
 
     /** Returns the first of the files that holds the entry, up to the end of that entry; or null. */
     static @Nullable Place find(@Nullable LogEntry entry, List<Map.Entry<Path, byte[]>> files) {
+        if (entry == null) {
+            return null;
+        }
         for (Map.Entry<Path, byte[]> file : files) {
-            int end = entry == null ? -1 : endOf(entry, file.getValue());
-            if (end >= 0) {
+            int end = endOf(entry, file.getValue());
+            if (end != NOT_FOUND) {
                 return new Place(file.getKey(), end);
             }
         }
         return null;
     }
 
-    /** Returns where an entry ends in a segment of any format, whose frames store the checksum before the payload; or -1. */
+    /**
+     * Returns the offset at which an entry ends in a segment, or {@link #NOT_FOUND}. Every format stores an entry's
+     * checksum before its payload, so this method searches for the two instead of parsing the segment.
+     */
     private static int endOf(LogEntry entry, byte[] segment) {
-        int crcAt = indexOf(
-                segment, ByteBuffer.allocate(Integer.BYTES).putInt(entry.crc()).array(), 0);
-        int payloadAt = crcAt < 0 ? -1 : indexOf(segment, entry.payload(), crcAt + Integer.BYTES);
-        return payloadAt < 0 ? -1 : payloadAt + entry.payloadLength();
+        byte[] crc = ByteBuffer.allocate(Integer.BYTES).putInt(entry.crc()).array();
+        int crcAt = indexOf(segment, crc, 0);
+        if (crcAt == NOT_FOUND) {
+            return NOT_FOUND;
+        }
+        int payloadAt = indexOf(segment, entry.payload(), crcAt + Integer.BYTES);
+        if (payloadAt == NOT_FOUND) {
+            return NOT_FOUND;
+        }
+        return payloadAt + entry.payloadLength();
     }
 
     private static int indexOf(byte[] bytes, byte[] part, int from) {
@@ -73,6 +105,6 @@ record Place(Path file, int bytes) {
                 return at;
             }
         }
-        return -1;
+        return NOT_FOUND;
     }
 }

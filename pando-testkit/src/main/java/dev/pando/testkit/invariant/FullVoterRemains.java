@@ -4,10 +4,12 @@ import dev.pando.core.Ready;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
-import dev.pando.core.membership.Server;
 import dev.pando.testkit.history.MemberHistory;
 
-/** Checks that every configuration has a voter that is not a witness, so that some leader can serve the application. */
+/**
+ * Checks that every stored configuration has a voter that is not a witness. A witness votes and stores the log, but
+ * runs no state machine, so a cluster in which only witnesses vote could not serve the application.
+ */
 final class FullVoterRemains extends Invariant {
     @Override
     public void onReady(MemberHistory member, Ready ready) {
@@ -18,7 +20,7 @@ final class FullVoterRemains extends Invariant {
         for (LogEntry entry : persist.entries()) {
             if (entry.kind() == EntryKind.CONFIG) {
                 Configuration configuration = Configuration.decode(entry.payload());
-                boolean hasFullVoter = !configuration.voters().stream().allMatch(Server::isWitness);
+                boolean hasFullVoter = configuration.voters().stream().anyMatch(voter -> !voter.isWitness());
                 check(hasFullVoter, "%s stores %s, in which only witnesses vote", member, configuration);
             }
         }

@@ -9,13 +9,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks that within a term, replicated time advances exactly as the leader's monotonic clock does, despite late ticks,
- * pauses and quiescence. Every entry is checked: a lease that is granted with an outdated time ends early once the time
- * catches up. Under a witness, the time stands still.
+ * Checks the <i>replicated time</i>: the timestamp that a leader puts in each entry, and that state machines use as
+ * their clock. Within a term, it must advance exactly as the leader's monotonic clock does, even if the leader was
+ * paused or idle. While a witness (a voter without state machines) leads, the time must stand still.
+ *
+ * <p>Every entry is checked, because one outdated timestamp does harm: a lease that is granted with it ends early once
+ * the time catches up.
  */
 final class ReplicatedTimeFollowsLeadersClock extends Invariant {
     /** Entries carry whole milliseconds. */
     private static final int ROUNDING_MS = 1;
+
+    private static final double NANOS_PER_MS = 1e6;
 
     private final Map<MemberHistory, TermStart> termStarts = new HashMap<>();
 
@@ -51,8 +56,11 @@ final class ReplicatedTimeFollowsLeadersClock extends Invariant {
             check(entry.timeMs() == start.timeMs(), "the witness %s advances the time with %s", leader, entry);
             return;
         }
-        double aheadMs = entry.timeMs() - start.timeMs() - (clockNanos - start.clockNanos()) / 1e6;
+        long replicatedElapsedMs = entry.timeMs() - start.timeMs();
+        double clockElapsedMs = (clockNanos - start.clockNanos()) / NANOS_PER_MS;
+        double aheadMs = replicatedElapsedMs - clockElapsedMs;
+        double behindMs = -aheadMs;
         check(aheadMs <= 0, "%s appends %s, which is %s ms ahead of its clock", leader, entry, aheadMs);
-        check(-aheadMs < ROUNDING_MS, "%s appends %s, which is %s ms behind its clock", leader, entry, -aheadMs);
+        check(behindMs < ROUNDING_MS, "%s appends %s, which is %s ms behind its clock", leader, entry, behindMs);
     }
 }

@@ -12,13 +12,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks that every configuration marks exactly those members as witnesses that first started as witnesses. */
+/**
+ * Checks that a member never changes between being a full member and being a witness, which runs no state machine.
+ * Every stored configuration must mark exactly those members as witnesses that first started as witnesses.
+ */
 final class WitnessMarkIsFixed extends Invariant {
-    private final Map<MemberId, Boolean> marks = new HashMap<>();
+    private final Map<MemberId, Boolean> startedAsWitness = new HashMap<>();
 
     @Override
     public void onStart(MemberHistory member, HardState foundHardState, List<LogEntry> found) {
-        marks.putIfAbsent(member.id(), member.machine().isWitness());
+        startedAsWitness.putIfAbsent(member.id(), member.machine().isWitness());
     }
 
     @Override
@@ -36,7 +39,7 @@ final class WitnessMarkIsFixed extends Invariant {
 
     private void checkMarks(MemberHistory member, LogEntry entry) {
         for (Server server : Configuration.decode(entry.payload()).servers()) {
-            boolean isWitness = marks.getOrDefault(server.id(), false);
+            boolean isWitness = startedAsWitness.getOrDefault(server.id(), false);
             check(
                     server.isWitness() == isWitness,
                     "%s started as a %s, but entry %s on %s has the opposite mark",

@@ -22,26 +22,41 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The directories of instances and of their checkpoints, in one trial. The snapshot of a {@link FileStateMachine} is the
- * number of a checkpoint, so the size of its files cannot change the course of a seed.
+ * Provides real directories when the testkit tests an application's {@link FileStateMachine}. Each instance needs a
+ * directory, and so does each checkpoint: a copy of the instance's files that serves as its snapshot.
+ *
+ * <p>The checkpoints stay here, and the snapshot that the simulation sees holds only a checkpoint's number. The size of
+ * the files thus cannot change the course of a run. At the end, this class checks that no file has changed that a
+ * checkpoint declared immutable. Runs on the simulation's thread.
  */
 final class Directories {
     private final TemporaryDirectory root = new TemporaryDirectory();
-    private final List<Stored> checkpoints = new ArrayList<>();
-    private int created;
+    private final List<StoredCheckpoint> checkpoints = new ArrayList<>();
+    private int directoryCount;
 
-    /** @param checksums those of the immutable files */
-    private record Stored(Path directory, Map<Path, Integer> checksums, Supplier<String> after) {}
+    /**
+     * A completed checkpoint.
+     *
+     * @param checksums the checksum of each immutable file
+     * @param after describes what preceded the checkpoint, for messages
+     */
+    private record StoredCheckpoint(Path directory, Map<Path, Integer> checksums, Supplier<String> after) {}
 
     Path create() {
+        String name = Integer.toString(directoryCount);
+        directoryCount++;
         try {
-            return Files.createDirectories(root.resolve(Integer.toString(created++)));
+            return Files.createDirectories(root.resolve(name));
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot create a state machine's directory. Check java.io.tmpdir.", e);
         }
     }
 
-    /** Begins a checkpoint. Writing the view completes it, with the checks that a member makes. */
+    /**
+     * Begins a checkpoint. Writing the returned view completes the checkpoint, and writes its number.
+     *
+     * @param after describes what preceded the checkpoint, for messages
+     */
     StateMachine.View checkpoint(FileStateMachine<?, ?> machine, String name, Supplier<String> after) {
         Path directory = create();
         Callable<Set<Path>> task = Check.CHECKPOINT.call(
@@ -49,28 +64,44 @@ final class Directories {
         return out -> {
             Set<Path> immutable =
                     Check.CHECKPOINT.call(() -> "The task of the checkpoint taken after " + after.get(), task);
-            try {
-                new Checkpoint(0, name, directory).complete(immutable);
-            } catch (IllegalStateException mistake) {
-                throw Check.CHECKPOINT.violation(String.valueOf(mistake.getMessage()));
-            }
-            Map<Path, Integer> checksums = new TreeMap<>();
-            immutable.stream()
-                    .map(file -> directory.resolve(file).normalize())
-                    .forEach(file -> checksums.put(file, checksum(file)));
-            new DataOutputStream(out).writeInt(checkpoints.size());
-            checkpoints.add(new Stored(directory, checksums, after));
+            validateAsMemberWould(name, directory, immutable);
+            Map<Path, Integer> checksums = checksums(directory, immutable);
+            int number = checkpoints.size();
+            new DataOutputStream(out).writeInt(number);
+            checkpoints.add(new StoredCheckpoint(directory, checksums, after));
         };
+    }
+
+    private static void validateAsMemberWould(String name, Path directory, Set<Path> immutable) throws IOException {
+        try {
+            new Checkpoint(/* owner= */ 0, name, directory).complete(immutable);
+        } catch (IllegalStateException mistake) {
+            throw Check.CHECKPOINT.violation(String.valueOf(mistake.getMessage()));
+        }
+    }
+
+    private static Map<Path, Integer> checksums(Path directory, Set<Path> files) {
+        Map<Path, Integer> checksums = new TreeMap<>();
+        for (Path file : files) {
+            Path resolved = directory.resolve(file).normalize();
+            checksums.put(resolved, checksum(resolved));
+        }
+        return checksums;
     }
 
     /** Returns a new directory with links to a checkpoint's immutable files, and copies of the others. */
     Path restore(byte[] snapshot) {
-        Stored stored = checkpoints.get(ByteBuffer.wrap(snapshot).getInt());
+        int number = ByteBuffer.wrap(snapshot).getInt();
+        StoredCheckpoint stored = checkpoints.get(number);
         Path directory = create();
         try (Stream<Path> paths = Files.walk(stored.directory())) {
-            for (Path path : paths.skip(1).toList()) {
+            List<Path> contents = paths.skip(1).toList(); // the first path is the directory itself
+            for (Path path : contents) {
                 Path target = directory.resolve(stored.directory().relativize(path));
-                if (!stored.checksums().containsKey(path) || !new FileDisk().link(path, target)) {
+                boolean isImmutable = stored.checksums().containsKey(path);
+                if (isImmutable) {
+                    linkOrCopy(path, target);
+                } else {
                     Files.copy(path, target);
                 }
             }
@@ -80,22 +111,31 @@ final class Directories {
         return directory;
     }
 
+    private static void linkOrCopy(Path source, Path target) throws IOException {
+        boolean isLinked = new FileDisk().link(source, target);
+        if (!isLinked) {
+            Files.copy(source, target);
+        }
+    }
+
     /** Deletes all directories, and throws a violation if an immutable file has changed. */
     void verifyAndDelete() {
         try {
-            for (Stored stored : checkpoints) {
-                stored.checksums().forEach((file, checksum) -> {
-                    if (checksum(file) != checksum) {
-                        throw Check.CHANGED_FILE.violation("The checkpoint taken after "
-                                + stored.after().get() + " declares '"
-                                + stored.directory().relativize(file) + "' immutable, but the file has changed.");
-                    }
-                });
-            }
+            checkpoints.forEach(Directories::checkUnchanged);
         } finally {
             checkpoints.clear();
             root.delete();
         }
+    }
+
+    private static void checkUnchanged(StoredCheckpoint stored) {
+        stored.checksums().forEach((file, expected) -> {
+            if (checksum(file) != expected) {
+                throw Check.CHANGED_FILE.violation("The checkpoint taken after "
+                        + stored.after().get() + " declares '"
+                        + stored.directory().relativize(file) + "' immutable, but the file has changed.");
+            }
+        });
     }
 
     private static int checksum(Path file) {

@@ -9,7 +9,11 @@ import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.history.Observer;
 import java.util.List;
 
-/** Detects rare situations in which the cluster depends on a witness's data. */
+/**
+ * Counts the rare situations in which the cluster depends on a witness: a member that votes and stores the log, but
+ * unlike a full member runs no state machine. The counts show that the simulation reaches these situations; nothing is
+ * checked here. The {@link ClusterHistory} calls this class on the simulation's thread.
+ */
 final class WitnessSituations implements Observer {
     private final ClusterHistory history;
     private final SituationCounter reached;

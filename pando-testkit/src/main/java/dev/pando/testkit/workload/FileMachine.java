@@ -19,7 +19,14 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/** Keeps one of the workload's state machines in {@link StateFiles}, and checks the order of its member's calls. */
+/**
+ * Wraps an in-memory state machine of the workload as a {@link FileStateMachine}, so that the simulation covers Pando's
+ * handling of embedded stores. Its checkpoints are real {@link StateFiles}.
+ *
+ * <p>A real store relies on the order of its member's calls. This class therefore reports a violation if, for example,
+ * it is read in the middle of a batch, used after a failed command, or closed during a read. It also counts the rare
+ * {@link Situation}s that it sees. {@link FileMachines} creates it, and all calls come on the simulation's thread.
+ */
 final class FileMachine<C, R> implements FileStateMachine<C, R>, ConcurrentQueryable<C, R>, AutoCloseable {
     private final FileMachines.Slot slot;
     private final QueryType<C, R> queryType;
@@ -30,9 +37,16 @@ final class FileMachine<C, R> implements FileStateMachine<C, R>, ConcurrentQuery
     private final StringBuilder batch = new StringBuilder();
 
     private int openReads;
+
+    /** Whether {@link #checkpoint} has returned a task that has not run yet. */
     private boolean isCheckpointPending;
+
+    /** Whether a batch has ended since the last checkpoint began. */
     private boolean isAheadOfCheckpoint;
+
+    /** Whether a command has thrown anything but a rejection. The member must then discard this instance. */
     private boolean hasFailed;
+
     private boolean isClosed;
 
     FileMachine(FileMachines.Slot slot, MachineType<C, R> type, StateMachine<C, R> state, SituationCounter reached) {
@@ -48,7 +62,7 @@ final class FileMachine<C, R> implements FileStateMachine<C, R>, ConcurrentQuery
                 reached.reached(Situation.OPENED_FROM_CHECKPOINT);
             }
         } catch (IOException e) {
-            slot.check(false, "cannot be opened: " + e);
+            slot.reportViolation("cannot be opened: " + e);
         }
     }
 
@@ -58,7 +72,7 @@ final class FileMachine<C, R> implements FileStateMachine<C, R>, ConcurrentQuery
 
     @Override
     public R apply(CommandContext context, C command) {
-        buffer(context);
+        addToBatch(context);
         try {
             return state.apply(context, command);
         } catch (RuntimeException | Error e) {
@@ -69,11 +83,11 @@ final class FileMachine<C, R> implements FileStateMachine<C, R>, ConcurrentQuery
 
     @Override
     public void onDeadline(CommandContext context) {
-        buffer(context);
+        addToBatch(context);
         state.onDeadline(context);
     }
 
-    private void buffer(CommandContext context) {
+    private void addToBatch(CommandContext context) {
         checkUsable();
         reached.reachedIf(openReads > 0, Situation.READ_OVERLAPPED_COMMAND);
         batch.append("entry ").append(context.index()).append('\n');
@@ -91,7 +105,7 @@ final class FileMachine<C, R> implements FileStateMachine<C, R>, ConcurrentQuery
         try {
             files.append(batch.toString());
         } catch (IOException e) {
-            slot.check(false, "cannot write a batch: " + e);
+            slot.reportViolation("cannot write a batch: " + e);
         }
         batch.setLength(0);
         isAheadOfCheckpoint = true;
@@ -110,7 +124,7 @@ final class FileMachine<C, R> implements FileStateMachine<C, R>, ConcurrentQuery
 
     @Override
     public Read<R> beginRead(C query) {
-        R pinned = query(query);
+        R resultAtStart = query(query);
         openReads++;
         return new Read<>() {
             private boolean isOpen = true;
@@ -118,7 +132,7 @@ final class FileMachine<C, R> implements FileStateMachine<C, R>, ConcurrentQuery
             @Override
             public R run() {
                 slot.check(isOpen, "ran a closed read");
-                return pinned;
+                return resultAtStart;
             }
 
             @Override
@@ -133,21 +147,23 @@ final class FileMachine<C, R> implements FileStateMachine<C, R>, ConcurrentQuery
     @Override
     public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
         slot.check(!isCheckpointPending, "began a checkpoint before the task of the previous one had run");
-        ByteArrayOutputStream fixed = new ByteArrayOutputStream();
-        snapshot(fixed);
+        ByteArrayOutputStream capturedState = new ByteArrayOutputStream();
+        snapshot(capturedState);
         isCheckpointPending = true;
         isAheadOfCheckpoint = false;
-        return () -> {
-            slot.check(isCheckpointPending && !isClosed, "ran a checkpoint's task twice, or after it was closed");
-            isCheckpointPending = false;
-            reached.reachedIf(slot.usableBytes() < Disk.BLOCK_BYTES, Situation.CHECKPOINT_ON_FULL_DISK);
-            try {
-                return files.checkpoint(fixed.toByteArray(), empty);
-            } catch (IOException e) {
-                slot.check(false, "cannot write a checkpoint: " + e);
-                throw e;
-            }
-        };
+        return () -> writeCheckpoint(capturedState.toByteArray(), empty);
+    }
+
+    private Set<Path> writeCheckpoint(byte[] capturedState, Path target) throws IOException {
+        slot.check(isCheckpointPending && !isClosed, "ran a checkpoint's task twice, or after it was closed");
+        isCheckpointPending = false;
+        reached.reachedIf(slot.usableBytes() < Disk.BLOCK_BYTES, Situation.CHECKPOINT_ON_FULL_DISK);
+        try {
+            return files.checkpoint(capturedState, target);
+        } catch (IOException e) {
+            slot.reportViolation("cannot write a checkpoint: " + e);
+            throw e;
+        }
     }
 
     @Override
@@ -188,11 +204,12 @@ final class FileMachine<C, R> implements FileStateMachine<C, R>, ConcurrentQuery
         end();
     }
 
+    /** Closes the files, and frees the directory for the next instance. */
     void end() {
         try {
             files.close();
         } catch (IOException e) {
-            slot.check(false, "cannot be closed: " + e);
+            slot.reportViolation("cannot be closed: " + e);
         }
         isClosed = true;
         slot.free();

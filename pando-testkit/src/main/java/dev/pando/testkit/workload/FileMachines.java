@@ -16,7 +16,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Registers the workload's state machines, in files if the plan says so, and tracks the open {@link FileMachine}s. */
+/**
+ * Registers the workload's state machines with a member. If the run's plan keeps state in files, this class wraps each
+ * state machine in a {@link FileMachine}.
+ *
+ * <p>Those files are real, and a simulated crash does not close them. This class therefore tracks the open instances,
+ * and ends each one with its simulated process. Runs on the simulation's thread.
+ */
 public final class FileMachines {
     private final World world;
     private final boolean isEnabled;
@@ -50,11 +56,17 @@ public final class FileMachines {
     }
 
     private void processEnded(SimulatedMachine host) {
-        new LinkedHashMap<>(open).forEach((directory, machine) -> {
+        Map<Path, FileMachine<?, ?>> openBefore = new LinkedHashMap<>(open); // crash() removes from the original
+        openBefore.forEach((directory, machine) -> {
             if (world.ownerOf(directory) == host) {
                 machine.crash();
             }
         });
+        countInterruptedSnapshots(host);
+    }
+
+    /** Recognizes by the temporary files on the disk whether the process was writing or receiving a snapshot. */
+    private void countInterruptedSnapshots(SimulatedMachine host) {
         List<String> names = host.disk().files().keySet().stream()
                 .map(Path::toString)
                 .filter(name -> name.contains("snapshots"))
@@ -64,7 +76,7 @@ public final class FileMachines {
                 names.stream().anyMatch(name -> name.endsWith(".file-part")), Situation.CRASHED_IN_FILE_TRANSFER);
     }
 
-    /** The place of one instance. */
+    /** One instance's claim on its directory. The instance also reports its violations through the slot. */
     final class Slot {
         final Path directory;
         private final String name;
@@ -74,12 +86,17 @@ public final class FileMachines {
             this.directory = directory;
         }
 
-        /** Reports instead of throwing, because a member handles whatever a state machine throws. */
-        void check(boolean isRight, String otherwise) {
-            if (!isRight) {
-                onViolation.accept(new Violation(
-                        "StateMachineLifecycle", "'" + name + "' on " + world.ownerOf(directory) + " " + otherwise));
+        /** Reports a violation unless the condition holds. */
+        void check(boolean holds, String problem) {
+            if (!holds) {
+                reportViolation(problem);
             }
+        }
+
+        /** Does not throw, because a member would catch whatever its state machine throws. */
+        void reportViolation(String problem) {
+            onViolation.accept(new Violation(
+                    "StateMachineLifecycle", "'" + name + "' on " + world.ownerOf(directory) + " " + problem));
         }
 
         long usableBytes() {

@@ -20,23 +20,26 @@ import dev.pando.testkit.workload.TallyMachine.Command;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Checks how the cluster treats an unhealthy member: it is not ready, answers no consistent read, is not promoted, and
- * leads only if no healthy voter can.
+ * Checks how the cluster treats an unhealthy member: one on which a state machine has halted, and applies no more
+ * commands. {@link LocalDefects} causes such halts in {@link TallyMachine#LOCAL}.
+ *
+ * <p>An unhealthy member must not be ready, serve a consistent read, or be promoted to voter. It may lead only if no
+ * healthy voter can. Runs on the simulation's thread.
  */
 final class HealthRules implements Observer {
     private static final long SECOND = 1_000_000_000;
 
-    /** Allows for a comparison of results, and for the longest back-off between transfers. */
+    /** Allows for the detection of a divergence, and for the longest back-off between leadership transfers. */
     private static final long TRANSFER_NANOS = 70 * SECOND;
 
-    /** Longer than the wait before a transfer by priority. */
+    /** How long the old leader is watched. A member with a higher priority would get the leadership back sooner. */
     private static final long STABLE_NANOS = 7 * SECOND;
 
     private final World world;
@@ -86,58 +89,76 @@ final class HealthRules implements Observer {
         if (!halted.name().equals(TallyMachine.LOCAL.name())) {
             return;
         }
+        checkNotPromoted(host, member, halted);
+        checkServesNoRead(host, member, halted, Consistency.LINEARIZABLE);
+        checkServesNoRead(host, member, halted, Consistency.LEASE);
+    }
+
+    private void checkNotPromoted(SimulatedMachine host, LocalMember member, MachineStatus halted) {
         LocalDefects.Defect defect = defects.active();
         MemberId id = member.self().id();
-        if (defect != null
-                && defect.host() == host
-                && defect.isFromJoin()
-                && committed.isVoter(id)
-                && halted.haltedIndex() < admissions.getOrDefault(id, 0L)) {
+        boolean hasJoinedWithDefect = defect != null && defect.host() == host && defect.isFromJoin();
+        boolean hasHaltedBeforeAdmission = halted.haltedIndex() < admissions.getOrDefault(id, 0L);
+        if (hasJoinedWithDefect && hasHaltedBeforeAdmission && committed.isVoter(id)) {
             onViolation.accept(violation(host + " was promoted, although it cannot apply the log up to its admission"));
         }
-        for (Consistency consistency : List.of(Consistency.LINEARIZABLE, Consistency.LEASE)) {
-            member.machine(TallyMachine.LOCAL)
-                    .readAsync(Command.QUERY, consistency)
-                    .thenRun(() -> {
-                        if (MachineOperator.haltedOn(member).contains(halted)) {
-                            onViolation.accept(violation(host + " answered a read, although: " + halted.trouble()));
-                        }
-                    });
-        }
+    }
+
+    private void checkServesNoRead(
+            SimulatedMachine host, LocalMember member, MachineStatus halted, Consistency consistency) {
+        CompletableFuture<?> read = member.machine(TallyMachine.LOCAL).readAsync(Command.QUERY, consistency);
+        read.thenRun(() -> {
+            boolean isStillHalted = MachineOperator.haltedOn(member).contains(halted);
+            if (isStillHalted) {
+                onViolation.accept(violation(host + " answered a read, although: " + halted.trouble()));
+            }
+        });
     }
 
     /** Gives the leader of the healed cluster a defect. It must transfer its leadership, and not get it back. */
     void checkLeaderIsReplaced(FaultKind kind, Mistakes.Waiter waiter) {
         SimulatedMachine leader = cluster.leader();
-        long others = history.members().stream()
-                .filter(member -> member.isUp() && member.machine() != leader && committed.isVoter(member.id()))
-                .filter(member -> !committed.isWitness(member.id()))
-                .count();
-        long fullVoters =
-                committed.voters().stream().filter(voter -> !voter.isWitness()).count();
-        boolean isDetectable = kind != FaultKind.DIVERGENCE
-                || (2 * others > fullVoters && committed.level() >= FeatureLevel.DIVERGENCE_CHECKS);
-        if (leader == null || others == 0 || !isDetectable) {
+        if (leader == null || !canReplace(leader, kind)) {
             return;
         }
         LocalMember member = Objects.requireNonNull(leader.member());
-        defects.begin(kind, leader, false, 2 * TRANSFER_NANOS);
+        defects.begin(kind, leader, /* isFromJoin= */ false, 2 * TRANSFER_NANOS);
         waiter.await(
-                () -> !MachineOperator.haltedOn(member).isEmpty()
-                        && cluster.leader() != null
-                        && cluster.leader() != leader,
+                () -> isHalted(member) && cluster.leader() != null && cluster.leader() != leader,
                 TRANSFER_NANOS,
                 "a leader with " + kind + " to halt and to transfer its leadership");
-        long endNanos = world.nowNanos() + STABLE_NANOS;
-        BooleanSupplier isHalted = () -> !MachineOperator.haltedOn(member).isEmpty(); // a divergence repairs itself
-        waiter.await(
-                () -> cluster.leader() == leader || !isHalted.getAsBoolean() || world.nowNanos() >= endNanos,
-                TRANSFER_NANOS,
-                "time to pass");
-        if (cluster.leader() == leader && isHalted.getAsBoolean()) {
-            throw violation(leader + " is unhealthy, but has become the leader again");
-        }
+        checkDoesNotLeadAgain(leader, member, waiter);
         reached.reached(Situation.UNHEALTHY_LEADER_REPLACED);
         defects.end();
+    }
+
+    /** Returns whether the cluster can detect this kind of defect on its leader, and has a successor. */
+    private boolean canReplace(SimulatedMachine leader, FaultKind kind) {
+        long successors = history.members().stream()
+                .filter(member -> member.isUp() && member.machine() != leader && committed.isVoter(member.id()))
+                .filter(member -> !committed.isWitness(member.id()))
+                .count();
+        if (kind != FaultKind.DIVERGENCE) {
+            return successors > 0;
+        }
+        long fullVoters =
+                committed.voters().stream().filter(voter -> !voter.isWitness()).count();
+        boolean canOutvoteLeader = 2 * successors > fullVoters;
+        return canOutvoteLeader && committed.level() >= FeatureLevel.DIVERGENCE_CHECKS;
+    }
+
+    /** Watches the old leader while it is halted. A diverged member repairs itself, and may then lead again. */
+    private void checkDoesNotLeadAgain(SimulatedMachine oldLeader, LocalMember member, Mistakes.Waiter waiter) {
+        long endNanos = world.nowNanos() + STABLE_NANOS;
+        BooleanSupplier isDecided =
+                () -> cluster.leader() == oldLeader || !isHalted(member) || world.nowNanos() >= endNanos;
+        waiter.await(isDecided, TRANSFER_NANOS, "time to pass");
+        if (cluster.leader() == oldLeader && isHalted(member)) {
+            throw violation(oldLeader + " is unhealthy, but has become the leader again");
+        }
+    }
+
+    private static boolean isHalted(LocalMember member) {
+        return !MachineOperator.haltedOn(member).isEmpty();
     }
 }

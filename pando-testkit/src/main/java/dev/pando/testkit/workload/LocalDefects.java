@@ -18,17 +18,20 @@ import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes {@link TallyMachine#LOCAL} halt, diverge or fail to restore on one member at a time, and acts as the operator
- * who fixes the cause and restarts that member. {@link HealthRules} checks how the cluster treats it meanwhile.
+ * Simulates a defect that only one member has, such as a missing library. On that member, the state machine
+ * {@link TallyMachine#LOCAL} throws from a command, throws from a restore, or diverges by returning wrong results.
+ * Pando then halts the state machine there.
+ *
+ * <p>One defect is active at a time. This class also acts as the operator who fixes the cause and restarts the member.
+ * {@link HealthRules} checks how the cluster treats the member meanwhile. Runs on the simulation's thread.
  */
 public final class LocalDefects {
-    private static final long POLL_NANOS = 300_000_000;
+    private static final long SUBMIT_INTERVAL_NANOS = 300_000_000;
 
     private final World world;
     private final Cluster cluster;
@@ -38,10 +41,13 @@ public final class LocalDefects {
 
     private @Nullable Defect active;
 
-    /** Whether results have been wrong in this run. A learner then halts if its only voter is the wrong one. */
+    /**
+     * Whether any member has been made to diverge in this run. A member without a defect may then halt too: a learner
+     * compares its results with a single voter, which may be the diverged one.
+     */
     private boolean hasDiverged;
 
-    /** Negative, to differ from the ids of {@link TallyCalls}. */
+    /** The id of the latest command. These ids are negative, to differ from those of {@link TallyCalls}. */
     private long lastId;
 
     /** @param isFromJoin whether the member has had the defect since it was created */
@@ -72,11 +78,13 @@ public final class LocalDefects {
     public void begin(FaultKind kind, SimulatedMachine host, boolean isFromJoin, long forNanos) {
         Defect defect = new Defect(kind, host, isFromJoin, world.nowNanos());
         active = defect;
-        hasDiverged |= kind == FaultKind.DIVERGENCE;
+        if (kind == FaultKind.DIVERGENCE) {
+            hasDiverged = true;
+        }
         if (kind == FaultKind.FAILED_RESTORE && !isFromJoin) {
             restart(host);
         }
-        submitWhile(defect);
+        submitWhileActive(defect);
         world.time().schedule(forNanos, () -> {
             if (defect.equals(active)) {
                 end();
@@ -84,10 +92,10 @@ public final class LocalDefects {
         });
     }
 
-    private void submitWhile(Defect defect) {
+    private void submitWhileActive(Defect defect) {
         if (defect.equals(active)) {
             submit();
-            world.time().schedule(POLL_NANOS, () -> submitWhile(defect));
+            world.time().schedule(SUBMIT_INTERVAL_NANOS, () -> submitWhileActive(defect));
         }
     }
 
@@ -95,7 +103,8 @@ public final class LocalDefects {
     public void submit() {
         LocalMember member = servingLeader();
         if (member != null) {
-            member.machine(TallyMachine.LOCAL).submitAsync(new Command(Action.COUNT, --lastId, 0));
+            lastId--;
+            member.machine(TallyMachine.LOCAL).submitAsync(new Command(Action.COUNT, lastId, /* delayMs= */ 0));
         }
     }
 
@@ -120,6 +129,7 @@ public final class LocalDefects {
         }
     }
 
+    /** Returns whether a simulated defect accounts for a divergence that a member has reported. */
     public boolean explains(MemberEvent divergence) {
         return hasDiverged && divergence.detail().contains(" " + TallyMachine.LOCAL.name() + " ");
     }
@@ -132,11 +142,7 @@ public final class LocalDefects {
             reached.reachedIf(defect.kind == FaultKind.FAILED_RESTORE, Situation.RESTORE_FAILED);
             reached.reachedIf(host.hasFailedToJoin(), Situation.UNHEALTHY_JOIN_FAILED);
         } else if (hasDiverged && hasWrongSnapshot(halted)) {
-            submit();
-            LocalMember member = servingLeader();
-            if (member != null) {
-                member.compactAsync();
-            }
+            takeNewerSnapshotOnLeader();
         } else if (hasDiverged) {
             restart(host);
         } else {
@@ -145,18 +151,30 @@ public final class LocalDefects {
         }
     }
 
-    /** Such a member needs a newer snapshot from the leader, not a restart. */
+    /** Returns whether the halt's message asks for a newer snapshot from the leader, instead of a restart. */
     private static boolean hasWrongSnapshot(MachineStatus halted) {
         return halted.trouble().contains(RejectionMarks.WRONG_SNAPSHOT);
     }
 
-    /** Repeats a join that has failed because of a wrong snapshot, which the member has since replaced. */
+    private void takeNewerSnapshotOnLeader() {
+        submit();
+        LocalMember leader = servingLeader();
+        if (leader != null) {
+            leader.compactAsync();
+        }
+    }
+
+    /**
+     * Handles a member on which nothing is halted. If its join has failed because of a wrong snapshot, the member has
+     * replaced that snapshot by now, so a restart repeats the join.
+     */
     void running(SimulatedMachine host) {
         if (hasDiverged && host.hasFailedToJoin()) {
             restart(host);
         }
     }
 
+    /** Returns the hooks through which a host's state machine misbehaves while that host has the active defect. */
     TallyMachine.Hooks hooks(SimulatedMachine host) {
         return new TallyMachine.Hooks() {
             @Override
@@ -186,15 +204,13 @@ public final class LocalDefects {
         };
     }
 
-    /** Gives a new member the fixes for the poison that has been skipped so far. It must still skip those commands. */
+    /**
+     * Returns hooks that simulate corrected code on a new member. The operator has skipped some commands because they
+     * threw. The corrected code could apply them, but the member must still skip them as the others did.
+     */
     TallyMachine.Hooks corrected(SimulatedMachine host) {
-        Set<Long> skipped = new HashSet<>();
-        int operator = MachineIds.of("pando/operator");
-        for (LogEntry entry : host.processes() == 1 ? history.committed() : List.<LogEntry>of()) {
-            if (entry.machine() == operator) {
-                skipped.add(ByteBuffer.wrap(entry.payload()).getLong());
-            }
-        }
+        boolean isNewMember = host.processes() == 1;
+        Set<Long> skipped = isNewMember ? skippedIndexes() : Set.of();
         return new TallyMachine.Hooks() {
             @Override
             public boolean tolerates(long index) {
@@ -202,5 +218,17 @@ public final class LocalDefects {
                 return skipped.contains(index);
             }
         };
+    }
+
+    /** A skip is a log entry of the operator, whose payload begins with the index of the skipped command. */
+    private Set<Long> skippedIndexes() {
+        Set<Long> skipped = new HashSet<>();
+        int operator = MachineIds.of("pando/operator");
+        for (LogEntry entry : history.committed()) {
+            if (entry.machine() == operator) {
+                skipped.add(ByteBuffer.wrap(entry.payload()).getLong());
+            }
+        }
+        return skipped;
     }
 }

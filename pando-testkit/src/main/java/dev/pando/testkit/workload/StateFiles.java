@@ -17,17 +17,24 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores a state in a directory: most of it in immutable chunks, and the rest in a mutable head file. Each batch is
- * appended to the head, so a directory that was not reset to a checkpoint is recognized.
+ * Imitates the files of an embedded store such as RocksDB, for the simulation's state machines. A checkpoint splits the
+ * state into immutable chunk files, which it shares with the live directory through hard links. A mutable head file
+ * holds a hash of the whole state, followed by the bytes that do not fill a chunk.
+ *
+ * <p>Pando must reset the live directory to a checkpoint before it opens a state machine. To check that,
+ * {@link #append} spoils the live head file, so that {@link #read} fails on a directory that was not reset. Not
+ * thread-safe.
  */
 public final class StateFiles {
     private static final String HEAD = "head";
     private static final String CHUNKS = "chunks";
+    private static final int FIRST_CHUNK_BYTES = 512;
 
     private final Path directory;
     /** The content of the live chunk files. */
     private final List<byte[]> chunks = new ArrayList<>();
-    /** Null until the first batch. */
+
+    /** Appends to the live head file; null until the first batch. */
     private @Nullable OutputStream batches;
 
     public StateFiles(Path directory) {
@@ -62,30 +69,43 @@ public final class StateFiles {
         batches.write(batch.getBytes(UTF_8));
     }
 
-    /** Writes a checkpoint, and returns its immutable files. A chunk that differs is replaced under the same name. */
+    /** Writes a checkpoint of a state into an empty directory, and returns the checkpoint's immutable files. */
     public Set<Path> checkpoint(byte[] state, Path target) throws IOException {
         Set<Path> immutable = new TreeSet<>();
         int offset = 0;
-        for (int i = 0; offset + chunkBytes(i) <= state.length; offset += chunkBytes(i++)) {
-            if (i == 0) {
+        for (int number = 0; offset + chunkBytes(number) <= state.length; number++) {
+            if (number == 0) {
                 Files.createDirectories(directory.resolve(CHUNKS));
                 Files.createDirectory(target.resolve(CHUNKS));
             }
-            if (i == chunks.size()) {
-                chunks.add(new byte[0]);
-            }
-            byte[] content = Arrays.copyOfRange(state, offset, offset + chunkBytes(i));
-            if (!Arrays.equals(chunks.set(i, content), content)) {
-                Files.deleteIfExists(chunk(directory, i));
-                Files.write(chunk(directory, i), content);
-            }
-            immutable.add(Files.createLink(chunk(target, i), chunk(directory, i)));
+            byte[] content = Arrays.copyOfRange(state, offset, offset + chunkBytes(number));
+            updateLiveChunk(number, content);
+            Path link = Files.createLink(chunk(target, number), chunk(directory, number));
+            immutable.add(link);
+            offset += content.length;
         }
-        ByteBuffer head =
-                ByteBuffer.allocate(Integer.BYTES + state.length - offset).putInt(Arrays.hashCode(state));
-        Files.write(
-                target.resolve(HEAD), head.put(state, offset, head.remaining()).array());
+        writeHead(target, state, offset);
         return immutable;
+    }
+
+    /** A changed chunk becomes a new file of the same name, because earlier checkpoints link to the old file. */
+    private void updateLiveChunk(int number, byte[] content) throws IOException {
+        if (number == chunks.size()) {
+            chunks.add(new byte[0]);
+        }
+        byte[] previous = chunks.set(number, content);
+        if (!Arrays.equals(previous, content)) {
+            Files.deleteIfExists(chunk(directory, number));
+            Files.write(chunk(directory, number), content);
+        }
+    }
+
+    private static void writeHead(Path target, byte[] state, int bytesInChunks) throws IOException {
+        int remainingBytes = state.length - bytesInChunks;
+        ByteBuffer head = ByteBuffer.allocate(Integer.BYTES + remainingBytes);
+        head.putInt(Arrays.hashCode(state));
+        head.put(state, bytesInChunks, remainingBytes);
+        Files.write(target.resolve(HEAD), head.array());
     }
 
     void close() throws IOException {
@@ -99,7 +119,7 @@ public final class StateFiles {
 
     /** Chunks grow, so that a large state has few. */
     private static int chunkBytes(int number) {
-        return 512 * (number + 1) * (number + 1);
+        return FIRST_CHUNK_BYTES * (number + 1) * (number + 1);
     }
 
     private static Path chunk(Path parent, int number) {

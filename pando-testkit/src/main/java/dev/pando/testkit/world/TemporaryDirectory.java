@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A real directory for the files of state machines. It is created at its first use, since most runs need none. */
+/**
+ * A temporary directory on the real file system. A state machine that keeps its state in files opens them itself, so it
+ * cannot use a simulated disk. The directory is created at its first use, since most runs need none. Not thread-safe.
+ */
 public final class TemporaryDirectory {
     private @Nullable Path root;
 
@@ -19,7 +22,7 @@ public final class TemporaryDirectory {
         return root.resolve(name);
     }
 
-    /** Returns the name from which a path inside this directory was resolved. */
+    /** Returns the first name of a path below this directory: {@code a} for {@code ROOT/a/b}. */
     String nameOf(Path path) {
         return Objects.requireNonNull(root).relativize(path).getName(0).toString();
     }
