@@ -36,9 +36,9 @@ public final class WitnessChecks {
     static boolean correctsRole(RaftOptions options, Identity stored) {
         boolean isRoleDifferent = stored.admission().isWitness() != options.isWitness();
         boolean hasNeverJoined = stored.state() == Identity.State.JOINING;
-        boolean isOnHost = stored.admission().isReplica();
+        boolean isReadReplica = stored.admission().isReplica();
         boolean usesDefaultStore = options.logStore() == null;
-        return isRoleDifferent && hasNeverJoined && !isOnHost && usesDefaultStore;
+        return isRoleDifferent && hasNeverJoined && !isReadReplica && usesDefaultStore;
     }
 
     static void checkStoredRole(RaftOptions options, Identity stored, Path directory) {

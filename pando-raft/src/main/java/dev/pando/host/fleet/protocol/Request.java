@@ -86,7 +86,6 @@ public sealed interface Request<T> {
     record Cede(ClusterId fleet, Lineage into) implements Request<Metadata> {}
 
     /** Commits a command in the fleet's metadata group. */
-    /** Commits a command. */
     record Commit(Command.OfClient command) implements Request<Boolean> {}
 
     /**
