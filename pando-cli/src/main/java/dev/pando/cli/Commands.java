@@ -46,7 +46,13 @@ import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Creates the subcommands of {@code pando}. Loading and modelling a command is slow, so unneeded ones are omitted. */
+/**
+ * Creates the subcommands of {@code pando} for {@link Main}.
+ *
+ * <p>Before picocli can parse a command's arguments, it loads the command's class and builds a model of its options by
+ * reflection. Doing that for every command would slow down each start, so {@link #neededBy} looks at the arguments
+ * first, and usually creates only one command.
+ */
 final class Commands {
     /** The commands that describe the others. */
     private static final Set<String> NEED_ALL = Set.of("help", "completion");
@@ -59,15 +65,21 @@ final class Commands {
         compact verify dump export repair certs access shell completion version help
         """.split("\\s"));
 
+    /** Stands in for a word past the end of the command line. No command has this name. */
+    private static final String NO_WORD = "";
+
     private Commands() {}
 
     static List<CommandLine> all(CliContext environment) {
         List<CommandLine> all = new ArrayList<>();
-        NAMES.forEach(name -> all.add(model(create(name, environment), "", environment)));
-        int at = NAMES.indexOf("shell"); // the commands about the CLI itself come last
+        for (String name : NAMES) {
+            all.add(model(create(name, environment), NO_WORD, environment));
+        }
+        int insertAt = NAMES.indexOf("shell"); // the commands about the CLI itself come last
         for (CommandProvider provider : CommandProvider.load()) {
             for (String name : provider.names()) {
-                all.add(at++, provider.create(name, environment));
+                all.add(insertAt, provider.create(name, environment));
+                insertAt++;
             }
         }
         return all;
@@ -75,13 +87,11 @@ final class Commands {
 
     /** Returns the commands that a command line needs: usually only the one that it names. */
     static List<CommandLine> neededBy(String[] words, CliContext environment) {
-        int at = 0;
-        while (at < words.length && (words[at].equals(CommonFlags.VERBOSE) || words[at].startsWith("--log-"))) {
-            at += words[at].equals(CommonFlags.VERBOSE) || words[at].contains("=") ? 1 : 2;
-        }
-        String name = at < words.length ? words[at] : "";
+        int nameIndex = indexOfCommandName(words);
+        String name = wordAt(words, nameIndex);
         if (NAMES.contains(name) && !NEED_ALL.contains(name)) {
-            return List.of(model(create(name, environment), at + 1 < words.length ? words[at + 1] : "", environment));
+            Object command = create(name, environment);
+            return List.of(model(command, wordAt(words, nameIndex + 1), environment));
         }
         for (CommandProvider provider : CommandProvider.load()) {
             if (provider.names().contains(name)) {
@@ -89,6 +99,26 @@ final class Commands {
             }
         }
         return all(environment);
+    }
+
+    /** Skips the logging options, which may precede the command's name. */
+    private static int indexOfCommandName(String[] words) {
+        int index = 0;
+        while (index < words.length) {
+            String word = words[index];
+            if (word.equals(CommonFlags.VERBOSE)) {
+                index++;
+            } else if (word.startsWith("--log-")) {
+                index += word.contains("=") ? 1 : 2; // --log-level=warn, or --log-level warn
+            } else {
+                break;
+            }
+        }
+        return index;
+    }
+
+    private static String wordAt(String[] words, int index) {
+        return index < words.length ? words[index] : NO_WORD;
     }
 
     /** Unlike a table of constructors, a switch loads only the class that it selects. */
@@ -149,14 +179,17 @@ final class Commands {
     private static CommandLine model(Object command, String next, CliContext environment) {
         CommandLine model = new CommandLine(command);
         if (command instanceof ParentCommand parent) {
-            List<Object> all = parent.subcommands(environment);
-            all.stream()
-                    .filter(each -> name(each).equals(next))
-                    .findAny()
-                    .map(List::of)
-                    .orElse(all)
-                    .forEach(model::addSubcommand);
+            neededSubcommands(parent.subcommands(environment), next).forEach(model::addSubcommand);
         }
         return model;
+    }
+
+    private static List<Object> neededSubcommands(List<Object> subcommands, String word) {
+        for (Object subcommand : subcommands) {
+            if (name(subcommand).equals(word)) {
+                return List.of(subcommand);
+            }
+        }
+        return subcommands;
     }
 }

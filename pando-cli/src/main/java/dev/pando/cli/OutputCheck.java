@@ -11,7 +11,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.IExecutionStrategy;
 import picocli.CommandLine.ParseResult;
 
-/** Runs a command, and fails it if its output could not be written. A command that has failed keeps its exit code. */
+/**
+ * Runs a command, and fails it if its standard output could not be written.
+ *
+ * <p>A {@code PrintStream} hides write errors, so a command that prints to a full disk would otherwise exit with 0. A
+ * closed pipe, as in {@code pando list | head}, changes the exit code but causes no message. A command that has already
+ * failed keeps its exit code.
+ */
 final class OutputCheck implements IExecutionStrategy {
     private final IExecutionStrategy execution;
     private final CliContext environment;
@@ -27,7 +33,7 @@ final class OutputCheck implements IExecutionStrategy {
         List<CommandLine> path = parsed.asCommandLineList();
         CommandLine command = path.get(path.size() - 1);
         ErrorReport failure = environment.flushOutput().orElse(null);
-        if (failure == null || hasHandled(command, failure)) {
+        if (failure == null || isExempt(command, failure)) {
             return exitCode;
         }
         if (failure.exitCode() != ExitCode.CLOSED_PIPE) {
@@ -39,8 +45,11 @@ final class OutputCheck implements IExecutionStrategy {
         return exitCode == ExitCode.OK.code() ? failure.exitCode().code() : exitCode;
     }
 
-    /** Servers log the events that they cannot print, and the shell checks each of its lines. */
-    private static boolean hasHandled(CommandLine line, ErrorReport failure) {
+    /**
+     * Returns whether the failure needs no report here. A closed pipe is the normal end of a {@link FollowingCommand},
+     * members and hosts log the events that they cannot print, and the shell checks the output after each of its lines.
+     */
+    private static boolean isExempt(CommandLine line, ErrorReport failure) {
         if (line.isUsageHelpRequested()) {
             return false;
         }

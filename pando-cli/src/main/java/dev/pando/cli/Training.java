@@ -27,8 +27,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The run from which the launcher builds its start-up cache. It runs members, a host and the common client commands on
- * loopback, so that the JVM records their classes. Its files go to the working directory, which must be empty.
+ * A separate program that exercises Pando so that later starts are faster. The launcher script, {@code bin/pando}, runs
+ * it in a JVM that records the loaded classes in a start-up cache.
+ *
+ * <p>It runs members, a host and the common client commands on loopback. Its files go to the working directory, which
+ * must be empty. Any failure ends the process.
  *
  * <p>With the argument {@code profiles}, the members stay under load until the JVM has optimized their hot methods.
  * Java 25 stores the profiles of those methods in the cache.
@@ -36,7 +39,7 @@ import java.util.concurrent.TimeUnit;
 final class Training {
     private static final long TIMEOUT_MINUTES = 20;
     private static final int PROFILED_ROUNDS = 40;
-    private static final String RECIPES = " --map m --locks l --queue q --counter c --http 127.0.0.1:0";
+    private static final String SERVING_FLAGS = " --map m --locks l --queue q --counter c --http 127.0.0.1:0";
     private static final String CLIENT_COMMANDS = """
         put k v
         get k
@@ -77,9 +80,12 @@ final class Training {
         Runtime.getRuntime().halt(ExitCode.FAILED.code());
     }
 
-    /** Runs first: the JVM uses a stored profile only once the classes that its compilation saw are initialized. */
+    /**
+     * Puts three members under load. This must be the first step: a later JVM uses a method's stored profile only once
+     * it has initialized the classes that the method's compilation saw here, so those should be few.
+     */
     private static void trainLoad(int rounds) throws IOException {
-        String flags = " --listen 127.0.0.1:0 --election-timeout 10s --compact-after 4MiB" + RECIPES;
+        String flags = " --listen 127.0.0.1:0 --election-timeout 10s --compact-after 4MiB" + SERVING_FLAGS;
         try (Service leader = new Service("start --data x" + flags);
                 Service second = new Service("join --data y --via " + leader.address() + flags);
                 Service third = new Service("join --data z --via " + leader.address() + flags)) {
@@ -87,21 +93,22 @@ final class Training {
         }
     }
 
+    /** Runs the client commands on a new member. Then restarts it, and sends it requests while it is a follower. */
     private static void trainMembers() throws IOException {
         String address;
         try (ServerSocket free = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             address = "127.0.0.1:" + free.getLocalPort();
         }
-        String first = "run --data a --listen " + address + " --peers " + address + RECIPES;
+        String runFirstMember = "run --data a --listen " + address + " --peers " + address + SERVING_FLAGS;
         Files.writeString(Path.of("client.conf"), "via = " + address);
-        try (Service member = new Service(first)) {
+        try (Service member = new Service(runFirstMember)) {
             CLIENT_COMMANDS.lines().forEach(command -> run(command, Map.of("PANDO_CONFIG", "client.conf")));
             for (String request : List.of("PUT /map/k", "GET /map/k", "GET /status", "GET /metrics")) {
                 member.request(request);
             }
         }
-        try (Service member = new Service(first);
-                Service joiner = new Service("join --data b --listen 127.0.0.1:0 --via " + address + RECIPES)) {
+        try (Service member = new Service(runFirstMember);
+                Service joiner = new Service("join --data b --listen 127.0.0.1:0 --via " + address + SERVING_FLAGS)) {
             run("transfer " + joiner.address() + " --via " + address, Map.of());
             member.request("PUT /map/k");
             member.request("GET /map/k");
@@ -110,15 +117,17 @@ final class Training {
 
     private static void trainHost() throws IOException {
         run("certs 127.0.0.1", Map.of());
-        String command = "host --data h --tls-dir pando-tls" + RECIPES + " --listen ";
-        String address = "127.0.0.1:0";
-        for (String client : List.of("groups create g --replicas 1", "put k v --group g")) {
-            try (Service host = new Service(command + address)) {
-                address = host.address();
-                Map<String, String> variables = Map.of("PANDO_TLS_DIR", "pando-tls", "PANDO_VIA", address);
-                run(client, variables);
-                run("groups list", variables);
-            }
+        String address = runOnHost("127.0.0.1:0", "groups create g --replicas 1");
+        runOnHost(address, "put k v --group g"); // a restart, now with a stored group
+    }
+
+    /** Starts the host, runs a client command and a listing on it, and stops it. Returns the address that it had. */
+    private static String runOnHost(String listen, String clientCommand) throws IOException {
+        try (Service host = new Service("host --data h --tls-dir pando-tls" + SERVING_FLAGS + " --listen " + listen)) {
+            Map<String, String> variables = Map.of("PANDO_TLS_DIR", "pando-tls", "PANDO_VIA", host.address());
+            run(clientCommand, variables);
+            run("groups list", variables);
+            return host.address();
         }
     }
 
@@ -139,21 +148,22 @@ final class Training {
     private static final class Service implements AutoCloseable {
         private final Pipe input = Pipe.open();
         private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+        /** The first line that the server prints, which has its addresses. */
         private final JsonNode started;
 
         Service(String command) throws IOException {
             Pipe output = Pipe.open();
-            new Thread(() -> {
-                        run(
-                                command + " --json --exit-with-stdin",
-                                Map.of(),
-                                Channels.newInputStream(input.source()),
-                                Channels.newOutputStream(output.sink()));
-                        stopped.complete(null);
-                    })
-                    .start();
-            started = new ObjectMapper()
-                    .readTree(new BufferedReader(Channels.newReader(output.source(), UTF_8)).readLine());
+            new Thread(() -> serve(command, output)).start();
+            BufferedReader events = new BufferedReader(Channels.newReader(output.source(), UTF_8));
+            started = new ObjectMapper().readTree(events.readLine());
+        }
+
+        private void serve(String command, Pipe output) {
+            InputStream in = Channels.newInputStream(input.source());
+            OutputStream out = Channels.newOutputStream(output.sink());
+            run(command + " --json --exit-with-stdin", Map.of(), in, out);
+            stopped.complete(null);
         }
 
         String address() {
@@ -164,6 +174,7 @@ final class Training {
             return URI.create(started.path("http").asText());
         }
 
+        /** Sends an HTTP request such as {@code PUT /map/k} with the body {@code v}, and expects status 200. */
         void request(String line) throws IOException {
             URI uri = http();
             try (Socket socket = new Socket(uri.getHost(), uri.getPort())) {

@@ -19,12 +19,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The puts and gets of {@link Training}, over HTTP and through a client. Each caller has a thread and keeps one call in
- * flight. The JVM discards optimized code that reaches a branch which its profile lacks, so keys, sizes and
- * concurrency vary.
+ * The puts and gets with which {@link Training} makes the JVM profile and optimize a member's hot methods. They go over
+ * HTTP and through a client. Each caller has a thread and keeps one call in flight.
+ *
+ * <p>The JVM discards optimized code when it reaches a branch that the profile never saw. Keys, sizes, headers and
+ * concurrency therefore vary, to cover the branches that real traffic takes.
  */
 final class TrainingLoad {
     private static final int HTTP_CALLERS = 32;
+    private static final int LIGHT_LOAD_CALLERS = 2;
     private static final int CLIENT_CALLERS = 16;
     private static final int PUTS_PER_ROUND = 32;
     private static final int PUTS_PER_GET = 8;
@@ -43,10 +46,10 @@ final class TrainingLoad {
         try (PandoClient client = PandoClient.connect(leader)) {
             ReplicatedMap map = ReplicatedMap.of(client, mapName);
             for (int round = 0; round < rounds && System.nanoTime() - deadline < 0; round++) {
-                URI eachInTurn = servers.get((round + 1) % servers.size());
+                URI serverOfRound = servers.get((round + 1) % servers.size());
                 inParallel(HTTP_CALLERS, () -> callOverHttp(servers.get(0)));
                 inParallel(CLIENT_CALLERS, () -> callThroughClient(map));
-                inParallel(2, () -> callOverHttp(eachInTurn));
+                inParallel(LIGHT_LOAD_CALLERS, () -> callOverHttp(serverOfRound));
             }
         }
     }

@@ -23,6 +23,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * {@code pando access check}: tests an access file without a server. Each optional parameter adds to the output: a
+ * principal (a caller's identity) adds its {@link Rights}, and a role with a resource adds whether the principal has
+ * that {@link Permission}. The rights and the permission are null if their parameters are absent.
+ */
 @Command(
         name = "check",
         description = {
@@ -33,6 +38,9 @@ import picocli.CommandLine.Parameters;
                     + " and grants, each with line, role and resource. A role adds granted."
         })
 final class CheckCommand implements Callable<Integer> {
+    /** {@code GROUP} or {@code GROUP/MACHINE}, where each part is a single asterisk or a name without one. */
+    private static final String RESOURCE_SYNTAX = "(\\*|[^*/]+)(/(\\*|[^*]+))?";
+
     private final CliContext environment;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The access file.")
@@ -93,12 +101,14 @@ final class CheckCommand implements Callable<Integer> {
             return null;
         }
         AccessRole needed = PolicyParser.role(role);
-        if (resource == null || !resource.matches("(\\*|[^*/]+)(/(\\*|[^*]+))?")) {
+        if (resource == null || !resource.matches(RESOURCE_SYNTAX)) {
             throw new IllegalArgumentException("give a RESOURCE after the role, as GROUP/MACHINE, in which each is one"
                     + " name or *; for example '*/settings'");
         }
         String[] names = resource.split("/", 2);
-        return Permission.onMachine(needed, names[0], names.length == 2 ? names[1] : Authorizer.ALL);
+        String group = names[0];
+        String machine = names.length == 2 ? names[1] : Authorizer.ALL;
+        return Permission.onMachine(needed, group, machine);
     }
 
     private static List<String> toText(Policy policy, @Nullable Rights rights, @Nullable Permission needed) {

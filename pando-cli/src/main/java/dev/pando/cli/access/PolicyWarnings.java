@@ -12,7 +12,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Finds statements that are valid, but probably do not mean what their author intends. */
+/**
+ * Finds the lines of an access file that are valid, but probably do not mean what their author intends.
+ * {@link CheckCommand} prints the warnings. A grant is a line that gives a principal (a caller's identity, such as
+ * {@code cert:ann}) a role on some groups and state machines.
+ */
 final class PolicyWarnings {
     private final Policy policy;
     private final Set<String> tokenNames;
@@ -53,7 +57,9 @@ final class PolicyWarnings {
     }
 
     private void checkResource(Grant grant) {
-        if (grant.machinePattern().matches(".*[,;].*") || grant.principal().matches(".*[,;](\\S.*)?")) {
+        boolean looksLikeMachineList = grant.machinePattern().matches(".*[,;].*");
+        boolean looksLikePrincipalList = grant.principal().matches(".*[,;](\\S.*)?"); // but not "Doe, Ann"
+        if (looksLikeMachineList || looksLikePrincipalList) {
             warn(grant, "A comma or semicolon is part of the name. Write one line for each principal and resource.");
         } else if (grant.machinePattern().contains("/")) {
             warn(grant, "The second slash is part of the state machine's name. A grant cannot select keys.");

@@ -14,7 +14,11 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 
-/** Resolves an argument that is a principal's name, a certificate file or a holder's directory. */
+/**
+ * Resolves the PRINCIPAL argument of {@link CheckCommand} to the identity that a server would see. The argument is a
+ * name such as {@code cert:ann}, a certificate file, or a holder's directory: the directory that {@code pando certs}
+ * writes for one member or client.
+ */
 final class PrincipalArgument {
     private PrincipalArgument() {}
 
@@ -23,12 +27,14 @@ final class PrincipalArgument {
             return Principal.of(PolicyParser.principalName(word));
         }
         Path file = certificateAt(Path.of(word));
-        if (!Files.exists(file)) { // the word is not quoted, because it may be a token
+        if (!Files.exists(file)) {
+            // The message leaves out the word, in case the user has passed a secret token by mistake.
             throw new IllegalArgumentException(
                     "PRINCIPAL must be cert:NAME, token:NAME, a SPIFFE id, anonymous, or an existing certificate file"
                             + " or holder's directory");
         }
-        TlsOptions defaults = TlsOptions.of(file, file, file); // only its member mark is used
+        // PeerRoles takes only the rule for recognizing a member's certificate from the options, not their files.
+        TlsOptions defaults = TlsOptions.of(file, file, file);
         return new PeerRoles(defaults).principalOf(firstCertificate(file));
     }
 

@@ -9,8 +9,12 @@ import dev.pando.transport.Principal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a policy gives one principal, once it is enforced. */
+/**
+ * What an access policy allows one principal (a caller's identity), as {@link CheckCommand} reports it. The result is
+ * the same in audit mode, in which a server would log a missing grant but allow the request.
+ */
 record Rights(Policy policy, Principal principal) {
+    /** Returns whether the principal has the permission. A cluster member needs no grant, but can be denied. */
     boolean include(Permission needed) {
         if (policy.denies(principal) || isUndefinedToken()) {
             return false;
@@ -45,6 +49,7 @@ record Rights(Policy policy, Principal principal) {
         return lines;
     }
 
+    /** Adds the principal and its grants to the command's JSON output. */
     void addTo(ObjectNode node) {
         node.put("principal", principal.name());
         node.put("serial", principal.serial());

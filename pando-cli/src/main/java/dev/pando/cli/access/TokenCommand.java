@@ -22,6 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** {@code pando access token}: creates a secret for an HTTP client, and the line by which servers recognize it. */
 @Command(
         name = "token",
         description = {
@@ -53,9 +54,7 @@ final class TokenCommand implements Callable<Integer> {
         String bareName = name.replaceFirst("^token:", "");
         String principal = PolicyParser.principalName("token:" + bareName);
         Path file = out == null ? Path.of(bareName + ".token") : out;
-        byte[] bytes = new byte[TOKEN_BYTES];
-        RANDOM.nextBytes(bytes);
-        String token = HexFormat.of().formatHex(bytes);
+        String token = randomToken();
         createPrivate(file);
         Files.writeString(file, token + "\n");
 
@@ -70,13 +69,20 @@ final class TokenCommand implements Callable<Integer> {
         }
         Optional<ErrorReport> failure = environment.flushOutput();
         if (failure.isPresent()) {
-            Files.delete(file); // or a retry would fail because the file exists
+            // The user did not get the line, and a retry would fail if the file still existed.
+            Files.delete(file);
             throw failure.get().toException("no token was created");
         }
         if (!json) {
             environment.err().println("wrote the token of " + principal + " to " + file);
         }
         return ExitCode.OK.code();
+    }
+
+    private static String randomToken() {
+        byte[] bytes = new byte[TOKEN_BYTES];
+        RANDOM.nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
     }
 
     private static void createPrivate(Path file) throws IOException {

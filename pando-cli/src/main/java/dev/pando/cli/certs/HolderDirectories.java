@@ -12,16 +12,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directories in {@code DIR-holders}, one for each member and client. Each has copies of its holder's files and of
- * {@code ca.crt}, and no other key. The originals stay in {@code DIR}, which has no subdirectories, because scripts copy
- * and filter its files with patterns such as {@code DIR/*.key}.
+ * {@code pando certs} writes all certificates and keys to one directory, {@code DIR}. A holder, which is one member or
+ * client, must receive no key but its own. This class therefore keeps a directory for each holder in
+ * {@code DIR-holders}, with copies of the holder's certificate and key, and of {@code ca.crt}.
+ *
+ * <p>It also records the serial numbers of replaced certificates in {@code DIR-replaced-serials}, so that an operator
+ * can still deny those certificates.
+ *
+ * <p>Both are beside {@code DIR} instead of inside it. Scripts filter its files with patterns such as
+ * {@code DIR/*.key}, and would miss keys in a subdirectory.
  */
 record HolderDirectories(TlsDirectory originals) {
-    /** Returns the path beside a directory whose name is the directory's name with a suffix. */
+    /** Appends a suffix to a directory's name. A path such as {@code .} or {@code ..} is first made absolute. */
     static Path beside(Path directory, String suffix) {
         Path given = directory.normalize();
         boolean hasName = !given.toString().isEmpty() && !given.endsWith("..");
-        return Path.of((hasName ? given : directory.toAbsolutePath().normalize()) + suffix);
+        Path named = hasName ? given : directory.toAbsolutePath().normalize();
+        return Path.of(named + suffix);
     }
 
     Path root() {
@@ -32,7 +39,10 @@ record HolderDirectories(TlsDirectory originals) {
         return beside(originals.path(), "-replaced-serials");
     }
 
-    /** Returns false if, for example, {@code DIR} is a volume in a read-only container. {@code DIR} must exist. */
+    /**
+     * Returns whether a directory beside {@code DIR} can be written or created. It cannot if, for example, {@code DIR}
+     * is the only writable volume of a container. {@code DIR} must exist.
+     */
     static boolean canWrite(Path root) {
         Path existing = Files.exists(root) ? root : root.toAbsolutePath().getParent();
         return existing != null && Files.isDirectory(existing) && Files.isWritable(existing);

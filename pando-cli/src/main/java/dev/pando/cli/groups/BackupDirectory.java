@@ -12,18 +12,26 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * Marks a backup of several groups as unfinished. Only a marked backup of the same groups may keep the files that it
- * finds, because any other file may be of any age.
+ * The directory to which {@code pando groups backup} writes one file for each group.
+ *
+ * <p>If some groups fail, the operator repeats the command, which keeps the files that it has already written. It must
+ * not keep the files of an unrelated backup, which may be of any age. To tell the two apart, a marker file exists from
+ * {@link #begin} to {@link #finish}. The marker's name is derived from the set of groups.
  */
 record BackupDirectory(Path path, List<String> groups) {
 
-    /** @throws CommandException if a group's file belongs to another backup */
+    /**
+     * Starts a backup, or continues an unfinished one of the same groups.
+     *
+     * @throws CommandException if a group's file belongs to another backup
+     */
     void begin() throws IOException {
         List<Path> existing = groups.stream()
                 .map(group -> BackupFile.of(path, group))
                 .filter(Files::exists)
                 .toList();
         if (existing.size() == groups.size()) {
+            // The earlier backup is complete, even if it crashed before it removed its marker.
             finish();
         }
         if (!existing.isEmpty() && !Files.exists(marker())) {
@@ -31,7 +39,8 @@ record BackupDirectory(Path path, List<String> groups) {
                     existing.get(0) + " already exists: choose another directory, or move that file.");
         }
         new FileDisk().createDirectories(path);
-        Files.write(marker(), groups); // the directory's fsync for the first backup covers it
+        // Saving the first group's file syncs the directory, which makes the marker durable too.
+        Files.write(marker(), groups);
     }
 
     void finish() throws IOException {

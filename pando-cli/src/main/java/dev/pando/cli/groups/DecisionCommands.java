@@ -15,7 +15,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands by which an operator decides what the fleet's records cannot. None of them deletes data. */
+/**
+ * The subcommands of {@code pando groups} that settle which copy of some data is the right one. None of them deletes
+ * data.
+ *
+ * <p>A fleet is a set of hosts that run named Raft groups. After a recovery or a copied disk, two clusters may claim
+ * one group's name, or two hosts one identity. If the fleet's records do not show which is right, Pando stops serving
+ * the data and waits for the operator. An orphan is a cluster that keeps its data but does not own its name. A fenced
+ * host runs no replicas.
+ */
 final class DecisionCommands {
     private static final String YES_HELP = "Act even if that stops a cluster that is serving.";
 

@@ -14,7 +14,12 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** The commands that change which hosts a fleet has and uses. None of them moves a replica. */
+/**
+ * The subcommands of {@code pando groups} that change which hosts a fleet has and uses. None of them moves a replica.
+ *
+ * <p>A fleet is a set of hosts that run Raft groups. It records its hosts and groups in a Raft group of its own, the
+ * metadata group. Draining a host moves its replicas elsewhere, and bars it from receiving new ones.
+ */
 final class FleetCommands {
     private FleetCommands() {}
 
@@ -63,30 +68,32 @@ final class FleetCommands {
         @Override
         LossPlan plan(Groups groups) {
             GroupListing listing = groups.list();
-            List<String> known =
+            List<String> addresses =
                     listing.hosts().stream().map(GroupListing.HostLoad::address).toList();
-            return LossPlan.ofHostRemoval(listing, HostAliases.resolve(host, known));
+            return LossPlan.ofHostRemoval(listing, HostAliases.resolve(host, addresses));
         }
 
         @Override
         void apply(Groups groups, LossPlan plan) {
             boolean isRemoved = groups.removeHost(host);
-            print(
-                    Json.object().put("host", host).put("removed", isRemoved),
-                    isRemoved
-                            ? "removed host " + host
-                            : "the fleet has no host " + host + "; `pando groups list` shows the addresses");
-            GroupListing listing = groups.list();
-            List<String> members = listing.fleet().stream()
+            String text = isRemoved
+                    ? "removed host " + host
+                    : "the fleet has no host " + host + "; `pando groups list` shows the addresses";
+            print(Json.object().put("host", host).put("removed", isRemoved), text);
+            warnOfReplicasOnRemovedHosts(groups.list());
+        }
+
+        private void warnOfReplicasOnRemovedHosts(GroupListing listing) {
+            List<String> fleetAddresses = listing.fleet().stream()
                     .flatMap(fleet -> fleet.hosts().stream())
                     .map(Fleet.HostState::address)
                     .toList();
-            listing.hosts().stream()
-                    .filter(removed -> removed.replicas() > 0 && !members.contains(removed.address()))
-                    .forEach(removed -> warn(removed.replicas()
-                            + " group(s) still count on a removed host; rebuild their replicas with `pando"
-                            + " groups drain "
-                            + removed.address() + "`, or restore those that are lost"));
+            for (GroupListing.HostLoad listed : listing.hosts()) {
+                if (listed.replicas() > 0 && !fleetAddresses.contains(listed.address())) {
+                    warn(listed.replicas() + " group(s) still count on a removed host; rebuild their replicas with"
+                            + " `pando groups drain " + listed.address() + "`, or restore those that are lost");
+                }
+            }
         }
     }
 
@@ -117,13 +124,12 @@ final class FleetCommands {
                     .toList();
             ObjectNode result = Json.object();
             lost.forEach(result.putArray("unreachable")::add);
-            print(
-                    result,
-                    "rebuilt the fleet"
-                            + (lost.isEmpty()
-                                    ? ""
-                                    : "; next, recover the groups that `pando groups list` shows as down, and then drain"
-                                            + " and remove the lost hosts: " + String.join(", ", lost)));
+            String text = "rebuilt the fleet";
+            if (!lost.isEmpty()) {
+                text += "; next, recover the groups that `pando groups list` shows as down, and then drain"
+                        + " and remove the lost hosts: " + String.join(", ", lost);
+            }
+            print(result, text);
         }
     }
 }

@@ -9,7 +9,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Looks up the value of {@code --cluster} among the clusters of one group name. */
+/**
+ * After a recovery, several Raft clusters can have the same group name, and the operator selects one with
+ * {@code --cluster}. This class looks up that value, an id or the start of one, among the clusters that a listing shows
+ * for the name.
+ */
 record ListedClusters(GroupListing listing, String group) {
     static final String PREFIX_HELP = " A unique prefix of four or more digits is enough.";
 
@@ -18,7 +22,7 @@ record ListedClusters(GroupListing listing, String group) {
 
     private static final int ID_LENGTH = 32;
 
-    /** Completes a prefix. A full id need not be listed. */
+    /** Returns the only listed id that starts with the given text. A full id is accepted even if it is not listed. */
     ClusterId resolve(String given) {
         if (given.length() >= ID_LENGTH) {
             return ClusterId.parse(given);
@@ -41,11 +45,11 @@ record ListedClusters(GroupListing listing, String group) {
         return ids().anyMatch(id::equals);
     }
 
-    /** Says that the group lacks a cluster, and which group has it. */
+    /** Returns the message for a cluster that the group lacks. It names the group that has the cluster, if any. */
     String describeAbsent(String given) {
         Optional<String> other = listing.groups().stream()
-                .filter(each ->
-                        each.cluster().filter(id -> startsWith(id, given)).isPresent())
+                .filter(listed ->
+                        listed.cluster().filter(id -> startsWith(id, given)).isPresent())
                 .map(GroupListing.Group::name)
                 .filter(name -> !name.equals(group))
                 .findFirst();
@@ -54,15 +58,15 @@ record ListedClusters(GroupListing listing, String group) {
         return "group " + group + " has no cluster " + given + "; " + hint;
     }
 
-    /** A cluster in the trash appears only among the troubles. */
+    /** Returns the ids of the name's clusters. A cluster in a host's trash appears only among the troubles. */
     private Stream<ClusterId> ids() {
-        return Stream.concat(
-                listing.groups().stream()
-                        .filter(each -> each.name().equals(group))
-                        .flatMap(each -> each.cluster().stream()),
-                listing.troubles().stream()
-                        .filter(each -> each.group().equals(group))
-                        .flatMap(each -> each.cluster().stream()));
+        Stream<ClusterId> fromGroups = listing.groups().stream()
+                .filter(listed -> listed.name().equals(group))
+                .flatMap(listed -> listed.cluster().stream());
+        Stream<ClusterId> fromTroubles = listing.troubles().stream()
+                .filter(trouble -> trouble.group().equals(group))
+                .flatMap(trouble -> trouble.cluster().stream());
+        return Stream.concat(fromGroups, fromTroubles);
     }
 
     private static boolean startsWith(ClusterId id, String prefix) {

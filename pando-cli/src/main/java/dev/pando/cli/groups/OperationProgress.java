@@ -8,8 +8,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the operation that a command waits for, and how to return to it if a signal ends the process. Runs on the
- * command's thread, except for the shutdown hook.
+ * A command such as {@code pando groups drain} starts an operation on the hosts and waits for it. This class prints the
+ * operation's progress. The operation continues if a signal ends the command, so a shutdown hook then prints how to
+ * follow or cancel it.
+ *
+ * <p>Runs on the command's thread, except for the shutdown hook.
  */
 final class OperationProgress implements AutoCloseable {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -27,19 +30,25 @@ final class OperationProgress implements AutoCloseable {
         this.hook = ShutdownHook.add("pando-operation", this::reportSignal);
     }
 
-    /** Prints a new operation or obstacle at once, and other progress once per second. The command reports the end. */
+    /** Prints a new operation or message at once, and other progress once per second. The command reports the end. */
     void report(Operation operation) {
         Operation previous = latest;
         latest = operation;
-        boolean isDue = previous == null
-                || previous.id() != operation.id()
-                || (operation.state() == Operation.State.RUNNING
-                        && (!previous.message().equals(operation.message())
-                                || System.nanoTime() - printedNanos >= INTERVAL_NANOS));
-        if (isDue) {
+        if (shouldPrint(previous, operation)) {
             printedNanos = System.nanoTime();
             err.println(TerminalText.escape(Operations.describe(operation)));
         }
+    }
+
+    private boolean shouldPrint(@Nullable Operation previous, Operation current) {
+        if (previous == null || previous.id() != current.id()) {
+            return true;
+        }
+        if (current.state() != Operation.State.RUNNING) {
+            return false;
+        }
+        boolean hasNewMessage = !previous.message().equals(current.message());
+        return hasNewMessage || System.nanoTime() - printedNanos >= INTERVAL_NANOS;
     }
 
     private void reportSignal() {
@@ -56,10 +65,11 @@ final class OperationProgress implements AutoCloseable {
             return "To follow or cancel it, find its number with `pando groups operations " + flags + "`.";
         }
         String arguments = operation.id() + " " + flags;
-        return "Follow it with `pando groups follow " + arguments
-                + (operation.kind().equals("delete")
-                        ? "`."
-                        : "`, or end it with `pando groups cancel " + arguments + "`.");
+        String follow = "Follow it with `pando groups follow " + arguments + "`";
+        if (operation.kind().equals("delete")) { // a deletion cannot be cancelled
+            return follow + ".";
+        }
+        return follow + ", or end it with `pando groups cancel " + arguments + "`.";
     }
 
     @Override

@@ -14,7 +14,11 @@ import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** The commands for a fleet's operations, and the formats of an operation. */
+/**
+ * The subcommands of {@code pando groups} that list, follow and cancel operations, and the text and JSON formats of an
+ * operation. An operation is a numbered task of several steps, such as moving all replicas off a host. The hosts run
+ * it, so it outlives the command that started it.
+ */
 final class Operations {
     private static final String FIELDS =
             "id, kind, subject, state (running, done, failed or cancelled), completed, remaining and message.";
@@ -25,10 +29,15 @@ final class Operations {
     /** Returns a line such as {@code operation 7 (drain a:10240): running, 3 of 8}. */
     static String describe(Operation operation) {
         int total = operation.completed() + operation.remaining();
-        return "operation " + operation.id() + " (" + (operation.kind() + " " + operation.subject()).strip() + "): "
-                + state(operation)
-                + (total == 0 ? "" : ", " + operation.completed() + " of " + total)
-                + (operation.message().isEmpty() ? "" : ". " + GroupsSubcommand.withCliAdvice(operation.message()));
+        String task = (operation.kind() + " " + operation.subject()).strip();
+        String line = "operation " + operation.id() + " (" + task + "): " + state(operation);
+        if (total != 0) {
+            line += ", " + operation.completed() + " of " + total;
+        }
+        if (!operation.message().isEmpty()) {
+            line += ". " + GroupsSubcommand.withCliAdvice(operation.message());
+        }
+        return line;
     }
 
     static ObjectNode toJson(Operation operation) {
@@ -60,9 +69,15 @@ final class Operations {
         @Override
         void run(PandoClient hosts, Groups groups) {
             List<Operation> operations = groups.operations();
-            ObjectNode result = Json.object();
-            operations.stream().map(Operations::toJson).forEach(result.putArray("operations")::add);
-            environment.println(json ? Json.line(result) : operations.isEmpty() ? "no operations" : table(operations));
+            if (json) {
+                ObjectNode result = Json.object();
+                operations.stream().map(Operations::toJson).forEach(result.putArray("operations")::add);
+                environment.println(Json.line(result));
+            } else if (operations.isEmpty()) {
+                environment.println("no operations");
+            } else {
+                environment.println(table(operations));
+            }
         }
 
         private static String table(List<Operation> operations) {
@@ -124,12 +139,8 @@ final class Operations {
         @Override
         void run(PandoClient hosts, Groups groups) {
             boolean wasRunning = groups.cancel(id);
-            print(
-                    Json.object().put("id", id).put("cancelled", wasRunning),
-                    "operation " + id
-                            + (wasRunning
-                                    ? " is cancelled; its completed steps stay in effect"
-                                    : " had already ended"));
+            String outcome = wasRunning ? " is cancelled; its completed steps stay in effect" : " had already ended";
+            print(Json.object().put("id", id).put("cancelled", wasRunning), "operation " + id + outcome);
         }
     }
 }

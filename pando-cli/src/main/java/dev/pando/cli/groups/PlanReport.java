@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Renders what a destructive command gives up. The text has a bounded length, and the JSON is complete. */
+/**
+ * Renders the {@link LossPlan} that a {@link PlannedCommand} prints before it acts: the hosts that it gives up, and the
+ * effect on each group. Thousands of groups may be affected, so the text abbreviates long lists. The JSON is complete.
+ */
 final class PlanReport {
     /** Up to this many clusters with one effect are described with their ids and hosts. */
     private static final int MAX_DETAILED = 4;
@@ -62,9 +65,11 @@ final class PlanReport {
                 .filter(replica -> !replica.state().equals("missing"))
                 .map(GroupListing.Replica::host)
                 .collect(Collectors.joining(", "));
-        return group.name() + " (" + (group.isOrphan() ? "orphan " : "cluster ")
-                + group.cluster().map(Object::toString).orElse("unknown") + (hosts.isEmpty() ? "" : " on " + hosts)
-                + (group.canServe() ? "; serving now)" : ")");
+        String kind = group.isOrphan() ? "orphan " : "cluster ";
+        String id = group.cluster().map(Object::toString).orElse("unknown");
+        String location = hosts.isEmpty() ? "" : " on " + hosts;
+        String serving = group.canServe() ? "; serving now" : "";
+        return group.name() + " (" + kind + id + location + serving + ")";
     }
 
     static ObjectNode json(LossPlan plan) {
@@ -72,12 +77,12 @@ final class PlanReport {
         plan.hosts().forEach(result.putArray("hosts")::add);
         ArrayNode groups = result.putArray("groups");
         for (Loss loss : plan.groups()) {
+            String clusterId = loss.group().cluster().map(Object::toString).orElse(null);
+            String effect = loss.effect().name().toLowerCase(Locale.ROOT).replace('_', '-');
             groups.addObject()
                     .put("group", loss.group().name())
-                    .put(
-                            "clusterId",
-                            loss.group().cluster().map(Object::toString).orElse(null))
-                    .put("effect", loss.effect().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+                    .put("clusterId", clusterId)
+                    .put("effect", effect);
         }
         return result;
     }

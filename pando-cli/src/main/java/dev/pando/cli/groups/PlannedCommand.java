@@ -7,7 +7,11 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.host.fleet.survey.LossPlan;
 import picocli.CommandLine.Option;
 
-/** A destructive command, which says what it gives up before it acts. */
+/**
+ * A subcommand of {@code pando groups} that can lose data or stop a group, such as {@code remove-host}. It first prints
+ * a {@link LossPlan}, which lists the affected hosts and groups, and then acts. With {@code --dry-run}, it only prints
+ * the plan.
+ */
 abstract class PlannedCommand extends GroupsSubcommand {
     static final String PLAN_HELP = "First prints the hosts and groups that it gives up, to standard error. With"
             + " --dry-run and --json: one object with plan, which has hosts, and groups with group, clusterId and effect.";
@@ -19,8 +23,10 @@ abstract class PlannedCommand extends GroupsSubcommand {
         super(environment);
     }
 
+    /** Works out what the command would give up, and changes nothing. */
     abstract LossPlan plan(Groups groups);
 
+    /** Makes the change and prints its result. The plan has already been printed. */
     abstract void apply(Groups groups, LossPlan plan);
 
     @Override

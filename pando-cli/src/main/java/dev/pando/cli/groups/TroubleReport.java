@@ -9,7 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Renders a listing's troubles. One lost host can affect thousands of groups, so equal troubles share an entry. */
+/**
+ * Renders the problems that {@code pando groups list} has found. Each {@link Trouble} has a kind, a description and
+ * remedies, which are steps for the operator. One lost host can affect thousands of groups, so troubles with the same
+ * kind, description and remedies share one entry of the text.
+ */
 final class TroubleReport {
     private TroubleReport() {}
 
@@ -20,33 +24,40 @@ final class TroubleReport {
     static List<String> lines(List<Trouble> troubles, int maxPerKind) {
         Map<Trouble.Kind, Map<Entry, List<String>>> byKind = new LinkedHashMap<>();
         for (Trouble trouble : troubles) {
-            byKind.computeIfAbsent(trouble.kind(), unused -> new LinkedHashMap<>())
-                    .computeIfAbsent(new Entry(trouble.description(), trouble.remedies()), unused -> new ArrayList<>())
-                    .add(trouble.group());
+            Map<Entry, List<String>> groupsByEntry =
+                    byKind.computeIfAbsent(trouble.kind(), unused -> new LinkedHashMap<>());
+            Entry entry = new Entry(trouble.description(), trouble.remedies());
+            List<String> groups = groupsByEntry.computeIfAbsent(entry, unused -> new ArrayList<>());
+            groups.add(trouble.group());
         }
         List<String> lines = new ArrayList<>();
-        byKind.forEach((kind, entries) -> {
-            entries.entrySet().stream()
-                    .limit(maxPerKind)
-                    .forEach(each -> lines.addAll(linesOf(kind, each.getKey(), each.getValue())));
-            int hidden = entries.values().stream()
-                    .skip(maxPerKind)
-                    .mapToInt(List::size)
-                    .sum();
-            if (hidden > 0) {
-                lines.add("[" + kind.label() + "] " + hidden + " more; `pando groups list --trouble` shows all");
-            }
-        });
+        byKind.forEach((kind, groupsByEntry) -> lines.addAll(linesOfKind(kind, groupsByEntry, maxPerKind)));
+        return lines;
+    }
+
+    private static List<String> linesOfKind(Trouble.Kind kind, Map<Entry, List<String>> groupsByEntry, int maxEntries) {
+        List<String> lines = new ArrayList<>();
+        groupsByEntry.entrySet().stream()
+                .limit(maxEntries)
+                .forEach(shown -> lines.addAll(linesOf(kind, shown.getKey(), shown.getValue())));
+        int hidden = groupsByEntry.values().stream()
+                .skip(maxEntries)
+                .mapToInt(List::size)
+                .sum();
+        if (hidden > 0) {
+            lines.add("[" + kind.label() + "] " + hidden + " more; `pando groups list --trouble` shows all");
+        }
         return lines;
     }
 
     private static List<String> linesOf(Trouble.Kind kind, Entry entry, List<String> groups) {
         String names = GroupSelection.abbreviate(groups);
         List<String> lines = new ArrayList<>();
-        lines.add("[" + kind.label() + "] " + (names.isEmpty() ? "" : names + ": ")
-                + GroupsSubcommand.withCliAdvice(entry.description()));
+        String subject = names.isEmpty() ? "" : names + ": ";
+        lines.add("[" + kind.label() + "] " + subject + GroupsSubcommand.withCliAdvice(entry.description()));
         for (Trouble.Remedy remedy : entry.remedies()) {
-            lines.add("  - " + (remedy.condition().isEmpty() ? "" : remedy.condition() + ": ") + remedy.command());
+            String condition = remedy.condition().isEmpty() ? "" : remedy.condition() + ": ";
+            lines.add("  - " + condition + remedy.command());
         }
         return lines;
     }

@@ -13,7 +13,11 @@ import org.slf4j.helpers.NOPMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
-/** An SLF4J provider for short commands at the default level, which starts Logback at the first warning. Thread-safe. */
+/**
+ * Starting Logback takes time, and a short command such as {@code pando get} usually logs nothing. Such commands use
+ * this SLF4J provider at the default log level. It discards messages below WARN, and starts Logback only for the first
+ * warning or error. Thread-safe.
+ */
 public final class LazyLogback implements SLF4JServiceProvider {
     private static @Nullable SLF4JServiceProvider logback;
 

@@ -24,6 +24,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * {@code pando quota}: shows, sets or resets the size limit of one state machine. A sharded map has a state machine in
+ * each of several Raft groups, so the command then handles one shard after another.
+ */
 @Command(
         name = "quota",
         description = {
@@ -33,6 +37,8 @@ import picocli.CommandLine.Parameters;
             "With --json: bytes, quotaBytes (null for no limit) and default; for each shard also group."
         })
 public final class QuotaCommand extends MapCommand {
+    private static final int ONE_SHARD = 1;
+    private static final int UNIT_FACTOR = 1024;
     private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
 
     @Parameters(
@@ -62,30 +68,47 @@ public final class QuotaCommand extends MapCommand {
 
     @Override
     protected void run() {
-        if (isReset && limit != null) {
-            throw usageError("give either SIZE or --reset, not both");
-        }
-        if (Stream.of("--map", "--locks", "--queue")
-                        .filter(spec.commandLine().getParseResult()::hasMatchedOption)
-                        .count()
-                > 1) {
-            throw usageError("give only one of --map, --locks and --queue");
-        }
+        checkOptions();
         if (recipe() != Recipe.MAP) {
-            report(null, apply(ofLocksOrQueue(), 1));
+            runUnsharded(ofLocksOrQueue());
             return;
         }
         Shards shards = access.shards().orElse(null);
         if (shards == null) {
-            report(null, apply(access.open().quota(), 1));
-            return;
+            runUnsharded(access.open().quota());
+        } else {
+            runOnEachShard(shards);
         }
+    }
+
+    private void checkOptions() {
+        if (isReset && limit != null) {
+            throw usageError("give either SIZE or --reset, not both");
+        }
+        long targets =
+                Stream.of("--map", "--locks", "--queue").filter(this::isGiven).count();
+        if (targets > 1) {
+            throw usageError("give only one of --map, --locks and --queue");
+        }
+    }
+
+    private boolean isGiven(String option) {
+        return spec.commandLine().getParseResult().hasMatchedOption(option);
+    }
+
+    private void runUnsharded(Quota quota) {
+        Usage usage = apply(quota, ONE_SHARD);
+        report(/* group= */ null, usage);
+    }
+
+    private void runOnEachShard(Shards shards) {
         List<String> groups = ShardedMap.groups(shards.map(), shards.count());
         try (ShardedMap map = ShardedMap.of(access.client(), shards.map(), shards.count())) {
             List<ReplicatedMap> maps = map.shards();
             for (int i = 0; i < groups.size(); i++) {
                 try {
-                    report(groups.get(i), apply(maps.get(i).quota(), groups.size()));
+                    Usage usage = apply(maps.get(i).quota(), groups.size());
+                    report(groups.get(i), usage);
                 } catch (RaftException e) {
                     environment.error(
                             "pando: stopped at shard '" + groups.get(i) + "'; repeating the command is safe", null);
@@ -104,8 +127,8 @@ public final class QuotaCommand extends MapCommand {
 
     private Quota ofLocksOrQueue() {
         PandoClient client = access.client();
-        if (ConnectionOptions.groupsOf(client).isPresent()
-                || spec.commandLine().getParseResult().hasMatchedOption("--shards")) {
+        boolean isHostWithoutGroup = ConnectionOptions.groupsOf(client).isPresent();
+        if (isHostWithoutGroup || isGiven("--shards")) {
             throw usageError("a " + recipe().noun + " has no shards; on hosts, give --group NAME");
         }
         RecipeCatalog catalog = new RecipeCatalog(recipe(), client);
@@ -114,37 +137,44 @@ public final class QuotaCommand extends MapCommand {
                 : ReplicatedQueue.of(client, catalog.choose(queue)).quota();
     }
 
+    /** Makes the requested change, if any, and returns the resulting size and limit. */
     private Usage apply(Quota quota, int shards) {
-        if (limit == null) {
-            return isReset ? quota.reset() : quota.usage();
+        if (isReset) {
+            return quota.reset();
         }
-        return quota.set(limit == Usage.UNLIMITED ? limit : Math.max(1, limit / shards));
+        if (limit == null) {
+            return quota.usage();
+        }
+        long limitPerShard = limit == Usage.UNLIMITED ? limit : Math.max(1, limit / shards);
+        return quota.set(limitPerShard);
     }
 
+    /** Prints a size and limit. The group is that of a shard, or null if the state machine is not sharded. */
     private void report(@Nullable String group, Usage usage) {
         Long quota = usage.quotaBytes() == Usage.UNLIMITED ? null : usage.quotaBytes();
         if (limit != null && usage.bytes() > usage.quotaBytes()) {
+            String subject = group == null ? "the " + recipe().noun : group;
             environment.error(
-                    "pando: the new limit is below the size of " + (group == null ? "the " + recipe().noun : group)
-                            + ", which therefore cannot grow",
-                    null);
+                    "pando: the new limit is below the size of " + subject + ", which therefore cannot grow", null);
         }
         if (json) {
             ObjectNode line = group == null ? Json.object() : Json.object().put("group", group);
             print(line.put("bytes", usage.bytes()).put("quotaBytes", quota).put("default", usage.isDefaultQuota()));
         } else {
-            environment
-                    .out()
-                    .println((group == null ? "" : group + ": ") + size(usage.bytes()) + " used, "
-                            + (quota == null ? "no limit" : "limit " + size(quota))
-                            + (usage.isDefaultQuota() ? " (default)" : ""));
+            String prefix = group == null ? "" : group + ": ";
+            String limitText = quota == null ? "no limit" : "limit " + size(quota);
+            String origin = usage.isDefaultQuota() ? " (default)" : "";
+            environment.out().println(prefix + size(usage.bytes()) + " used, " + limitText + origin);
         }
     }
 
     /** Uses powers of 1,024, so that a limit is shown as it was typed. */
     private static String size(long bytes) {
-        int unit = (63 - Long.numberOfLeadingZeros(bytes | 1)) / 10;
-        return String.format(
-                Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", bytes / Math.pow(1024, unit), UNITS.get(unit));
+        int unit = 0;
+        for (long rest = bytes; rest >= UNIT_FACTOR; rest /= UNIT_FACTOR) {
+            unit++;
+        }
+        String format = unit == 0 ? "%.0f %s" : "%.1f %s";
+        return String.format(Locale.ROOT, format, bytes / Math.pow(UNIT_FACTOR, unit), UNITS.get(unit));
     }
 }

@@ -16,6 +16,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/**
+ * {@code pando export}: writes a backup straight from a data directory. Unlike {@code pando backup}, it needs no
+ * running cluster, so it can save a replica that its host no longer runs.
+ */
 @Command(
         name = "export",
         description = {

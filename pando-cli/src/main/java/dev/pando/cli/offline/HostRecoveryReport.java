@@ -15,7 +15,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Prints what {@code pando recover --lost} has done or would do. */
+/**
+ * Prints what {@code pando recover --lost} has done or would do.
+ *
+ * <p>When hosts are permanently lost, some Raft groups have no majority left. The operator runs that command on each
+ * surviving host, where {@link HostRecovery} chooses an {@link Action} for each group. A recovered group has only one
+ * voter, so the report ends with the commands that remove the lost hosts and add voters again.
+ */
 final class HostRecoveryReport {
     private HostRecoveryReport() {}
 
@@ -43,19 +49,19 @@ final class HostRecoveryReport {
         out.flush();
     }
 
-    static void printResult(HostRecovery host, boolean isConfirmed, PrintStream out) {
-        host.failures()
+    static void printResult(HostRecovery recovery, boolean isConfirmed, PrintStream out) {
+        recovery.failures()
                 .forEach((group, failure) -> out.println(
                         "group " + group + ": " + ErrorReport.of(failure).message()));
-        long recovered = host.count(Action.RECOVER);
+        long recovered = recovery.count(Action.RECOVER);
         out.println((isConfirmed ? "recovered " : "would recover ") + recovered + " group(s); "
-                + host.count(Action.KEEP) + " have a majority and stay as they are");
-        List<String> alive = host.assumedAlive();
+                + recovery.count(Action.KEEP) + " have a majority and stay as they are");
+        List<String> alive = recovery.assumedAlive();
         if (!alive.isEmpty()) {
             out.println("assumed to be alive: " + String.join(", ", alive)
                     + "; add any that is permanently lost to --lost");
         }
-        List<String> next = nextCommands(host);
+        List<String> next = nextCommands(recovery);
         if (!isConfirmed) {
             out.println(
                     "nothing was changed" + (recovered > 0 ? "; add --yes if the lost hosts will never return" : ""));
@@ -66,34 +72,44 @@ final class HostRecoveryReport {
         }
     }
 
-    /** Returns the commands that complete the recovery. They name each shard, because a lost one must not be created. */
-    private static List<String> nextCommands(HostRecovery host) {
+    /**
+     * Returns the commands that complete the recovery. {@code create --if-not-exists} adds the missing voters to an
+     * existing group. It lists each shard of a map by name, because {@code --shards} would also create a lost shard as
+     * an empty one.
+     */
+    private static List<String> nextCommands(HostRecovery recovery) {
         List<String> commands = new ArrayList<>();
-        if (host.isMetadataLost()) {
+        if (recovery.isMetadataLost()) {
             commands.add("rebuild-fleet");
         }
-        Map<Integer, List<String>> byVoters = new TreeMap<>();
-        host.outcomes().forEach((group, outcome) -> {
-            if (outcome.action() == Action.RECOVER || outcome.action() == Action.DONE) {
-                byVoters.computeIfAbsent(outcome.members().voters().size(), unused -> new ArrayList<>())
-                        .add(group);
-            }
-        });
+        Map<Integer, List<String>> byVoters = recoveredGroupsByVoterCount(recovery);
         if (commands.isEmpty() && byVoters.isEmpty()) {
             return List.of();
         }
-        host.request().lost().forEach(lost -> commands.add("drain " + lost));
-        host.request().lost().forEach(lost -> commands.add("remove-host " + lost));
+        recovery.request().lost().forEach(lost -> commands.add("drain " + lost));
+        recovery.request().lost().forEach(lost -> commands.add("remove-host " + lost));
         byVoters.forEach((voters, groups) ->
                 commands.add("create " + String.join(" ", groups) + " --replicas " + voters + " --if-not-exists"));
         return commands.stream()
-                .map(command -> "pando groups " + command + " --via " + host.ownAddress())
+                .map(command -> "pando groups " + command + " --via " + recovery.ownAddress())
                 .toList();
     }
 
-    private static void printTable(HostRecovery host, PrintStream out) {
+    /** Groups the names of the recovered groups by the number of voters that they should have again. */
+    private static Map<Integer, List<String>> recoveredGroupsByVoterCount(HostRecovery recovery) {
+        Map<Integer, List<String>> byVoters = new TreeMap<>();
+        recovery.outcomes().forEach((group, outcome) -> {
+            if (outcome.action() == Action.RECOVER || outcome.action() == Action.DONE) {
+                int voters = outcome.members().voters().size();
+                byVoters.computeIfAbsent(voters, unused -> new ArrayList<>()).add(group);
+            }
+        });
+        return byVoters;
+    }
+
+    private static void printTable(HostRecovery recovery, PrintStream out) {
         TextTable table = new TextTable(List.of("GROUP", "ACTION", "LAST TERM", "LAST INDEX", "VOTERS", "SURVIVORS"));
-        host.outcomes().forEach((group, outcome) -> {
+        recovery.outcomes().forEach((group, outcome) -> {
             if (outcome.action() != Action.KEEP) {
                 table.row(List.of(
                         group,
@@ -104,15 +120,15 @@ final class HostRecoveryReport {
                         String.join(", ", outcome.survivors())));
             }
         });
-        if (host.count(Action.KEEP) < host.outcomes().size()) {
+        if (recovery.count(Action.KEEP) < recovery.outcomes().size()) {
             out.print(table);
         }
     }
 
-    static ObjectNode json(HostRecovery host) {
+    static ObjectNode json(HostRecovery recovery) {
         ObjectNode result = Json.object();
         ArrayNode groups = result.putArray("groups");
-        host.outcomes().forEach((group, outcome) -> {
+        recovery.outcomes().forEach((group, outcome) -> {
             Recovered done = outcome.recovered();
             ArrayNode survivors = groups.addObject()
                     .put("group", group)
@@ -128,11 +144,11 @@ final class HostRecoveryReport {
             outcome.survivors().forEach(survivors::add);
         });
         ArrayNode failed = result.putArray("failed");
-        host.failures().forEach((group, failure) -> failed.addObject()
+        recovery.failures().forEach((group, failure) -> failed.addObject()
                 .put("group", group)
                 .put("problem", ErrorReport.of(failure).message()));
-        host.request().lost().forEach(result.putArray("lost")::add);
-        nextCommands(host).forEach(result.putArray("next")::add);
+        recovery.request().lost().forEach(result.putArray("lost")::add);
+        nextCommands(recovery).forEach(result.putArray("next")::add);
         return result;
     }
 

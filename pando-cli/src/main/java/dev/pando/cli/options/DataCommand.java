@@ -17,7 +17,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command whose parameters are names and values that users choose, and thus arbitrary text. */
+/**
+ * The base of the commands that read or write a state machine's data, such as {@code pando put} and {@code pando lock}.
+ * Their parameters are names and values that users choose, so they may look like options, or contain any character.
+ * {@link #call} checks the parameters, calls {@link #run}, and then {@link #release}, even after a failure.
+ */
 public abstract class DataCommand implements Callable<Integer> {
     protected final CliContext environment;
 
@@ -44,7 +48,7 @@ public abstract class DataCommand implements Callable<Integer> {
     /** Closes what the command has opened. */
     protected abstract void release();
 
-    /** Rejects parameters that have lost characters to the locale. */
+    /** Rejects parameters that the JVM could not decode, such as non-ASCII text under the C locale. */
     protected void checkParameters() {
         spec.positionalParameters().forEach(parameter -> ProcessArguments.checkDecoded(parameter.stringValues()));
     }
@@ -60,8 +64,12 @@ public abstract class DataCommand implements Callable<Integer> {
         try {
             run();
             return ExitCode.OK.code();
-        } catch (MachineHaltedException e) { // unlike a write, a read has no outcome that could be unknown
-            throw isWrite() ? e : new CommandException(ExitCode.FAILED, Failures.messageOf(e), e);
+        } catch (MachineHaltedException e) {
+            if (isWrite()) {
+                throw e;
+            }
+            // Unlike a write, a read has no outcome that could be unknown, so it is a plain failure.
+            throw new CommandException(ExitCode.FAILED, Failures.messageOf(e), e);
         } finally {
             environment.out().flush();
             release();

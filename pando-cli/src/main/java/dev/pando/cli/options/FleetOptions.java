@@ -6,7 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options that place a host in a fleet. */
+/**
+ * The options of {@code pando host} that make the host part of a fleet: a set of hosts that share out the replicas of
+ * their Raft groups. The first hosts form the fleet with {@code --peers}, and later ones use {@code --join}.
+ */
 final class FleetOptions {
     @Option(
             names = "--peers",
@@ -39,15 +42,24 @@ final class FleetOptions {
                     + " hosts the same value. Default: never.")
     private @Nullable Duration replaceAfter;
 
-    /** A host that joins may share its configuration file with the first hosts, whose list does not name it. */
+    /**
+     * Finds this host's address among {@code --peers}. With {@code --join}, that list is ignored: it may come from a
+     * configuration file shared with the first hosts, and then does not name this host.
+     */
     Placement applyTo(FixedPlacement given) {
-        return peers.isEmpty() || !join.isEmpty() ? given : PeerPlacement.of(peers, given);
+        boolean formsFleet = !peers.isEmpty() && join.isEmpty();
+        return formsFleet ? PeerPlacement.of(peers, given) : given;
     }
 
     /** @throws IllegalArgumentException if the library rejects a value */
     HostOptions applyTo(HostOptions given) {
-        HostOptions options = join.isEmpty() ? given : given.join(join.toArray(String[]::new));
-        options = zone == null ? options : options.zone(zone);
+        HostOptions options = given;
+        if (!join.isEmpty()) {
+            options = options.join(join.toArray(String[]::new));
+        }
+        if (zone != null) {
+            options = options.zone(zone);
+        }
         if (replaceAfter != null && replaceAfter.isZero()) {
             throw new IllegalArgumentException("--replace-after must be positive");
         }

@@ -7,8 +7,10 @@ import java.time.Duration;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Ends a wait to stop a member or host when another voter's disk stays full, which only an operator can change. Runs
- * on the command's thread.
+ * {@code pando status --wait-to-stop} and {@code pando groups wait-to-stop} poll until a server can stop without
+ * costing a quorum. Most reasons to wait pass by themselves, but another voter's full disk needs an operator. This
+ * class therefore fails the command once a disk has been full for the whole {@code --timeout}. Runs on the command's
+ * thread.
  */
 public final class FullDiskTimeout {
     public static final String HELP = " If --timeout is given and another voter's disk stays full for that long, exits"
@@ -20,7 +22,8 @@ public final class FullDiskTimeout {
 
     /** @param stopping the member or host, as the command line names it */
     public FullDiskTimeout(CommandSpec command, CliContext environment, String stopping, Duration timeout) {
-        // Kubernetes stops a pod as soon as its hook fails, so there only waiting protects the quorum.
+        // A pod's preStop hook passes the pod's own address. Kubernetes stops the pod as soon as the hook fails,
+        // so there only waiting protects the quorum.
         boolean isHook = stopping.equals(environment.variables().get("PANDO_ADVERTISE"));
         this.timeout = timeout;
         this.isEnabled = !isHook && command.commandLine().getParseResult().hasMatchedOption("--timeout");
@@ -35,7 +38,10 @@ public final class FullDiskTimeout {
         long nowNanos = System.nanoTime();
         if (!isFull) {
             hadSpaceNanos = nowNanos;
-        } else if (isEnabled && Duration.ofNanos(nowNanos - hadSpaceNanos).compareTo(timeout) >= 0) {
+            return;
+        }
+        Duration fullFor = Duration.ofNanos(nowNanos - hadSpaceNanos);
+        if (isEnabled && fullFor.compareTo(timeout) >= 0) {
             throw new CommandException(
                     ExitCode.FAILED,
                     "stopping is not safe, because a voter's disk is full: " + reasons

@@ -12,16 +12,25 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds a recipe among the state machines that a member reports. */
+/**
+ * Chooses the state machine for a command such as {@code pando get}. A cluster can run several named state machines,
+ * and the command needs one of a certain built-in kind, its {@link Recipe}. The user may leave out the name if only one
+ * has that kind.
+ *
+ * <p>The constructor asks a member for its state machines. A witness, which votes but runs no state machine, cannot
+ * name them. A name that the user gave is then accepted unchecked.
+ */
 public final class RecipeCatalog {
     private static final String RETIRED = "retired";
 
     private final Recipe recipe;
     private final List<MachineStatus> machines;
+
+    /** The state machines of the recipe's kind that have not been retired. */
     private final List<MachineStatus> candidates;
 
     /** Whether the member does not name the cluster's state machines: it is a witness, or an older version. */
-    private final boolean isUnknown;
+    private final boolean areNamesUnknown;
 
     private final boolean isFromWitness;
 
@@ -36,11 +45,12 @@ public final class RecipeCatalog {
                 .filter(machine ->
                         machine.kind().equals(recipe.kind) && !machine.state().equals(RETIRED))
                 .toList();
-        isUnknown = (isFromWitness || status.isPresent()) && machines.isEmpty();
+        areNamesUnknown = (isFromWitness || status.isPresent()) && machines.isEmpty();
     }
 
     public boolean mayHave(String name) {
-        return isUnknown || candidates.stream().anyMatch(each -> each.name().equals(name));
+        return areNamesUnknown
+                || candidates.stream().anyMatch(machine -> machine.name().equals(name));
     }
 
     /**
@@ -65,15 +75,16 @@ public final class RecipeCatalog {
                     "no full member leads, and a witness does not know the state machines; see `pando status`, or give "
                             + recipe.flag + " NAME to wait for a leader");
         }
-        if (isUnknown) {
+        if (areNamesUnknown) {
             throw new CommandException(
                     ExitCode.USAGE,
                     "the member does not report the names of its state machines; give " + recipe.flag + " NAME");
         }
-        throw candidates.isEmpty()
-                ? new CommandException("the cluster has no " + recipe.noun + "; " + remedy())
-                : new CommandException(
-                        ExitCode.USAGE, "the cluster has " + candidates.size() + " " + recipe.noun + "s; " + remedy());
+        if (candidates.isEmpty()) {
+            throw new CommandException("the cluster has no " + recipe.noun + "; " + remedy());
+        }
+        throw new CommandException(
+                ExitCode.USAGE, "the cluster has " + candidates.size() + " " + recipe.noun + "s; " + remedy());
     }
 
     private String whyNot(String wanted) {
@@ -87,7 +98,9 @@ public final class RecipeCatalog {
     private String remedy() {
         if (!candidates.isEmpty()) {
             return "give " + recipe.flag + " with "
-                    + candidates.stream().map(each -> "'" + each.name() + "'").collect(Collectors.joining(" or "));
+                    + candidates.stream()
+                            .map(machine -> "'" + machine.name() + "'")
+                            .collect(Collectors.joining(" or "));
         }
         if (machines.isEmpty()) {
             return "its log is raw, so use `pando append` and `pando tail`, or start a new cluster with " + recipe.flag

@@ -13,12 +13,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Compares the access policies of a cluster's members, or of hosts. */
+/**
+ * The access section of {@code pando status} and {@code pando groups list}. Each server reads its access policy from a
+ * file of its own, so servers can disagree. The report groups the servers by policy, and names those whose file has
+ * become unusable.
+ */
 public final class AccessReport {
     private static final String NO_POLICY = "no policy";
 
     private final Map<String, List<String>> addressesByPolicy = new TreeMap<>();
-    private final List<String> unknown = new ArrayList<>();
+    private final List<String> addressesWithoutReport = new ArrayList<>();
     private final List<String> unusableFiles = new ArrayList<>();
 
     private AccessReport() {}
@@ -41,8 +45,8 @@ public final class AccessReport {
                 : Optional.ofNullable(status.peerAccess().get(member));
     }
 
-    public static JsonNode json(Optional<AccessStatus> known) {
-        return known.<JsonNode>map(access -> Json.object()
+    public static JsonNode json(Optional<AccessStatus> reported) {
+        return reported.<JsonNode>map(access -> Json.object()
                         .put("mode", access.mode().toString())
                         .put("hash", access.hash())
                         .put("problem", access.problem())
@@ -50,12 +54,12 @@ public final class AccessReport {
                 .orElse(NullNode.getInstance());
     }
 
-    private void add(String address, Optional<AccessStatus> known) {
-        if (known.isEmpty()) {
-            unknown.add(address);
+    private void add(String address, Optional<AccessStatus> reported) {
+        if (reported.isEmpty()) {
+            addressesWithoutReport.add(address);
             return;
         }
-        AccessStatus access = known.get();
+        AccessStatus access = reported.get();
         addressesByPolicy
                 .computeIfAbsent(describe(access), unused -> new ArrayList<>())
                 .add(address);
@@ -87,8 +91,8 @@ public final class AccessReport {
         if (addressesByPolicy.size() > 1) {
             addressesByPolicy.forEach((policy, addresses) -> details.add(policy + ": " + String.join(", ", addresses)));
         }
-        if (hasPolicy() && !unknown.isEmpty()) {
-            details.add("not reported: " + String.join(", ", unknown));
+        if (hasPolicy() && !addressesWithoutReport.isEmpty()) {
+            details.add("not reported: " + String.join(", ", addressesWithoutReport));
         }
         details.addAll(unusableFiles);
         List<String> lines = new ArrayList<>(List.of(label + summary()));

@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The subcommands of {@code pando counter}. */
+/**
+ * The subcommands of {@code pando counter}, each of which makes one call to a {@link ReplicatedCounter}. They are
+ * nested in this base class, which selects the counter. {@link Parent} is {@code pando counter} itself.
+ */
 public abstract class CounterCommand extends RecipeCommand {
     @Option(
             names = "--counter",
@@ -86,7 +89,8 @@ public abstract class CounterCommand extends RecipeCommand {
 
         @Override
         protected void run() {
-            reportValue(open().add(delta));
+            long newValue = open().add(delta);
+            reportValue(newValue);
         }
     }
 
@@ -110,7 +114,8 @@ public abstract class CounterCommand extends RecipeCommand {
 
         @Override
         protected void run() {
-            reportDone(open().compareAndSet(expected, value), ExitCode.CONFLICT, "the counter is not " + expected);
+            boolean isSet = open().compareAndSet(expected, value);
+            reportDone(isSet, ExitCode.CONFLICT, "the counter is not " + expected);
         }
     }
 }

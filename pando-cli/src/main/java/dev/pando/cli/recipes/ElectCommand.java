@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** {@code pando elect}: leader election for the user's own processes, in which the holder of a lock is the leader. */
 @Command(
         name = "elect",
         description = {
@@ -51,19 +52,21 @@ public final class ElectCommand extends HoldCommand {
     protected void run() throws IOException {
         if (candidate != null) {
             hold(name, candidate, command);
-            return;
+        } else {
+            printLeader();
         }
-        if (Stream.of("--wait", "--ttl", "--conflict-exit-code")
-                .anyMatch(spec.commandLine().getParseResult()::hasMatchedOption)) {
+    }
+
+    private void printLeader() {
+        boolean hasCandidateOption = Stream.of("--wait", "--ttl", "--conflict-exit-code")
+                .anyMatch(spec.commandLine().getParseResult()::hasMatchedOption);
+        if (hasCandidateOption) {
             throw usageError("--wait, --ttl and --conflict-exit-code require CANDIDATE");
         }
-        LockHolder leader = open().holder(name)
-                .orElseThrow(() -> new CommandException(
-                        ExitCode.NOT_FOUND,
-                        "'" + name + "' has no leader"
-                                + LockHints.forName(name)
-                                        .map(text -> ". " + text)
-                                        .orElse("")));
+        LockHolder leader = open().holder(name).orElse(null);
+        if (leader == null) {
+            throw new CommandException(ExitCode.NOT_FOUND, LockHints.appendTo("'" + name + "' has no leader", name));
+        }
         report(() -> json(name, leader.owner(), leader.token()), leader.owner());
     }
 }

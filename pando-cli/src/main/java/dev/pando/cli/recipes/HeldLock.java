@@ -5,10 +5,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * What a {@link LockSupervisor} needs of a {@link LockHandle}.
+ * The parts of a {@link LockHandle} that a {@link LockSupervisor} uses. Tests supply their own, and so need no cluster.
  *
- * @param held tells whether the lock is held now
- * @param lost completes when the lock is lost. The handle releases the lock when the dependent actions have returned
+ * @param token the fencing token, which grows with each new holder of the lock
+ * @param held tests whether the lock is held now
+ * @param lost completes when the lock is lost. The handle releases what remains of the lease only after the actions
+ *     attached to this future have returned
  */
 record HeldLock(long token, BooleanSupplier held, CompletableFuture<Void> lost) {
     static HeldLock of(LockHandle handle) {

@@ -21,7 +21,13 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** A command that holds a lock while a child process runs, or until a signal arrives. */
+/**
+ * The base of {@code pando lock} and {@code pando elect}. Both wait for a replicated lock, and hold it while the user's
+ * command runs as a child process. Without a command, they hold it until a signal arrives.
+ *
+ * <p>This class checks the arguments, and acquires and releases the lock. A {@link LockSupervisor} handles the child
+ * and the signals.
+ */
 public abstract class HoldCommand extends LockTableCommand {
     static final String COMMAND_HELP = "The program to run and its arguments, after --. No shell interprets them.";
 
@@ -75,7 +81,11 @@ public abstract class HoldCommand extends LockTableCommand {
                 .forEach(parameter -> ProcessArguments.checkDecoded(parameter.stringValues()));
     }
 
-    /** @param words the parameters that follow the names */
+    /**
+     * Acquires the lock, runs the user's command, and releases the lock. Sets the exit code that {@link #call} returns.
+     *
+     * @param words the values of the COMMAND parameter
+     */
     final void hold(String name, String owner, List<String> words) throws IOException {
         if (name.isEmpty()) {
             throw usageError("NAME must not be empty");
@@ -90,23 +100,19 @@ public abstract class HoldCommand extends LockTableCommand {
         }
         ReplicatedLock locks = open();
         if (environment.terminal() && maxWait == null) {
-            locks.holder(name).ifPresent(holder -> environment
-                    .err()
-                    .println(TerminalText.escape(
-                            "waiting for '" + name + "', held by '" + holder.owner() + "'; --wait sets a limit")));
+            locks.holder(name).ifPresent(holder -> announceWait(name, holder.owner()));
         }
         try (LockSupervisor supervisor = new LockSupervisor(name, ttl, System::nanoTime)) {
             try {
-                Optional<LockHandle> acquired = supervisor.acquire(
-                        () -> locks.acquire(name, owner, ttl, maxWait == null ? NO_TIMEOUT : maxWait));
+                Duration timeout = maxWait == null ? NO_TIMEOUT : maxWait;
+                Optional<LockHandle> acquired = supervisor.acquire(() -> locks.acquire(name, owner, ttl, timeout));
                 if (acquired.isEmpty()) {
                     reportConflict(name);
                     return;
                 }
                 try (LockHandle lock = acquired.get()) {
                     if (json || command.isEmpty()) {
-                        report(() -> json(name, owner, lock.token()), lock.token());
-                        environment.requireOutput("the lock is not kept");
+                        printToken(name, owner, lock.token());
                     }
                     exitCode = supervisor.supervise(HeldLock.of(lock), command);
                 }
@@ -115,6 +121,16 @@ public abstract class HoldCommand extends LockTableCommand {
             }
             wasInterrupted = supervisor.isDueToInterrupt(exitCode);
         }
+    }
+
+    private void announceWait(String name, String currentOwner) {
+        String message = "waiting for '" + name + "', held by '" + currentOwner + "'; --wait sets a limit";
+        environment.err().println(TerminalText.escape(message));
+    }
+
+    private void printToken(String name, String owner, long token) {
+        report(() -> json(name, owner, token), token);
+        environment.requireOutput("the lock is not kept");
     }
 
     private void checkConflictExitCode() {
@@ -137,30 +153,42 @@ public abstract class HoldCommand extends LockTableCommand {
         }
     }
 
-    /** Rejects a missing or misplaced {@code --}: with an empty variable for the name, the wrong program would run. */
+    /**
+     * Returns the command to run, after checking that {@code --} separates it from the names (NAME, and CANDIDATE for
+     * an election). The parser does not check that: if the variable in {@code pando lock $NAME -- nice job} is empty,
+     * it takes {@code nice} as the name and {@code job} as the command.
+     */
     private List<String> childCommand(String name, List<String> words) {
         List<String> typed = spec.commandLine().getParseResult().originalArgs();
-        int start = typed.indexOf(END_OF_OPTIONS) + 1;
-        int namesAfter = (start == 0 ? 0 : typed.size() - start) - words.size();
-        if (namesAfter < 0) {
-            throw usageError("write -- before the command, and Pando's options before the --"
-                    + LockHints.forName(name).map(text -> ". " + text).orElse(""));
+        int separator = typed.indexOf(END_OF_OPTIONS);
+        boolean hasSeparator = separator >= 0;
+        List<String> afterSeparator = hasSeparator ? typed.subList(separator + 1, typed.size()) : List.of();
+        if (words.size() > afterSeparator.size()) {
+            throw usageError(
+                    LockHints.appendTo("write -- before the command, and Pando's options before the --", name));
         }
-        if (start == typed.size()) {
+        if (hasSeparator && afterSeparator.isEmpty()) {
             throw usageError("missing COMMAND after --");
         }
-        if (namesAfter == 0) {
+        int namesAfterSeparator = afterSeparator.size() - words.size();
+        if (namesAfterSeparator == 0) {
             return words;
         }
-        if (typed.get(start).equals(name) && (name.startsWith("-") || name.startsWith("@"))) {
-            return words.indexOf(END_OF_OPTIONS) == 0 ? words.subList(1, words.size()) : words;
+        // A name that looks like an option or an argument file must follow a --, as in `lock -- -name -- job`.
+        boolean nameNeedsSeparator = name.startsWith("-") || name.startsWith("@");
+        if (nameNeedsSeparator && afterSeparator.get(0).equals(name)) {
+            boolean hasSecondSeparator = words.indexOf(END_OF_OPTIONS) == 0;
+            return hasSecondSeparator ? words.subList(1, words.size()) : words;
         }
+        throw usageError("missing " + String.join(" and ", labelsOfLastNames(namesAfterSeparator)) + " before --");
+    }
+
+    private List<String> labelsOfLastNames(int count) {
         List<String> labels = spec.positionalParameters().stream()
                 .map(parameter -> parameter.paramLabel())
                 .toList();
-        int names = labels.size() - 1;
-        List<String> missing = labels.subList(Math.max(0, names - namesAfter), names);
-        throw usageError("missing " + String.join(" and ", missing) + " before --");
+        int nameCount = labels.size() - 1; // all but COMMAND
+        return labels.subList(Math.max(0, nameCount - count), nameCount);
     }
 
     /** Gives COMMAND all remaining words, so that none of them is parsed as an option, such as {@code -h}. */

@@ -18,19 +18,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process that the launcher's {@code lock-parent.pl} has prepared for a lock's command. It has the caller's
- * descriptors and environment, and waits for {@link #start}.
+ * The command under {@code pando lock} should inherit the caller's file descriptors and environment, but a JVM cannot
+ * pass descriptors to a child. On Linux, the launcher therefore runs {@code lock-parent.pl}, the parent, which starts
+ * two processes: this JVM, and a child that waits until {@link #start} sends it the command to execute.
  *
- * <p>The parent reports over a pipe. Each line is the name of an {@link Event}, or the command's exit code.
+ * <p>This class is the JVM's end of the pipes to the parent and the child. The parent sends lines, each of which is the
+ * name of an {@link Event} or the child's exit code. A thread of this class reads them.
  */
 final class LauncherChild {
-    /** The process ids of the parent and the child, then the descriptors from the parent, to the child and to the parent. */
+    /** The system property in which the parent passes process ids and the pipes' descriptors, separated by commas. */
     private static final String PROPERTY = "pando.parent";
 
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
 
     private final long parentPid;
+
+    /** Null if the child had already ended when this object was created. */
     private final @Nullable ProcessHandle handle;
+
     private final Path fromParent;
     private final Path toChild;
     private final Path toParent;
@@ -66,7 +71,8 @@ final class LauncherChild {
     }
 
     private void readReports(Consumer<Event> listener) {
-        // A channel can be interrupted. Without the stream, the scanner would wait for a full buffer.
+        // A read from a channel can be interrupted, unlike one from a FileInputStream. The channel is wrapped in a
+        // stream because a scanner that reads it directly would wait for a full buffer.
         try (Scanner reports =
                 new Scanner(Channels.newInputStream(FileChannel.open(fromParent)), StandardCharsets.US_ASCII)) {
             while (reports.hasNextLine()) {

@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** {@code pando lock}: like {@code flock}, but with a replicated lock. {@link HoldCommand} does the work. */
 @Command(
         name = "lock",
         description = {
@@ -46,7 +47,8 @@ public final class LockCommand extends HoldCommand {
 
     @Override
     protected void run() throws IOException {
-        hold(name, owner == null ? LauncherChild.pandoPid() + "@" + hostName() : owner, command);
+        String label = owner == null ? LauncherChild.pandoPid() + "@" + hostName() : owner;
+        hold(name, label, command);
     }
 
     /** Prefers the kernel's name, because the JDK waits for DNS. */

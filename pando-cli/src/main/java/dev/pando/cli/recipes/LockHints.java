@@ -14,6 +14,11 @@ final class LockHints {
         return remedy(name).map(remedy -> "'" + name + "' is read as a name, not as a subcommand; " + remedy);
     }
 
+    /** Returns an error message, followed by the hint for the name if there is one. */
+    static String appendTo(String message, String name) {
+        return forName(name).map(hint -> message + ". " + hint).orElse(message);
+    }
+
     private static Optional<String> remedy(String name) {
         return switch (name) {
             case "status", "list", "ls", "show", "info", "get", "holder", "holders", "watch", "observe" ->

@@ -20,15 +20,22 @@ import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ties a child process to a lock, and handles this process's signals until it is closed. Other threads only queue
- * events; the command's thread acts on them.
+ * {@code pando lock} runs the user's command as a child process, which must not keep running without the lock. This
+ * class starts the child, forwards signals to it, and ends it and its descendants if the lock is lost.
+ *
+ * <p>{@link HoldCommand} calls it in two phases, on one thread. During {@link #acquire}, a stop signal interrupts that
+ * thread. During {@link #supervise}, signal handlers and other threads only queue an {@link Event}, on which that
+ * thread acts. Closing restores the former signal handlers.
  */
 final class LockSupervisor implements AutoCloseable {
     /** Shells report death by a signal as this number plus the signal's. */
     private static final int SIGNALLED = 128;
 
+    private static final int NO_SIGNAL = 0;
+    private static final int SIGHUP = 1;
     private static final int SIGINT = 2;
     private static final int SIGKILL = 9;
+    private static final int SIGTERM = 15;
     private static final int HIGHEST_SIGNAL = 64;
 
     private static final long SCAN_INTERVAL_MS = 500;
@@ -57,22 +64,31 @@ final class LockSupervisor implements AutoCloseable {
 
     /** The numbers of the signals that end the wait for the lock. */
     private static final Map<Event, Integer> STOP_SIGNALS =
-            Map.of(Event.HUP, 1, Event.INT, SIGINT, Event.KILL, SIGKILL, Event.TERM, 15);
+            Map.of(Event.HUP, SIGHUP, Event.INT, SIGINT, Event.KILL, SIGKILL, Event.TERM, SIGTERM);
 
     private final String name;
     private final LongSupplier nanoTime;
 
-    /** The time from SIGTERM to SIGKILL: at most half of the fifth of the lease that remains when renewals fail. */
+    /**
+     * The time from SIGTERM to SIGKILL after the lock is lost. When renewals fail, the handle reports the loss while a
+     * fifth of the lease remains. The grace takes at most half of that, so the child is dead before the lease expires.
+     */
     private final Duration lossGrace;
 
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     private final Map<String, Object> formerHandlers = new HashMap<>();
+
+    /** The process that the launcher has prepared for the command, or null if this JVM must start one. */
     private final @Nullable LauncherChild prepared = LauncherChild.find();
 
-    // Guarded by this.
+    /** The thread that is in {@link #acquire}, or null. Guarded by this. */
     private @Nullable Thread waiter;
-    private int stopSignal;
-    private boolean wasInterrupted;
+
+    /** The number of the signal that ended the wait for the lock. Guarded by this. */
+    private int stopSignal = NO_SIGNAL;
+
+    /** Guarded by this. */
+    private boolean hasReceivedSigint;
 
     LockSupervisor(String name, Duration lease, LongSupplier nanoTime) {
         this.name = name;
@@ -85,21 +101,22 @@ final class LockSupervisor implements AutoCloseable {
     Optional<LockHandle> acquire(Supplier<Optional<LockHandle>> wait) {
         setWaiter(Thread.currentThread());
         try {
-            List.of(Event.HUP, Event.INT, Event.TERM, Event.USR1).forEach(this::handle);
+            List.of(Event.HUP, Event.INT, Event.TERM, Event.USR1).forEach(this::installHandler);
             // The JVM's own handler crashes on a SIGUSR2 from outside. A profiler sends it too, so it is not forwarded.
             formerHandlers.put("USR2", Signals.register("USR2", () -> {}));
             if (prepared != null) {
+                // The prepared process has no command yet, so it ends during the wait only if a signal kills it.
                 var unused = prepared.exitCode().thenAccept(code -> stopWaiting(code - SIGNALLED));
                 prepared.listen(this::onSignal);
             }
             return wait.get();
         } finally {
             setWaiter(null);
-            Thread.interrupted();
+            Thread.interrupted(); // clears the interrupt from stopWaiting
         }
     }
 
-    private void handle(Event signal) {
+    private void installHandler(Event signal) {
         formerHandlers.put(signal.name(), Signals.register(signal.name(), () -> onSignal(signal)));
     }
 
@@ -108,7 +125,9 @@ final class LockSupervisor implements AutoCloseable {
     }
 
     private synchronized void onSignal(Event signal) {
-        wasInterrupted |= signal == Event.INT;
+        if (signal == Event.INT) {
+            hasReceivedSigint = true;
+        }
         if (waiter == null) {
             events.add(signal);
         } else if (STOP_SIGNALS.containsKey(signal)) {
@@ -118,7 +137,7 @@ final class LockSupervisor implements AutoCloseable {
 
     /** Interrupts the wait only once, so that the waiter can still leave the lock's queue. */
     private synchronized void stopWaiting(int signal) {
-        if (waiter != null && stopSignal == 0) {
+        if (waiter != null && stopSignal == NO_SIGNAL) {
             stopSignal = signal;
             waiter.interrupt();
         }
@@ -126,7 +145,7 @@ final class LockSupervisor implements AutoCloseable {
 
     /** Returns whether an exit code results from a SIGINT that this process received. */
     synchronized boolean isDueToInterrupt(int exitCode) {
-        return wasInterrupted && exitCode == SIGNALLED + SIGINT;
+        return hasReceivedSigint && exitCode == SIGNALLED + SIGINT;
     }
 
     /** Returns the exit code after a signal has interrupted the wait. */
@@ -143,30 +162,47 @@ final class LockSupervisor implements AutoCloseable {
         if (signalExitCode() > SIGNALLED) { // the signal arrived together with the lock
             return signalExitCode();
         }
-        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        CompletableFuture<Void> ended = new CompletableFuture<>();
         Thread supervising = Thread.currentThread();
-        var unused = lock.lost().thenRun(() -> {
-            events.add(Event.ENDED);
-            if (!Thread.currentThread().equals(supervising)) {
-                ended.join(); // the handle releases the rest of the lease when this action returns
-            }
-        });
+        var unused = lock.lost().thenRun(() -> onLockLost(supervising, ended));
         try {
             if (!command.isEmpty()) {
                 preventSuspension();
             }
-            int exitCode = command.isEmpty() || !lock.isHeld() ? awaitSignal(lock) : run(lock, command);
+            int exitCode;
+            if (!command.isEmpty() && lock.isHeld()) {
+                exitCode = run(lock, command);
+            } else {
+                awaitStopSignalOrLoss(lock);
+                exitCode = ExitCode.OK.code();
+            }
             if (!lock.isHeld()) {
-                throw new CommandException(
-                        ExitCode.LOCK_LOST,
-                        "lost '" + name + "' (token " + lock.token() + ")"
-                                + (command.isEmpty() ? "" : ", so the command was ended")
-                                + ". Unless it was unlocked, check `pando status` or raise --ttl.");
+                throw lockLost(lock, command);
             }
             return exitCode;
         } finally {
-            ended.complete(true);
+            ended.complete(null);
         }
+    }
+
+    /**
+     * Wakes the supervising thread, and waits until it has ended the command, because the handle releases the rest of
+     * the lease when this method returns. If the lock was lost before supervision began, this runs on the supervising
+     * thread, which must not wait for itself.
+     */
+    private void onLockLost(Thread supervising, CompletableFuture<Void> ended) {
+        events.add(Event.ENDED);
+        if (!Thread.currentThread().equals(supervising)) {
+            ended.join();
+        }
+    }
+
+    private CommandException lockLost(HeldLock lock, List<String> command) {
+        String consequence = command.isEmpty() ? "" : ", so the command was ended";
+        return new CommandException(
+                ExitCode.LOCK_LOST,
+                "lost '" + name + "' (token " + lock.token() + ")" + consequence
+                        + ". Unless it was unlocked, check `pando status` or raise --ttl.");
     }
 
     /**
@@ -174,18 +210,18 @@ final class LockSupervisor implements AutoCloseable {
      * resumed JVM would start the command although the lease has expired.
      */
     private void preventSuspension() throws IOException {
-        handle(Event.TSTP);
+        installHandler(Event.TSTP);
         if (prepared != null) {
             prepared.reportHeld();
         }
     }
 
-    private int awaitSignal(HeldLock lock) {
-        Event event = null;
-        while (lock.isHeld() && (event == null || !STOP_SIGNALS.containsKey(event))) {
-            event = next(SCAN_INTERVAL_MS);
+    private void awaitStopSignalOrLoss(HeldLock lock) {
+        boolean isStopped = false;
+        while (lock.isHeld() && !isStopped) {
+            Event event = next(SCAN_INTERVAL_MS);
+            isStopped = event != null && STOP_SIGNALS.containsKey(event);
         }
-        return ExitCode.OK.code();
     }
 
     private int run(HeldLock lock, List<String> command) throws IOException {
@@ -198,16 +234,13 @@ final class LockSupervisor implements AutoCloseable {
                 Event event = next(SCAN_INTERVAL_MS);
                 tree.scan();
                 if (event == Event.KILL) {
-                    return SIGNALLED + SIGKILL;
-                } else if (event == Event.STOPPING) {
+                    return SIGNALLED + SIGKILL; // closing the tree kills its processes
+                }
+                if (event == Event.STOPPING || event == Event.INT || event == Event.TERM) {
                     isStopping = true;
-                } else if (event == Event.INT || event == Event.TERM) {
-                    isStopping = true;
-                    tree.forwardToAll(event.name());
-                } else if (event == Event.HUP || event == Event.USR1) { // often a request to reload
-                    tree.forwardToChild(event.name());
-                } else if (event == Event.TSTP) {
-                    tree.resume();
+                }
+                if (event != null) {
+                    relay(event, tree);
                 }
             }
             if (!lock.isHeld() || isStopping || isDeathBySignal(child.exitCode().join())) {
@@ -216,6 +249,15 @@ final class LockSupervisor implements AutoCloseable {
                 tree.detach(); // the command may have started a service
             }
             return child.exitCode().getNow(ExitCode.LOCK_LOST.code());
+        }
+    }
+
+    private static void relay(Event event, ProcessTree tree) {
+        switch (event) {
+            case INT, TERM -> tree.forwardToAll(event.name());
+            case HUP, USR1 -> tree.forwardToChild(event.name()); // often a request to reload
+            case TSTP -> tree.resume(); // Ctrl+Z has suspended the command, but not this JVM
+            case KILL, STOPPING, ENDED -> {}
         }
     }
 
@@ -228,11 +270,18 @@ final class LockSupervisor implements AutoCloseable {
         long startNanos = nanoTime.getAsLong();
         tree.scan();
         tree.terminate();
-        while (tree.scan() && nanoTime.getAsLong() - startNanos < (lock.isHeld() ? STOP_GRACE : lossGrace).toNanos()) {
+        tree.scan();
+        while (!tree.isEmpty() && nanoTime.getAsLong() - startNanos < graceNanos(lock)) {
             var unused = next(EXIT_POLL_MS);
+            tree.scan();
         }
     }
 
+    private long graceNanos(HeldLock lock) {
+        return (lock.isHeld() ? STOP_GRACE : lossGrace).toNanos();
+    }
+
+    /** Waits for the next event, and returns null on timeout. An interrupt of the thread counts as SIGTERM. */
     private @Nullable Event next(long timeoutMs) {
         try {
             return events.poll(timeoutMs, TimeUnit.MILLISECONDS);

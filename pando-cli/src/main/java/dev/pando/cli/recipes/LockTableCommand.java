@@ -5,11 +5,14 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.Recipe;
 import dev.pando.recipes.ReplicatedLock;
-import java.util.stream.Stream;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** A command on the table that holds the locks and elections. */
+/**
+ * The base of {@code pando lock}, {@code locks}, {@code unlock} and {@code elect}. It selects the lock table: the state
+ * machine that holds any number of named locks.
+ */
 abstract class LockTableCommand extends RecipeCommand {
     @Option(
             names = "--locks",
@@ -22,8 +25,8 @@ abstract class LockTableCommand extends RecipeCommand {
     }
 
     final ReplicatedLock open() {
-        return ReplicatedLock.of(
-                client(), choose(Recipe.LOCKS, Stream.ofNullable(table).toList()));
+        List<String> givenNames = table == null ? List.of() : List.of(table);
+        return ReplicatedLock.of(client(), choose(Recipe.LOCKS, givenNames));
     }
 
     static ObjectNode json(String name, String owner, long token) {

@@ -8,6 +8,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** {@code pando locks}: prints the held locks page by page, and stops early if standard output fails. */
 @Command(
         name = "locks",
         description = {
@@ -44,7 +45,8 @@ public final class LocksCommand extends LockTableCommand {
                         lock.holder().token(),
                         lock.waiting());
             }
-            page = locks.list(prefix, page.get(page.size() - 1).name(), PAGE_SIZE);
+            String lastName = page.get(page.size() - 1).name();
+            page = locks.list(prefix, lastName, PAGE_SIZE);
         }
     }
 

@@ -11,16 +11,26 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A child process and its descendants, which are killed when the tree is closed or this process dies. Not thread-safe.
+ * The command that {@code pando lock} runs (the child), and its descendants. They must not keep running without the
+ * lock, so they are killed when the tree is closed, or when this JVM dies. Used only by the thread of
+ * {@link LockSupervisor}.
  *
- * <p>A descendant whose parent has exited is found only if an earlier scan saw it, or through the child's process
- * group. The child gets its own group only if there is no terminal, because it would lose access to one.
+ * <p>A descendant whose parent has exited is found only if an earlier {@link #scan} saw it, or through the child's
+ * process group. The child gets its own group only if there is no terminal, because it would lose access to one.
  */
 final class ProcessTree implements AutoCloseable {
     /**
-     * A helper that does what Java cannot: it sends any signal, and at end of input kills the watched processes and
-     * their latest children. It also notes the signals that it receives. Those went to its whole process group, so
-     * {@code forward} does not send them again.
+     * A shell script that does what Java cannot: send any signal, and act after this JVM has died. It reads one action
+     * per line from this JVM.
+     *
+     * <p>{@code watch PID...} replaces the list of watched processes. When its input ends, the script kills them and
+     * their descendants. It suspends each process before it lists the children, so that no new child escapes.
+     *
+     * <p>{@code send SIGNAL PID...} sends a signal.
+     *
+     * <p>{@code forward SIGNAL PID...} does the same, unless the script has received that signal itself, which it notes
+     * in {@code got_SIGNAL}. Such a signal went to the whole process group, as Ctrl+C does, so the child already has
+     * it.
      */
     private static final String WATCHDOG = """
             trap '' QUIT USR2 ALRM TSTP TTIN TTOU
@@ -84,33 +94,39 @@ final class ProcessTree implements AutoCloseable {
         return child;
     }
 
-    /** Finds new descendants, and returns whether any process is alive. */
-    boolean scan() {
+    /** Finds new descendants, and forgets the processes that have ended. */
+    void scan() {
         Set<ProcessHandle> found = new LinkedHashSet<>();
         for (ProcessHandle process : processes) {
-            if (process.isAlive() && found.add(process)) {
+            if (process.isAlive() && !found.contains(process)) {
+                found.add(process);
                 process.descendants().forEach(found::add);
             }
         }
         processes = found;
         watch();
-        return !found.isEmpty();
+    }
+
+    /** Returns whether the last scan found no live process. */
+    boolean isEmpty() {
+        return processes.isEmpty();
     }
 
     private void watch() {
-        send("watch " + ids() + " -" + child.handle().pid()); // the group exists only if the child has its own
+        // A negative id means a process group. This one exists only if the child has its own.
+        instructWatchdog("watch " + ids() + " -" + child.handle().pid());
     }
 
     /** Passes on a signal that this process received, unless the child received it too. */
     void forwardToChild(String signal) {
         if (child.isAlive()) {
-            send(forwarding() + signal + " " + child.handle().pid());
+            instructWatchdog(forwardingAction() + signal + " " + child.handle().pid());
         }
     }
 
     /** Passes on a signal that requests termination, unless the child received it too. */
     void forwardToAll(String signal) {
-        requestTermination(forwarding() + signal);
+        requestTermination(forwardingAction() + signal);
     }
 
     void terminate() {
@@ -118,20 +134,21 @@ final class ProcessTree implements AutoCloseable {
     }
 
     void resume() {
-        send("send CONT " + ids());
+        instructWatchdog("send CONT " + ids());
     }
 
     private void requestTermination(String action) {
-        boolean isSent = send(action + " " + ids());
+        boolean isSent = instructWatchdog(action + " " + ids());
         if (!isSent) {
             processes.forEach(ProcessHandle::destroy);
         }
     }
 
     /** Returns the watchdog's action. A child in another process group has missed the signals sent to this one. */
-    private String forwarding() {
+    private String forwardingAction() {
         try {
-            return groupOf(child.handle()).equals(groupOf(ProcessHandle.current())) ? "forward " : "send ";
+            boolean sharesGroup = groupOf(child.handle()).equals(groupOf(ProcessHandle.current()));
+            return sharesGroup ? "forward " : "send ";
         } catch (IOException e) { // the child has ended, or the system has no /proc
             return "forward ";
         }
@@ -139,13 +156,15 @@ final class ProcessTree implements AutoCloseable {
 
     private static String groupOf(ProcessHandle process) throws IOException {
         String status = Files.readString(Path.of("/proc/" + process.pid() + "/stat"), StandardCharsets.ISO_8859_1);
-        return status.substring(status.lastIndexOf(')')).split(" ", -1)[3]; // after the name, state and parent
+        // The format is "PID (NAME) STATE PARENT GROUP ...", and the name may contain spaces and parentheses.
+        String[] fieldsFromEndOfName = status.substring(status.lastIndexOf(')')).split(" ", -1);
+        return fieldsFromEndOfName[3];
     }
 
     /** Lets the remaining processes run on. */
     void detach() {
         processes = Set.of();
-        send("watch");
+        instructWatchdog("watch");
     }
 
     private String ids() {
@@ -153,7 +172,7 @@ final class ProcessTree implements AutoCloseable {
     }
 
     /** Returns false if no watchdog runs. */
-    private boolean send(String line) {
+    private boolean instructWatchdog(String line) {
         if (watchdog == null) {
             return false;
         }

@@ -25,7 +25,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The subcommands of {@code pando queue}. */
+/**
+ * The subcommands of {@code pando queue}, which work on a {@link ReplicatedQueue}. They are nested in this base class,
+ * which selects the queue. {@link Parent} is {@code pando queue} itself.
+ *
+ * <p>A worker takes an item for a limited time, the lease, and receives a token with which it renews the lease,
+ * finishes the item or gives it back. An item that reaches the queue's delivery limit without being finished becomes a
+ * dead letter, which stays aside until it is requeued or discarded.
+ */
 public abstract class QueueCommand extends RecipeCommand {
     @Option(
             names = "--queue",
@@ -75,12 +82,14 @@ public abstract class QueueCommand extends RecipeCommand {
             super(environment);
         }
 
+        /** Changes the taken item. Returns false if no item is held under the token. */
         abstract boolean change(long token);
 
         @Override
         protected final void run() {
+            boolean isChanged = change(token);
             reportDone(
-                    change(token),
+                    isChanged,
                     ExitCode.CONFLICT,
                     "no item is held under token " + token + ": its lease has ended (see `take --ttl`), the item is"
                             + " already done or given back, or the number is wrong (use the token from this queue's"
@@ -99,11 +108,13 @@ public abstract class QueueCommand extends RecipeCommand {
             super(environment);
         }
 
+        /** Changes the dead letter. Returns false if there is none with the id. */
         abstract boolean change(long id);
 
         @Override
         protected final void run() {
-            reportDone(change(id), ExitCode.NOT_FOUND, "there is no dead letter " + id);
+            boolean isChanged = change(id);
+            reportDone(isChanged, ExitCode.NOT_FOUND, "there is no dead letter " + id);
         }
     }
 
@@ -149,9 +160,12 @@ public abstract class QueueCommand extends RecipeCommand {
         @Override
         protected void run() throws IOException {
             ReplicatedQueue queue = open();
-            byte[] bytes = value.equals(PathConverter.STANDARD_STREAM)
-                    ? readValue(client().maxEntryBytes())
-                    : value.getBytes(StandardCharsets.UTF_8);
+            byte[] bytes;
+            if (value.equals(PathConverter.STANDARD_STREAM)) {
+                bytes = readValue(client().maxEntryBytes());
+            } else {
+                bytes = value.getBytes(StandardCharsets.UTF_8);
+            }
             long id = queue.offer(bytes);
             report(() -> Json.object().put("id", id), id);
         }
@@ -187,8 +201,8 @@ public abstract class QueueCommand extends RecipeCommand {
         protected void run() {
             checkTtl(lease.ttl);
             ReplicatedQueue queue = open();
-            QueueItem item = (maxWait.isZero() ? queue.take(lease.ttl) : queue.take(lease.ttl, maxWait))
-                    .orElseThrow(() -> new CommandException(ExitCode.NOT_FOUND, "no item is ready"));
+            Optional<QueueItem> taken = take(queue);
+            QueueItem item = taken.orElseThrow(() -> new CommandException(ExitCode.NOT_FOUND, "no item is ready"));
             report(() -> json(item).put("token", item.token()), item.token());
             if (!json) {
                 environment.out().writeBytes(item.bytes());
@@ -201,7 +215,17 @@ public abstract class QueueCommand extends RecipeCommand {
             }
         }
 
-        /** Requeues the item if this was its last delivery, or a worker with a full disk would empty the queue. */
+        private Optional<QueueItem> take(ReplicatedQueue queue) {
+            if (maxWait.isZero()) {
+                return queue.take(lease.ttl);
+            }
+            return queue.take(lease.ttl, maxWait);
+        }
+
+        /**
+         * Returns an item that could not be printed. After its last allowed delivery, that makes it a dead letter, so
+         * it is also requeued. Otherwise a worker with a full disk would turn every item into a dead letter.
+         */
         private static void giveBack(ReplicatedQueue queue, QueueItem item, ErrorReport outputFailure) {
             try {
                 queue.giveBack(item.token());
@@ -293,6 +317,8 @@ public abstract class QueueCommand extends RecipeCommand {
         @Override
         protected void run() {
             QueueStatus status = open().status();
+            String limit =
+                    status.deliveryLimit() == 0 ? "no delivery limit" : "delivery limit " + status.deliveryLimit();
             report(
                     () -> Json.object()
                             .put("ready", status.ready())
@@ -302,9 +328,7 @@ public abstract class QueueCommand extends RecipeCommand {
                             .put("deliveryLimit", status.deliveryLimit()),
                     status.ready() + " ready, " + status.taken() + " taken, " + status.delayed() + " delayed, "
                             + status.deadLetters() + " dead letter(s), "
-                            + (status.deliveryLimit() == 0
-                                    ? "no delivery limit"
-                                    : "delivery limit " + status.deliveryLimit()));
+                            + limit);
         }
     }
 
@@ -354,7 +378,8 @@ public abstract class QueueCommand extends RecipeCommand {
                 for (QueueItem item : page) {
                     report(() -> json(item), item.id(), item.takes(), TerminalText.escapeControls(item.bytes()));
                 }
-                page = queue.deadLetters(page.get(page.size() - 1).id(), PAGE_SIZE);
+                long lastId = page.get(page.size() - 1).id();
+                page = queue.deadLetters(lastId, PAGE_SIZE);
             }
         }
     }

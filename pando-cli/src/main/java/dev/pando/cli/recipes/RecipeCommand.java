@@ -24,7 +24,10 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** A command on one state machine of a cluster or group. */
+/**
+ * The base of the commands for locks, queues and counters, which are built-in state machines (see {@link Recipe}). It
+ * connects to the cluster on first use, chooses the state machine, and prints results as text or JSON.
+ */
 abstract class RecipeCommand extends DataCommand {
     static final int PAGE_SIZE = 1_000;
 
@@ -41,13 +44,14 @@ abstract class RecipeCommand extends DataCommand {
     static final class RejectName implements IParameterPreprocessor {
         @Override
         public boolean preprocess(Stack<String> words, CommandSpec command, ArgSpec number, Map<String, Object> info) {
-            if (words.peek().matches("\\p{L}.*")) {
+            boolean startsWithLetter = words.peek().matches("\\p{L}.*");
+            if (startsWithLetter) {
                 throw new ParameterException(
                         command.commandLine(),
                         number.paramLabel() + " must be a number, not '" + words.peek() + "'. Did you mean `--"
                                 + command.parent().name() + " NAME`?");
             }
-            return false;
+            return false; // picocli goes on to parse the word
         }
     }
 
@@ -77,11 +81,10 @@ abstract class RecipeCommand extends DataCommand {
         if (json) {
             print(asJson.get());
         } else if (columns.length > 0) {
-            environment
-                    .out()
-                    .println(Stream.of(columns)
-                            .map(column -> TerminalText.escapeControls(column.toString()))
-                            .collect(Collectors.joining("\t")));
+            String line = Stream.of(columns)
+                    .map(column -> TerminalText.escapeControls(column.toString()))
+                    .collect(Collectors.joining("\t"));
+            environment.out().println(line);
         }
     }
 

@@ -10,7 +10,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Starts children of this JVM. Each gets its own process group, unless it would lose access to a terminal. */
+/**
+ * Starts the processes of a {@link ProcessTree}: its watchdog script, and the user's command if the launcher has not
+ * prepared a process for it.
+ *
+ * <p>The command should start as it would from a shell, which {@link ProcessBuilder} alone cannot arrange. Where
+ * necessary, it is wrapped in {@code setsid}, {@code env} and {@code sh}. Each wrapper replaces itself with the next,
+ * so the process id stays the same. {@code setsid} gives a process its own process group. It is not used on a terminal,
+ * to which the process would lose access.
+ */
 final class Spawner {
     private static final String SHELL = "/bin/sh";
     private static final String SETSID = "/usr/bin/setsid";
@@ -22,11 +30,19 @@ final class Spawner {
 
     /** Starts a script whose output is discarded. Returns null on a system without a POSIX shell. */
     @Nullable Process startScript(String script) throws IOException {
-        return hasShell ? startQuietly(builder(List.of(SHELL, "-c", script))) : null;
+        if (!hasShell) {
+            return null;
+        }
+        return startQuietly(builder(List.of(SHELL, "-c", script)));
     }
 
     Child startCommand(List<String> command, long token) throws IOException {
-        ProcessBuilder builder = builder(hasShell ? withEmptySignalMask(withOriginalBytes(command)) : command);
+        List<String> wrapped = command;
+        if (hasShell) {
+            wrapped = withOriginalBytes(wrapped);
+            wrapped = withEmptySignalMask(wrapped);
+        }
+        ProcessBuilder builder = builder(wrapped);
         builder.environment().put("PANDO_LOCK_TOKEN", Long.toString(token));
         Process process = start(builder.inheritIO());
         return new Child(process.toHandle(), process.onExit().thenApply(Process::exitValue));
@@ -39,9 +55,8 @@ final class Spawner {
         }
         Process probe =
                 startQuietly(new ProcessBuilder(UNBLOCK_SIGQUIT)).onExit().join();
-        return probe.exitValue() == 0
-                ? Stream.concat(UNBLOCK_SIGQUIT.stream(), command.stream()).toList()
-                : command;
+        boolean envHasOption = probe.exitValue() == 0;
+        return envHasOption ? concat(UNBLOCK_SIGQUIT, command) : command;
     }
 
     private static Process startQuietly(ProcessBuilder builder) throws IOException {
@@ -72,38 +87,53 @@ final class Spawner {
     }
 
     private ProcessBuilder builder(List<String> command) {
-        return new ProcessBuilder(
-                hasOwnGroup
-                        ? Stream.concat(Stream.of(SETSID, "--"), command.stream())
-                                .toList()
-                        : command);
+        List<String> words = hasOwnGroup ? concat(List.of(SETSID, "--"), command) : command;
+        return new ProcessBuilder(words);
     }
 
-    /** Java cannot pass bytes that the locale does not define, as under cron, so a shell restores those arguments. */
+    /**
+     * Java cannot pass bytes that the locale does not define, such as non-ASCII text under cron. A shell script
+     * restores the arguments that had such bytes: it appends their originals to its parameters, and executes the
+     * command with those in their place. For {@code cat} and the byte 0xff, the script is:
+     *
+     * <p><code>set -- "$@" "$(printf '\377x')"; exec "${1}" "${3%x}"</code>
+     *
+     * <p>The x is added and removed again because the shell would strip final newlines from the output of printf.
+     */
     private static List<String> withOriginalBytes(List<String> command) throws IOException {
         Map<Integer, byte[]> originals = ProcessArguments.originalBytes(command);
         if (originals.isEmpty()) {
             return command;
         }
-        StringBuilder append = new StringBuilder("set -- \"$@\"");
-        StringBuilder exec = new StringBuilder("; exec");
-        int last = command.size();
+        StringBuilder setParameters = new StringBuilder("set -- \"$@\"");
+        StringBuilder exec = new StringBuilder("exec");
+        int parameterCount = command.size();
         for (int i = 0; i < command.size(); i++) {
-            byte[] bytes = originals.get(i);
-            if (bytes != null) {
-                append.append(" \"$(printf '");
-                for (byte each : bytes) {
-                    append.append('\\').append(Integer.toOctalString(each & 0xff));
-                }
-                append.append("x')\""); // the x protects final newlines
+            byte[] original = originals.get(i);
+            if (original == null) {
+                exec.append(" \"${" + (i + 1) + "}\"");
+            } else {
+                setParameters.append(" \"$(printf '" + octalEscapes(original) + "x')\"");
+                parameterCount++;
+                exec.append(" \"${" + parameterCount + "%x}\"");
             }
-            exec.append(bytes == null ? " \"${" + (i + 1) + "}\"" : " \"${" + ++last + "%x}\"");
         }
-        return inShell(append.append(exec).toString(), command);
+        return inShell(setParameters + "; " + exec, command);
+    }
+
+    private static String octalEscapes(byte[] bytes) {
+        StringBuilder escapes = new StringBuilder();
+        for (byte value : bytes) {
+            escapes.append('\\').append(Integer.toOctalString(Byte.toUnsignedInt(value)));
+        }
+        return escapes.toString();
     }
 
     private static List<String> inShell(String script, List<String> arguments) {
-        return Stream.concat(Stream.of(SHELL, "-c", script, "pando"), arguments.stream())
-                .toList();
+        return concat(List.of(SHELL, "-c", script, "pando"), arguments);
+    }
+
+    private static List<String> concat(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 }

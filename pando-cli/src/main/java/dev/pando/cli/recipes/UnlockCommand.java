@@ -5,6 +5,7 @@ import dev.pando.cli.support.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** {@code pando unlock}: releases another process's lock. The token keeps it from releasing a later holder's. */
 @Command(
         name = "unlock",
         description = {
@@ -28,6 +29,7 @@ public final class UnlockCommand extends LockTableCommand {
 
     @Override
     protected void run() {
-        reportDone(open().unlock(name, token), ExitCode.CONFLICT, "'" + name + "' is not held under token " + token);
+        boolean isReleased = open().unlock(name, token);
+        reportDone(isReleased, ExitCode.CONFLICT, "'" + name + "' is not held under token " + token);
     }
 }

@@ -9,6 +9,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * {@code pando postpone-deadline}. A state machine can ask to be called at a point in replicated time, its deadline. If
+ * that call throws, the state machine halts at that log index. This command lets it continue, and makes the deadline
+ * due again later.
+ */
 @Command(
         name = "postpone-deadline",
         description = {

@@ -14,7 +14,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command that works on a running cluster, or on one group of hosts, through a client. */
+/**
+ * The base of the commands that reach a running cluster through a client, such as {@code pando transfer}. It holds the
+ * connection options, and adds advice to the errors of admin operations.
+ */
 abstract class RemoteCommand implements Callable<Integer> {
     final CliContext environment;
 

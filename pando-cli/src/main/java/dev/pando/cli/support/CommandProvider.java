@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.ServiceLoader;
 import picocli.CommandLine;
 
-/** Adds the commands of another module to {@code pando}. Running a built-in command loads no provider. */
+/**
+ * A service interface by which another module, such as {@code pando-lab}, adds commands to {@code pando}. Running a
+ * built-in command loads no provider.
+ */
 public interface CommandProvider {
     /** Returns the providers on the class path. */
     static Iterable<CommandProvider> load() {

@@ -21,14 +21,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the maps, lock tables and queues of a process within one {@link MapBudget}, by setting the default quotas of
- * those that it leads. It polls their sizes on its own thread, which costs a write nothing and wakes no idle group.
+ * Maps, lock tables and queues live on the heap, so clients could fill it. Each of them therefore has a quota: a
+ * replicated size limit, past which writes are rejected. Its default quota applies unless an operator has set one.
+ *
+ * <p>This class keeps all of them within the process's {@code --map-memory}. It scans their sizes, asks
+ * {@link MapBudget} which default quotas should change, and writes those of the state machines that this process leads.
+ * It polls on its own thread, so it slows no write, and a scan wakes no idle Raft group.
  */
 public final class DefaultQuotas {
     private static final Logger LOG = LoggerFactory.getLogger(DefaultQuotas.class);
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long IDLE_SCAN_NANOS = 2 * SECOND_NANOS;
+
+    // The back-off after a failed change of a quota, for a state machine that has grown since, and for any other.
+    private static final long GROWING_RETRY_NANOS = SECOND_NANOS / 5;
     private static final long IDLE_RETRY_NANOS = 60 * SECOND_NANOS;
+
+    private static final long MIN_INTERVAL_MS = 20;
+    private static final long MAX_INTERVAL_MS = 200;
+
+    /** Makes the interval about the time in which writes of 500 MB/s fill an eighth of the budget. */
+    private static final long BUDGET_BYTES_PER_INTERVAL_MS = 4 << 20;
+
+    /** Makes the interval longer where many replicas make a scan expensive. */
+    private static final int REPLICAS_PER_INTERVAL_MS = 20;
+
+    private static final int SIGNIFICANT_GROWTH_BYTES = 1024;
+
+    // The fractions of a quota in use at which a warning is logged, and at which another one becomes possible.
+    private static final double WARN_ABOVE = 0.9;
+    private static final double RESET_WARNING_AT = 0.8;
 
     private final Map<String, Recipe> recipes;
     private final Set<Replica> replicas = ConcurrentHashMap.newKeySet();
@@ -36,7 +58,7 @@ public final class DefaultQuotas {
 
     // The fields below belong to the polling thread.
     private MapBudget budget;
-    private final Set<String> full = new HashSet<>();
+    private final Set<String> namesWarnedAsFull = new HashSet<>();
     private long scannedNanos = System.nanoTime();
 
     /** Recent growth of the maps, which decays with a time constant of one second. */
@@ -67,15 +89,12 @@ public final class DefaultQuotas {
         });
     }
 
-    /** Maps cannot grow without allocating, so they are rarely scanned while the heap's use stays the same. */
     private void poll(CompletableFuture<?> stopped) {
         long scannedHeapBytes = 0;
         while (!stopped.isDone()) {
             long heapBytes =
                     Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
-            if (growthBytes >= 1024
-                    || Math.abs(heapBytes - scannedHeapBytes) > budget.limitBytes() / 64
-                    || System.nanoTime() - scannedNanos > IDLE_SCAN_NANOS) {
+            if (isScanDue(heapBytes - scannedHeapBytes)) {
                 scannedHeapBytes = heapBytes;
                 scan();
             }
@@ -83,14 +102,25 @@ public final class DefaultQuotas {
         }
     }
 
-    /** About the time in which 500 MB/s fill an eighth of the budget, but longer where a scan is expensive. */
+    /** Maps cannot grow without allocating, so they are rarely scanned while the heap's use stays the same. */
+    private boolean isScanDue(long heapChangeBytes) {
+        long significantHeapChange = budget.limitBytes() / 64;
+        boolean isGrowing = growthBytes >= SIGNIFICANT_GROWTH_BYTES;
+        boolean hasHeapChanged = Math.abs(heapChangeBytes) > significantHeapChange;
+        return isGrowing || hasHeapChanged || System.nanoTime() - scannedNanos > IDLE_SCAN_NANOS;
+    }
+
     private long intervalMs() {
-        return Math.min(200, Math.max(20, Math.max(budget.limitBytes() >> 22, replicas.size() / 20)));
+        long forBudget = budget.limitBytes() / BUDGET_BYTES_PER_INTERVAL_MS;
+        long forReplicas = replicas.size() / REPLICAS_PER_INTERVAL_MS;
+        long wanted = Math.max(forBudget, forReplicas);
+        return Math.min(MAX_INTERVAL_MS, Math.max(MIN_INTERVAL_MS, wanted));
     }
 
     private void scan() {
         long nowNanos = System.nanoTime();
-        growthBytes *= Math.exp((double) (scannedNanos - nowNanos) / SECOND_NANOS);
+        double elapsedSeconds = (double) (nowNanos - scannedNanos) / SECOND_NANOS;
+        growthBytes *= Math.exp(-elapsedSeconds);
         scannedNanos = nowNanos;
         long total = 0;
         for (Replica replica : replicas) {
@@ -104,7 +134,7 @@ public final class DefaultQuotas {
         }
         growthBytes = Math.max(0, growthBytes);
         budget = budget.next(total, replicas.size(), (long) growthBytes);
-        replicas.forEach(Replica::correct);
+        replicas.forEach(Replica::updateQuota);
         recipes.forEach(this::warnIfFull);
     }
 
@@ -112,23 +142,26 @@ public final class DefaultQuotas {
     private void warnIfFull(String name, Recipe recipe) {
         double highest = replicas.stream()
                 .filter(replica -> replica.name.equals(name))
-                .map(replica -> replica.usage)
-                .mapToDouble(usage -> usage == null ? 0 : usage.bytes() / (usage.quotaBytes() + 1.0))
+                .mapToDouble(Replica::usedFraction)
                 .max()
                 .orElse(0);
-        if (highest <= 0.8) {
-            full.remove(name);
-        } else if (highest > 0.9 && full.add(name)) {
+        if (highest <= RESET_WARNING_AT) {
+            namesWarnedAsFull.remove(name);
+        } else if (highest > WARN_ABOVE && !namesWarnedAsFull.contains(name)) {
+            namesWarnedAsFull.add(name);
             LOG.warn(
                     "The {} '{}'{} is at {}% of its quota. Delete data, or see `pando quota` and --map-memory.",
                     recipe.noun, name, recipe == Recipe.MAP ? ", or a shard of it," : "", Math.round(100 * highest));
         }
     }
 
+    /** One state machine on one member. A host has a member for each of its Raft groups. */
     private final class Replica {
         private final Member member;
         private final String name;
         private final Recipe recipe;
+
+        /** The size and quota at the last scan, or null if the member has not reported them. */
         private @Nullable Usage usage;
 
         // The latest change of the quota, its time, and the map's size then.
@@ -151,7 +184,11 @@ public final class DefaultQuotas {
             };
         }
 
-        void correct() {
+        double usedFraction() {
+            return usage == null ? 0 : usage.bytes() / (usage.quotaBytes() + 1.0);
+        }
+
+        void updateQuota() {
             Usage current = usage;
             if (current == null || !mayWrite(current)) {
                 return;
@@ -160,6 +197,7 @@ public final class DefaultQuotas {
             if (quota.isPresent() && member.isLeader()) {
                 writtenNanos = scannedNanos;
                 writtenAtBytes = current.bytes();
+                // Inside thenCompose, an exception fails the future instead of ending the polling thread.
                 write = CompletableFuture.completedFuture(quota.getAsLong())
                         .thenCompose(bytes -> quota().setDefaultAsync(bytes))
                         .whenComplete((stored, failure) -> {
@@ -170,16 +208,23 @@ public final class DefaultQuotas {
             }
         }
 
+        /** Allows one change of the quota in flight, and backs off after a failed one. */
         private boolean mayWrite(Usage current) {
             if (write != null && write.isCompletedExceptionally()) {
-                return scannedNanos - writtenNanos
-                        > (current.bytes() > writtenAtBytes ? SECOND_NANOS / 5 : IDLE_RETRY_NANOS);
+                boolean hasGrown = current.bytes() > writtenAtBytes;
+                long backOffNanos = hasGrown ? GROWING_RETRY_NANOS : IDLE_RETRY_NANOS;
+                return scannedNanos - writtenNanos > backOffNanos;
             }
             return write == null || write.isDone();
         }
 
+        /** Logs a failed change. Only the first rejection in this process is a warning. Called by any thread. */
         private void report(Throwable failure) {
-            if (failure instanceof NotDoneException && member.isLeader() && !hasWarned.getAndSet(true)) {
+            boolean isFirstRejection = false;
+            if (failure instanceof NotDoneException && member.isLeader()) {
+                isFirstRejection = hasWarned.compareAndSet(false, true);
+            }
+            if (isFirstRejection) {
                 LOG.warn(
                         "The {} '{}' has no default quota yet, so clients can fill the heap. {}",
                         recipe.noun,

@@ -5,7 +5,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command that only has subcommands. */
+/** A command that only has subcommands, such as {@code pando queue}. Running it without one is a usage error. */
 public abstract class ParentCommand implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli

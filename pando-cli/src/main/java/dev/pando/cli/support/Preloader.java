@@ -3,7 +3,10 @@ package dev.pando.cli.support;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Initializes slow classes on another thread, while a command parses its arguments or waits for its peers. */
+/**
+ * Shortens the CLI's start. Each constant lists classes that are slow to initialize, and {@link #start} initializes
+ * them on another thread while a command parses its arguments or waits for its peers.
+ */
 public enum Preloader {
     /** Starts before logging is configured, so its classes must not use a logger. */
     NETWORK("dev.pando.transport.codec.FrameCodec"),
@@ -25,21 +28,21 @@ public enum Preloader {
     /** Returns a future that completes when the classes are initialized, and never fails. */
     public CompletableFuture<Void> start() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        for (String name : classNames) {
-                            Class.forName(name);
-                        }
-                    } catch (ClassNotFoundException | LinkageError e) {
-                        // The command reports this if it needs the class.
-                    } finally {
-                        done.complete(null);
-                    }
-                },
-                "pando-preload");
+        Thread thread = new Thread(() -> initializeClasses(done), "pando-preload");
         thread.setDaemon(true);
         thread.start();
         return done;
+    }
+
+    private void initializeClasses(CompletableFuture<Void> done) {
+        try {
+            for (String name : classNames) {
+                Class.forName(name);
+            }
+        } catch (ClassNotFoundException | LinkageError e) {
+            // The command reports this if it needs the class.
+        } finally {
+            done.complete(null);
+        }
     }
 }

@@ -1,18 +1,22 @@
 package dev.pando.cli.support;
 
-/** A kind of state machine that the CLI serves and uses. */
+/** The recipes, which are the state machines that come with Pando, and the words that the CLI uses for each. */
 public enum Recipe {
     MAP("map", "--map", "pando/map", "ReplicatedMap"),
     LOCKS("lock table", "--locks", "pando/lock", "ReplicatedLock"),
     QUEUE("queue", "--queue", "pando/queue", "ReplicatedQueue"),
     COUNTER("counter", "--counter", "pando/counter", "ReplicatedCounter");
 
+    /** What messages call a state machine of this kind. */
     public final String noun;
+
+    /** The option that takes such a state machine's name. */
     public final String flag;
 
-    /** The kind in the cluster's catalog. */
+    /** The kind that members report for such a state machine in their status. */
     public final String kind;
 
+    /** The library's class, for messages that explain how to register the recipe in Java. */
     public final String className;
 
     Recipe(String noun, String flag, String kind, String className) {

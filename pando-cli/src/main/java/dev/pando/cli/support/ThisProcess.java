@@ -6,7 +6,11 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import org.jline.utils.Signals;
 
-/** Irreversible changes to the whole process. They have no effect if the CLI runs inside another application. */
+/**
+ * Irreversible changes to the whole process, which make {@code pando lock} behave like the command that it wraps. They
+ * take effect only after the CLI's main method has called {@link #claim}, so they cannot harm a test or an application
+ * that runs commands in its own JVM.
+ */
 public final class ThisProcess {
     private static final String SHELL = "/bin/sh";
 
@@ -26,17 +30,16 @@ public final class ThisProcess {
         }
     }
 
-    /** Dies of SIGINT where possible. A shell then ends its loop, which it does not after a plain exit with 130. */
+    /**
+     * Kills this process with SIGINT where possible. After Ctrl+C, a shell ends a loop only if the running command died
+     * of that signal, and not if it merely exited with the equivalent code, 130.
+     */
     public static void dieOfInterrupt() throws IOException {
         if (isOwned && new File(SHELL).canExecute()) {
             var unused = Signals.registerDefault("INT");
-            new ProcessBuilder(
-                            SHELL,
-                            "-c",
-                            "kill -s INT " + ProcessHandle.current().pid())
-                    .start()
-                    .onExit()
-                    .join();
+            long ownPid = ProcessHandle.current().pid();
+            Process kill = new ProcessBuilder(SHELL, "-c", "kill -s INT " + ownPid).start();
+            kill.onExit().join();
         }
     }
 }
