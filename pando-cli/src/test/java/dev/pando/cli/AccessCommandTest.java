@@ -1,5 +1,8 @@
 package dev.pando.cli;
 
+import static dev.pando.cli.ExpectedExitCodes.ACCESS_DENIED;
+import static dev.pando.cli.ExpectedExitCodes.FAILED;
+import static dev.pando.cli.ExpectedExitCodes.USAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.access.AccessFile;
@@ -15,6 +18,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests {@code pando access}, and the start-up checks of a server's access options. An access file has lines such as
+ * {@code grant PRINCIPAL ROLE GROUP/MACHINE}. In a command line, {@code %policy} is the file "policy" in the test's
+ * folder.
+ */
 final class AccessCommandTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
@@ -36,34 +44,34 @@ final class AccessCommandTest {
 
     @Test
     void checkExitsWithTwelveUnlessTheRoleIsGranted() throws IOException {
-        write("p", "mode audit", "grant cert:a write */a-*", "grant cert:b admin *", "deny cert:b");
+        write("policy", "mode audit", "grant cert:a write */a-*", "grant cert:b admin *", "deny cert:b");
 
-        assertThat(run("access check %p cert:a read */a-data")).isZero();
+        assertThat(run("access check %policy cert:a read */a-data")).isZero();
         assertThat(cli.out()).contains("line 2: write */a-*", "cert:a has the role 'read' on */a-data");
-        assertThat(run("access check %p cert:a read */b-data --json")).isEqualTo(12);
+        assertThat(run("access check %policy cert:a read */b-data --json")).isEqualTo(ACCESS_DENIED);
         assertThat(Json.parse(cli.out()).required("granted").asBoolean()).isFalse();
-        assertThat(run("access check %p cert:b read *")).isEqualTo(12);
-        assertThat(run("access check %p cert:a read")).isEqualTo(2);
+        assertThat(run("access check %policy cert:b read *")).isEqualTo(ACCESS_DENIED);
+        assertThat(run("access check %policy cert:a read")).isEqualTo(USAGE);
     }
 
     @Test
     void checkNamesTheLineOfAMistake() throws IOException {
-        write("p", "# teams", "grant cert:a wirte *");
+        write("policy", "# teams", "grant cert:a wirte *");
 
-        assertThat(run("access check %p")).isEqualTo(1);
+        assertThat(run("access check %policy")).isEqualTo(FAILED);
         assertThat(cli.err()).contains("line 2");
     }
 
     @Test
     void checkWarnsOfLikelyMistakes() throws IOException {
         write(
-                "p",
+                "policy",
                 "grant token:x admin *",
                 "grant cert:client-a read */m/key",
                 "grant anonymous write */a,b",
                 "deny cert:typo");
 
-        assertThat(run("access check %p")).isZero();
+        assertThat(run("access check %policy")).isZero();
         assertThat(cli.out())
                 .contains(
                         "Line 1: No token line defines token:x",
@@ -79,17 +87,21 @@ final class AccessCommandTest {
     @Tag("slow")
     void checkTakesTheNameSerialAndMemberMarkFromACertificate() throws IOException {
         assertThat(run("certs localhost --out %tls")).isZero();
-        write("p", "grant cert:admin admin *");
-        assertThat(run("access check %p %tls/client-admin.crt admin * --json")).isZero();
+        write("policy", "grant cert:admin admin *");
+        assertThat(run("access check %policy %tls/client-admin.crt admin * --json"))
+                .isZero();
         String serial = Json.parse(cli.out()).required("serial").asText();
 
-        write("p", "grant cert:admin admin *", "deny serial:" + serial);
+        write("policy", "grant cert:admin admin *", "deny serial:" + serial);
 
-        assertThat(run("access check %p %tls/client-admin.crt admin *")).isEqualTo(12);
-        assertThat(run("access check %p %tls/member-localhost.crt admin *")).isZero();
-        assertThat(run("access check %p %tls-holders/client-admin admin *")).isEqualTo(12);
-        assertThat(run("access check %p %tls-holders/member-localhost admin *")).isZero();
-        assertThat(run("access check %p %tls")).isEqualTo(2);
+        assertThat(run("access check %policy %tls/client-admin.crt admin *")).isEqualTo(ACCESS_DENIED);
+        assertThat(run("access check %policy %tls/member-localhost.crt admin *"))
+                .isZero();
+        assertThat(run("access check %policy %tls-holders/client-admin admin *"))
+                .isEqualTo(ACCESS_DENIED);
+        assertThat(run("access check %policy %tls-holders/member-localhost admin *"))
+                .isZero();
+        assertThat(run("access check %policy %tls")).isEqualTo(USAGE);
     }
 
     @Test
@@ -97,31 +109,31 @@ final class AccessCommandTest {
         Path holder = Files.createDirectories(folder.resolve("holders/member-a"));
 
         assertThat(run("resume --listen 127.0.0.1:0 --data %data --tls-dir %holders/a"))
-                .isEqualTo(2);
+                .isEqualTo(USAGE);
         assertThat(cli.err()).contains("did you mean " + holder);
         assertThat(run("resume --listen 127.0.0.1:0 --data %data --tls-dir %holders"))
-                .isEqualTo(2);
+                .isEqualTo(USAGE);
         assertThat(cli.err()).contains("has a directory for each holder");
     }
 
     @Test
     void denyJoinedToACommentIsAMistake() throws IOException {
-        write("p", "mode enforce", "#deny cert:a", "# deny cert:a", "# enddeny cert:b");
+        write("policy", "mode enforce", "#deny cert:a", "# deny cert:a", "# enddeny cert:b");
 
-        assertThat(run("access check %p")).isEqualTo(1);
+        assertThat(run("access check %policy")).isEqualTo(FAILED);
         assertThat(cli.err()).contains("line 4", "a line of its own");
     }
 
     @Test
     void tokenMatchesItsLineAndIsNeitherPrintedNorOverwritten() throws Exception {
-        assertThat(run("access token scrape --out %t")).isZero();
-        String token = Files.readString(folder.resolve("t")).strip();
+        assertThat(run("access token scrape --out %token")).isZero();
+        String token = Files.readString(folder.resolve("token")).strip();
 
         assertThat(cli.out() + cli.err()).doesNotContain(token);
-        assertThat(AccessFile.open(write("p", cli.out())).policy().holderOf(token))
+        assertThat(AccessFile.open(write("policy", cli.out())).policy().holderOf(token))
                 .isEqualTo(Principal.of("token:scrape"));
-        assertThat(run("access token scrape --out %t")).isEqualTo(1);
-        assertThat(folder.resolve("t")).hasContent(token);
+        assertThat(run("access token scrape --out %token")).isEqualTo(FAILED);
+        assertThat(folder.resolve("token")).hasContent(token);
     }
 
     @Test
@@ -129,7 +141,7 @@ final class AccessCommandTest {
         cli.variable("PANDO_ACCESS_FILE", "missing");
 
         for (String command : List.of("resume", "host")) {
-            assertThat(run(command + " --listen 127.0.0.1:0 --data %data")).isEqualTo(2);
+            assertThat(run(command + " --listen 127.0.0.1:0 --data %data")).isEqualTo(USAGE);
             assertThat(cli.err()).contains("PANDO_ACCESS_FILE is not supported");
         }
     }
@@ -139,7 +151,7 @@ final class AccessCommandTest {
         write("conf", "access-file = p");
 
         assertThat(run("resume --listen 127.0.0.1:0 --data %data --config %conf --insecure"))
-                .isEqualTo(2);
+                .isEqualTo(USAGE);
         assertThat(cli.err()).contains("--access-file cannot be combined with --insecure");
     }
 }

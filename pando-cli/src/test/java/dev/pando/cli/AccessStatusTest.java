@@ -1,5 +1,6 @@
 package dev.pando.cli;
 
+import static dev.pando.cli.ExpectedExitCodes.ACCESS_DENIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Host;
@@ -24,12 +25,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Shows and changes the access policies of real servers with TLS. */
+/**
+ * Shows and changes the access policies of real servers with TLS. The CLI connects as {@code cert:admin}, the client
+ * that {@code pando certs} creates by default. Despite its name, a policy gives it only the roles that it lists.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class AccessStatusTest {
     private static final String ANY_PORT = "127.0.0.1:0";
-    private static final String MONITOR = "grant cert:admin monitor *";
+    private static final String GRANT_MONITOR = "grant cert:admin monitor *";
 
     @RegisterExtension
     final ReservedPorts ports = new ReservedPorts();
@@ -69,7 +73,7 @@ final class AccessStatusTest {
                         tls.resolve("ca.crt")));
     }
 
-    private int ask(String command, String via) {
+    private int runAsClient(String command, String via) {
         return run(command + " --timeout 60s --tls-dir %tls --via " + via);
     }
 
@@ -82,45 +86,50 @@ final class AccessStatusTest {
     /** Kafka keeps its rules in the replicated log, so a server without a quorum can neither load nor change them. */
     @Test
     void kafkaKip801PolicyIsEnforcedAndChangedWithoutAQuorum() throws IOException {
-        RaftOptions options = options("a").accessFile(write("p", "mode enforce"));
+        RaftOptions options = options("a").accessFile(write("policy", "mode enforce"));
         String address = ports.address();
+        // Creates a cluster of two, of which only one member restarts below.
         try (Member first = options.start(address)) {
             options("b").join(ports.address(), List.of(first.self().address())).close();
         }
 
         try (Member alone = options.resume(address)) {
-            assertThat(ask("status", address)).as(cli::err).isEqualTo(12);
+            assertThat(runAsClient("status", address)).as(cli::err).isEqualTo(ACCESS_DENIED);
 
-            write("p", MONITOR);
+            write("policy", GRANT_MONITOR);
             reload(alone);
-            assertThat(ask("status --json", address)).as(cli::err).isZero();
+            assertThat(runAsClient("status --json", address)).as(cli::err).isZero();
             assertThat(Json.parse(cli.out()).required("canCommit").asBoolean()).isFalse();
 
-            write("p", MONITOR, "deny cert:admin");
+            write("policy", GRANT_MONITOR, "deny cert:admin");
             reload(alone);
-            assertThat(ask("status", address)).as(cli::err).isEqualTo(12);
+            assertThat(runAsClient("status", address)).as(cli::err).isEqualTo(ACCESS_DENIED);
         }
     }
 
     @Test
     void deniedBackupIsNotRetried() throws IOException {
-        try (Member member = options("a").accessFile(write("p", MONITOR)).start(ANY_PORT)) {
-            assertThat(ask("backup %copy", member.self().address())).isEqualTo(12);
+        try (Member member =
+                options("a").accessFile(write("policy", GRANT_MONITOR)).start(ANY_PORT)) {
+            assertThat(runAsClient("backup %copy", member.self().address())).isEqualTo(ACCESS_DENIED);
             assertThat(member.status().access().denials()).isOne();
         }
     }
 
     @Test
     void leaderWithoutAPolicyShowsThatOfItsFollower() throws IOException {
-        RaftOptions guarded = options("b").accessFile(write("p", MONITOR));
+        RaftOptions guarded = options("b").accessFile(write("policy", GRANT_MONITOR));
         try (Member leader = options("a").start(ANY_PORT);
                 Member follower = guarded.join(ANY_PORT, List.of(leader.self().address()))) {
             long deadlineNanos = System.nanoTime() + RealClock.TIMEOUT.toNanos();
             while (leader.status().peerAccess().isEmpty() && System.nanoTime() - deadlineNanos < 0) {
-                leader.log().append(new byte[1]); // a poll has no event, so commits pace this wait
+                // No event tells when the leader has learned the follower's policy, so each round waits for a commit.
+                leader.log().append(new byte[1]);
             }
 
-            assertThat(ask("status", follower.self().address())).as(cli::err).isZero();
+            assertThat(runAsClient("status", follower.self().address()))
+                    .as(cli::err)
+                    .isZero();
             assertThat(cli.out())
                     .contains(
                             "the policies differ", "no policy: " + leader.self().address())
@@ -132,11 +141,13 @@ final class AccessStatusTest {
     @Test
     void listingShowsDifferingHostsAndAnUnusableFile() throws IOException {
         try (Host open = options("a").host(ANY_PORT, group -> Raft.options());
-                Host guarded = options("b").accessFile(write("p", MONITOR)).host(ANY_PORT, group -> Raft.options())) {
-            write("p", MONITOR, "mistake");
+                Host guarded = options("b")
+                        .accessFile(write("policy", GRANT_MONITOR))
+                        .host(ANY_PORT, group -> Raft.options())) {
+            write("policy", GRANT_MONITOR, "mistake");
             reload(guarded);
 
-            assertThat(ask("groups list --trouble", open.address() + "," + guarded.address()))
+            assertThat(runAsClient("groups list --trouble", open.address() + "," + guarded.address()))
                     .as(cli::err)
                     .isZero();
             assertThat(cli.out())

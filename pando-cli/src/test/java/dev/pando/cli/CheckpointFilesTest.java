@@ -1,5 +1,8 @@
 package dev.pando.cli;
 
+import static dev.pando.cli.ExpectedExitCodes.FAILED;
+import static dev.pando.cli.ExpectedExitCodes.OK;
+import static dev.pando.cli.ExpectedExitCodes.UNREACHABLE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
@@ -34,7 +37,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs the commands on the data of a {@link FileStateMachine}, with "first" in its checkpoint and "second" in its log.
+ * Runs the backup and offline commands on a {@link FileStateMachine}, which keeps its state in files of its own. Its
+ * snapshot is a checkpoint: a set of such files. The tests store the note "first", which a checkpoint holds as the file
+ * note-0, and then the note "second", which is only in the log.
  */
 @Tag("slow")
 @Tag("real-clock")
@@ -107,6 +112,7 @@ final class CheckpointFilesTest {
         backup = folder.resolve("notes.backup");
     }
 
+    /** Runs a command, checks its exit code, and returns its standard output and error. */
     private String run(int exitCode, Object... arguments) {
         int code = cli.run(Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
         String output = cli.out() + cli.err();
@@ -118,7 +124,7 @@ final class CheckpointFilesTest {
     private Member startMember() {
         Member member = OPTIONS.dataDir(data).start(ANY_PORT);
         member.machine(TYPE).submit("first");
-        run(0, "compact", "--via", member.self().address());
+        run(OK, "compact", "--via", member.self().address());
         member.machine(TYPE).submit("second");
         return member;
     }
@@ -131,7 +137,7 @@ final class CheckpointFilesTest {
         Host host = openHost();
         Member member = host.start("a");
         member.machine(TYPE).submit("first");
-        run(0, "compact", "--via", host.address(), "--group", "a");
+        run(OK, "compact", "--via", host.address(), "--group", "a");
         member.machine(TYPE).submit("second");
         return host;
     }
@@ -153,12 +159,13 @@ final class CheckpointFilesTest {
     @Test
     void intactDataIsVerifiedDumpedRepairedAndRecovered() throws IOException {
         startMember().close();
+        // A file that no checkpoint lists, as a crash can leave behind.
         Path leftover = Files.writeString(checkpointFile().resolveSibling("0123.file"), "unlisted");
 
-        assertThat(run(0, "verify", data)).contains("note-0");
-        assertThat(run(0, "dump", data)).contains("second");
-        assertThat(run(0, "repair", data)).contains("deleted: " + leftover);
-        run(0, "recover", "--data", data, "--yes");
+        assertThat(run(OK, "verify", data)).contains("note-0");
+        assertThat(run(OK, "dump", data)).contains("second");
+        assertThat(run(OK, "repair", data)).contains("deleted: " + leftover);
+        run(OK, "recover", "--data", data, "--yes");
 
         assertThat(leftover).doesNotExist();
         assertHasBothNotes(OPTIONS.dataDir(data).resume(ANY_PORT));
@@ -172,22 +179,23 @@ final class CheckpointFilesTest {
         startMember().close();
         damage.applyTo(checkpointFile());
 
-        assertThat(run(1, "verify", data)).contains("'note-0'").doesNotContain("predecessor");
-        assertThat(run(0, "dump", data)).contains("second");
-        assertThat(run(1, "repair", data)).contains("'note-0'");
-        assertThat(run(1, "recover", "--data", data, "--yes")).contains("'note-0'");
+        assertThat(run(FAILED, "verify", data)).contains("'note-0'").doesNotContain("predecessor");
+        assertThat(run(OK, "dump", data)).contains("second");
+        assertThat(run(FAILED, "repair", data)).contains("'note-0'");
+        assertThat(run(FAILED, "recover", "--data", data, "--yes")).contains("'note-0'");
     }
 
     @Test
     void backupEmbedsTheFilesAndDetectsTheirCorruption() throws IOException {
         try (Member member = startMember()) {
-            run(0, "backup", "--via", member.self().address(), backup);
+            run(OK, "backup", "--via", member.self().address(), backup);
         }
 
-        run(0, "verify", backup);
+        run(OK, "verify", backup);
         assertHasBothNotes(OPTIONS.dataDir(folder.resolve("restored")).restore(ANY_PORT, backup));
+        // The CLI does not have the state machine "notes", so it cannot restore this backup.
         assertThat(run(
-                        1,
+                        FAILED,
                         "start",
                         "--data",
                         folder.resolve("other"),
@@ -199,7 +207,7 @@ final class CheckpointFilesTest {
                 .contains("notes");
 
         Files.writeString(backup, Files.readString(backup, ISO_8859_1).replace("first", "FIRST"), ISO_8859_1);
-        run(1, "verify", backup);
+        run(FAILED, "verify", backup);
     }
 
     @Test
@@ -207,7 +215,7 @@ final class CheckpointFilesTest {
         try (Member member = startMember()) {
             Damage.CHANGED.applyTo(checkpointFile());
 
-            assertThat(run(4, "backup", "--via", member.self().address(), backup))
+            assertThat(run(UNREACHABLE, "backup", "--via", member.self().address(), backup))
                     .contains("corrupt");
             assertThat(backup).doesNotExist();
         }
@@ -217,10 +225,10 @@ final class CheckpointFilesTest {
     void hostedGroupIsBackedUpRestoredAndRecovered() {
         Path backups = folder.resolve("backups");
         try (Host host = startHost()) {
-            run(0, "groups", "backup", "a", "--via", host.address(), "--to", backups);
-            run(0, "verify", backups);
+            run(OK, "groups", "backup", "a", "--via", host.address(), "--to", backups);
+            run(OK, "verify", backups);
             run(
-                    0,
+                    OK,
                     "groups",
                     "restore",
                     "b",
@@ -234,9 +242,9 @@ final class CheckpointFilesTest {
                     1000);
         }
 
-        run(0, "verify", data);
-        run(0, "repair", data, "--group", "a");
-        run(0, "recover", "--data", data, "--group", "a", "--yes");
+        run(OK, "verify", data);
+        run(OK, "repair", data, "--group", "a");
+        run(OK, "recover", "--data", data, "--group", "a", "--yes");
 
         try (Host host = openHost();
                 PandoClient client = PandoClient.connect(List.of(host.address()), RealClock.TIMEOUT)) {
@@ -251,13 +259,14 @@ final class CheckpointFilesTest {
         startHost().close();
         Damage.MISSING.applyTo(checkpointFile());
 
-        assertThat(run(1, "verify", data)).contains("'note-0'").doesNotContain("predecessor");
-        assertThat(run(1, "repair", data, "--group", "a")).contains("'note-0'");
-        assertThat(run(1, "recover", "--data", data, "--group", "a", "--yes")).contains("'note-0'");
+        assertThat(run(FAILED, "verify", data)).contains("'note-0'").doesNotContain("predecessor");
+        assertThat(run(FAILED, "repair", data, "--group", "a")).contains("'note-0'");
+        assertThat(run(FAILED, "recover", "--data", data, "--group", "a", "--yes"))
+                .contains("'note-0'");
     }
 
     @Test
     void versionNamesTheSnapshotFormatWithFiles() {
-        assertThat(run(0, "version")).contains("snapshot 2");
+        assertThat(run(OK, "version")).contains("snapshot 2");
     }
 }

@@ -1,5 +1,6 @@
 package dev.pando.cli;
 
+import static dev.pando.cli.ExpectedExitCodes.NOT_FOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -13,9 +14,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Guards the start-up time of client commands, which is mostly class loading. */
 @Tag("real-clock")
 final class ClientStartTest {
-    private static final String SERVER_CLASSES =
-            "dev\\.pando\\.(runtime|http|fleet|micrometer|storage\\.[a-z]+|cli\\.(member|groups|certs))\\..*"
-                    + "|.*\\.(RaftCore|RaftOptions|MapMachine|CommandProvider)|(org\\.eclipse|org\\.bouncycastle|io\\.micrometer)\\..*";
+    private static final String SERVER_CLASSES = String.join(
+            "|",
+            "dev\\.pando\\.(runtime|http|fleet|micrometer|storage\\.[a-z]+|cli\\.(member|groups|certs))\\..*",
+            ".*\\.(RaftCore|RaftOptions|MapMachine|CommandProvider)",
+            "(org\\.eclipse|org\\.bouncycastle|io\\.micrometer)\\..*");
+
+    private static final String SAMPLE_COMMANDS = ".*\\.(Get|Put|Status)Command";
+    private static final String JACKSON_AND_LOGBACK = ".*\\.(ObjectMapper|LoggerContext)";
 
     @Test
     @Tag("slow")
@@ -30,22 +36,20 @@ final class ClientStartTest {
                     "--log-level=warn",
                     "get",
                     "key");
-            builder.environment()
-                    .putAll(Map.of(
-                            "CLASSPATH",
-                            System.getProperty("java.class.path"),
-                            "PANDO_CONFIG",
-                            config.toString(),
-                            "PANDO_SERVICE_PORT",
-                            "1"));
+            Map<String, String> variables = builder.environment();
+            variables.put("CLASSPATH", System.getProperty("java.class.path"));
+            variables.put("PANDO_CONFIG", config.toString());
+            variables.put("PANDO_SERVICE_PORT", "1"); // Kubernetes sets such variables, which are no settings
+
             Process get = builder.redirectErrorStream(true).start();
+            // -Xlog prints a line for each loaded class, which starts with the class's name.
             List<String> loaded =
                     get.inputReader().lines().map(line -> line.split(" ", 2)[0]).toList();
 
-            assertThat(get.waitFor()).isEqualTo(8);
+            assertThat(get.waitFor()).isEqualTo(NOT_FOUND);
             assertThat(loaded).filteredOn(name -> name.matches(SERVER_CLASSES)).isEmpty();
             assertThat(loaded)
-                    .filteredOn(name -> name.matches(".*\\.(Get|Put|Status)Command|.*\\.(ObjectMapper|LoggerContext)"))
+                    .filteredOn(name -> name.matches(SAMPLE_COMMANDS) || name.matches(JACKSON_AND_LOGBACK))
                     .containsExactly("dev.pando.cli.map.GetCommand");
         }
     }

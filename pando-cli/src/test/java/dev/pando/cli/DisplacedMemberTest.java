@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The offline commands on the data of a member that has returned after a recovery. */
+/**
+ * {@code pando recover} makes a new cluster from one member's data, and gives up the other members. If one of those
+ * returns, it is displaced: it must stop, but the offline commands must still read its data.
+ */
 @Tag("real-clock")
 @Tag("slow")
 final class DisplacedMemberTest {
@@ -44,24 +47,29 @@ final class DisplacedMemberTest {
                 Member second = options("b").join(lost, List.of(first.self().address()))) {
             second.log().append("precious".getBytes(UTF_8));
         }
+
+        // Recover a, as if b were lost.
         assertThat(cli.run("recover", "--data", dir.resolve("a").toString(), "--yes"))
                 .isZero();
         assertThat(cli.out()).contains("gives up member", lost);
-        String data = dir.resolve("b").toString();
+        String displacedData = dir.resolve("b").toString();
 
+        // b returns and stops. The plan to recover b as well warns that this gives up a's new cluster.
         try (Member recovered = options("a").resume(survivor)) {
             assertThat(options("b").resume(lost).closed())
                     .failsWithin(RealClock.TIMEOUT)
                     .withThrowableThat()
                     .withCauseInstanceOf(InvalidDataException.class);
 
-            assertThat(cli.run("recover", "--data", data)).isZero();
+            assertThat(cli.run("recover", "--data", displacedData)).isZero();
             assertThat(cli.out())
                     .contains("gives up cluster " + recovered.status().cluster());
         }
-        assertThat(cli.run("dump", data)).isZero();
+
+        // b's data is intact.
+        assertThat(cli.run("dump", displacedData)).isZero();
         assertThat(cli.out()).contains("precious");
-        cli.run("verify", data);
+        cli.run("verify", displacedData);
         assertThat(cli.out()).contains("was replaced by cluster").doesNotContain("corrupt");
     }
 }

@@ -1,5 +1,8 @@
 package dev.pando.cli;
 
+import static dev.pando.cli.ExpectedExitCodes.CLOSED_PIPE;
+import static dev.pando.cli.ExpectedExitCodes.FAILED;
+import static dev.pando.cli.ExpectedExitCodes.NOT_FOUND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +28,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands whose standard output is a full disk or a closed pipe. */
+/**
+ * Commands whose standard output is a full disk or a closed pipe. Only {@link #runWithFailingOutput} has such an
+ * output; {@code cli} has a working one, for set-up and checks. A full disk gives exit code 1, and a closed pipe 141.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class FailedOutputTest {
@@ -34,6 +40,8 @@ final class FailedOutputTest {
     private final Cli cli = new Cli(PandoFacade.PANDO).variable("PANDO_VIA", member.address());
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private String input = "";
+
+    /** Whether the failing output counts as a closed pipe instead of a full disk. */
     private boolean isPipe;
 
     @BeforeAll
@@ -51,7 +59,7 @@ final class FailedOutputTest {
     @ParameterizedTest
     @ValueSource(strings = {"get k", "list", "counter add", "members", "status --watch 1s", "--version", "run --help"})
     void fullDiskFailsTheCommand(String line) {
-        assertThat(run(line.split(" "))).isEqualTo(1);
+        assertThat(runWithFailingOutput(line.split(" "))).isEqualTo(FAILED);
         assertThat(err.toString(UTF_8)).hasLineCount(1).contains("cannot write to standard output: No space");
     }
 
@@ -59,10 +67,11 @@ final class FailedOutputTest {
     @CsvSource({"list,141", "status,141", "status --watch 1s,0"})
     void closedPipeEndsTheCommandWithoutAMessage(String line, int exitCode) {
         isPipe = true;
-        assertThat(run(line.split(" "))).isEqualTo(exitCode);
+        assertThat(runWithFailingOutput(line.split(" "))).isEqualTo(exitCode);
         assertThat(err.toString(UTF_8)).isEmpty();
     }
 
+    /** A delivery limit of 0 means none. With 1, the failed take is the item's last allowed delivery. */
     @ParameterizedTest
     @CsvSource({"false,0,1", "true,0,141", "false,1,1"})
     void unprintedItemGoesBack(boolean toPipe, String deliveryLimit, int exitCode) {
@@ -70,7 +79,7 @@ final class FailedOutputTest {
         assertThat(cli.run("queue", "limit", deliveryLimit)).isZero();
         assertThat(cli.run("queue", "offer", "job")).isZero();
 
-        assertThat(run("queue", "take", "--ttl", "1h")).isEqualTo(exitCode);
+        assertThat(runWithFailingOutput("queue", "take", "--ttl", "1h")).isEqualTo(exitCode);
 
         assertThat(cli.run("queue", "take", "--ttl", "1h")).isZero();
         assertThat(cli.out()).endsWith("job\n");
@@ -78,7 +87,8 @@ final class FailedOutputTest {
 
     @Test
     void lockWhoseTokenIsNotPrintedIsReleased() {
-        assertThat(run("lock", "status", "--ttl", "1h")).isEqualTo(1);
+        // The lock is named "status", which looks like a subcommand and so also causes a hint.
+        assertThat(runWithFailingOutput("lock", "status", "--ttl", "1h")).isEqualTo(FAILED);
         assertThat(err.toString(UTF_8)).contains("`pando locks` lists", "cannot write");
         assertThat(cli.run("locks")).isZero();
         assertThat(cli.out()).isEmpty();
@@ -87,20 +97,21 @@ final class FailedOutputTest {
     @Test
     void scriptStopsAtTheFirstUnprintedResult() {
         input = "get k\nput later v\n";
-        assertThat(run("shell")).isEqualTo(1);
+        assertThat(runWithFailingOutput("shell")).isEqualTo(FAILED);
         assertThat(err.toString(UTF_8)).hasLineCount(1);
-        assertThat(cli.run("get", "later")).isEqualTo(8);
+        assertThat(cli.run("get", "later")).isEqualTo(NOT_FOUND);
     }
 
     @Test
     void tokenWhoseDigestIsNotPrintedIsDeleted(@TempDir Path dir) {
-        assertThat(run("access", "token", "app", "--out=" + dir.resolve("app"))).isEqualTo(1);
+        assertThat(runWithFailingOutput("access", "token", "app", "--out=" + dir.resolve("app")))
+                .isEqualTo(FAILED);
         assertThat(dir).isEmptyDirectory();
     }
 
     @Test
     void memberLogsTheEventsThatItCannotPrint(@TempDir Path dir) {
-        assertThat(run("start", "--listen=127.0.0.1:0", "--data=" + dir, "--exit-with-stdin"))
+        assertThat(runWithFailingOutput("start", "--listen=127.0.0.1:0", "--data=" + dir, "--exit-with-stdin"))
                 .isZero();
         assertThat(err.toString(UTF_8)).contains("cannot write", "listens on", "closed");
     }
@@ -116,9 +127,9 @@ final class FailedOutputTest {
                 Main.class.getName(),
                 "shell",
                 "--via=" + member.address());
-        assertThat(getWithoutReading(shell.start())).isEqualTo(141);
+        assertThat(getWithoutReading(shell.start())).isEqualTo(CLOSED_PIPE);
         shell.redirectOutput(new File("/dev/full"));
-        assertThat(getWithoutReading(shell.start())).isEqualTo(1);
+        assertThat(getWithoutReading(shell.start())).isEqualTo(FAILED);
     }
 
     private static int getWithoutReading(Process shell) throws Exception {
@@ -129,7 +140,7 @@ final class FailedOutputTest {
         return shell.waitFor();
     }
 
-    private int run(String... arguments) {
+    private int runWithFailingOutput(String... arguments) {
         OutputStream failing = new OutputStream() {
             @Override
             public void write(int b) throws IOException {

@@ -1,5 +1,10 @@
 package dev.pando.cli;
 
+import static dev.pando.cli.ExpectedExitCodes.COMMAND_NOT_FOUND;
+import static dev.pando.cli.ExpectedExitCodes.DIED_OF_SIGKILL;
+import static dev.pando.cli.ExpectedExitCodes.DIED_OF_SIGTERM;
+import static dev.pando.cli.ExpectedExitCodes.LOCK_LOST;
+import static dev.pando.cli.ExpectedExitCodes.NOT_FOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.PandoClient;
@@ -11,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -20,12 +24,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code pando lock} as a real process. Its output ends only when all descendants have closed the pipe. */
+/**
+ * Runs {@code pando lock NAME -- COMMAND} as a real process, mostly with a shell script as the command. In the scripts,
+ * {@code $PPID} is that process. Its output ends only when all descendants have closed the pipe, so reading to the end
+ * shows that none has survived.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class LockProcessTest {
     /** Ignores SIGTERM, as its child does. */
-    private static final String STUBBORN = "trap '' TERM; sleep 200 & echo $PANDO_LOCK_TOKEN; wait";
+    private static final String IGNORES_SIGTERM = "trap '' TERM; sleep 200 & echo $PANDO_LOCK_TOKEN; wait";
 
     private static MemberInProcess member;
 
@@ -49,6 +57,15 @@ final class LockProcessTest {
         pando.destroyForcibly();
     }
 
+    /** Without a candidate, {@code pando elect} looks up the holder of a lock. */
+    private void assertLockIsHeld(String name) {
+        assertThat(cli.run("elect", name)).isZero();
+    }
+
+    private void assertLockIsFree(String name) {
+        assertThat(cli.run("elect", name)).isEqualTo(NOT_FOUND);
+    }
+
     /** @param words the arguments in shell syntax, in which {@code $1} is the script */
     private void lock(String words, String script) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
@@ -58,17 +75,11 @@ final class LockProcessTest {
                 System.getProperty("java.home") + "/bin/java",
                 script);
         builder.environment().keySet().removeIf(name -> name.matches(".*JAVA.*_OPTIONS"));
-        builder.environment()
-                .putAll(Map.of(
-                        "CLASSPATH",
-                        System.getProperty("java.class.path"),
-                        "PANDO_VIA",
-                        member.address(),
-                        "PANDO_LOCK_TOKEN",
-                        "outer",
-                        "LC_ALL",
-                        "C"));
-        // Java closes a process's own pipe when the process exits.
+        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        builder.environment().put("PANDO_VIA", member.address());
+        builder.environment().put("PANDO_LOCK_TOKEN", "outer"); // as under another lock; must be replaced
+        builder.environment().put("LC_ALL", "C");
+        // The output goes through cat, because Java closes a process's own pipe when the process exits.
         List<Process> pipeline =
                 ProcessBuilder.startPipeline(List.of(builder.redirectErrorStream(true), new ProcessBuilder("cat")));
         pando = pipeline.get(0);
@@ -77,6 +88,7 @@ final class LockProcessTest {
 
     @Test
     void passesTheTokenArgumentsStreamsAndExitCode() throws Exception {
+        // The arguments are those that the CLI's parser might interpret, and bytes that the C locale lacks.
         lock(
                 "a -- sh -c \"$1\" sh --help --json @pom.xml @@ -- '' '${sys:user.dir}' \"$(printf '\\303\\251\\377')\"",
                 "echo $PANDO_LOCK_TOKEN; printf '%s|' \"$@\"; cat >&2; exit 42");
@@ -85,18 +97,19 @@ final class LockProcessTest {
         assertThat(output.readLine()).matches("\\d+");
         assertThat(output.lines()).containsExactly("--help|--json|@pom.xml|@@|--||${sys:user.dir}|Ã©ÿ|input");
         assertThat(pando.waitFor()).isEqualTo(42);
-        assertThat(cli.run("elect", "a")).isEqualTo(8);
+        assertLockIsFree("a");
     }
 
     @Test
     void missingProgramExitsWith127() throws Exception {
         lock("missing -- ./missing", "");
 
-        assertThat(pando.waitFor()).isEqualTo(127);
+        assertThat(pando.waitFor()).isEqualTo(COMMAND_NOT_FOUND);
     }
 
     @Test
     void forwardsSignalsAndHoldsTheLockUntilTheChildExits() throws Exception {
+        // The script sends SIGUSR1 to pando, which must forward it. After SIGTERM, it waits for its input to end.
         lock(
                 "b -- sh -c \"$1\"",
                 "trap 'echo usr1' USR1; trap 'echo term; read x; exit 7' TERM; sleep 200 & kill -USR1 $PPID; wait; wait");
@@ -104,26 +117,27 @@ final class LockProcessTest {
 
         pando.toHandle().destroy();
         assertThat(output.readLine()).isEqualTo("term");
-        assertThat(cli.run("elect", "b")).isZero();
+        assertLockIsHeld("b");
         pando.getOutputStream().close();
 
         assertThat(output.lines()).isEmpty();
         assertThat(pando.waitFor()).isEqualTo(7);
-        assertThat(cli.run("elect", "b")).isEqualTo(8);
+        assertLockIsFree("b");
     }
 
     @Test
     void losingTheLockKillsDescendantsThatIgnoreSigterm() throws Exception {
-        lock("c -- sh -c \"$1\"", STUBBORN);
+        lock("c -- sh -c \"$1\"", IGNORES_SIGTERM);
 
         assertThat(cli.run("unlock", "c", output.readLine())).isZero();
 
         assertThat(output.lines()).singleElement().asString().contains("lost 'c'");
-        assertThat(pando.waitFor()).isEqualTo(11);
+        assertThat(pando.waitFor()).isEqualTo(LOCK_LOST);
     }
 
     @Test
     void failingCommandLeavesItsBackgroundProcessesRunning() throws Exception {
+        // The background process prints only after pando has exited.
         lock("f -- sh -c \"$1\"", "(while kill -0 $PPID 2>/dev/null; do sleep 0.1; done; echo survived) & exit 255");
 
         assertThat(pando.waitFor()).isEqualTo(255);
@@ -132,10 +146,11 @@ final class LockProcessTest {
 
     @Test
     void killingPandoKillsTheDescendants() throws Exception {
+        // The script kills pando once pando has forwarded a signal, and so is known to be supervising it.
         lock("d -- sh -c \"$1\"", "trap 'kill -KILL $PPID' USR1; sleep 200 & kill -USR1 $PPID; wait; wait");
 
         assertThat(output.lines()).isEmpty();
-        assertThat(pando.waitFor()).isEqualTo(137);
+        assertThat(pando.waitFor()).isEqualTo(DIED_OF_SIGKILL);
     }
 
     @Test
@@ -151,7 +166,7 @@ final class LockProcessTest {
             pando.toHandle().destroy();
 
             assertThat(output.lines()).isEmpty();
-            assertThat(pando.waitFor()).isEqualTo(143);
+            assertThat(pando.waitFor()).isEqualTo(DIED_OF_SIGTERM);
             assertThat(locks.list("e", null, 1).get(0).waiting()).isZero();
         }
     }

@@ -1,5 +1,8 @@
 package dev.pando.cli;
 
+import static dev.pando.cli.ExpectedExitCodes.COMMAND_NOT_FOUND;
+import static dev.pando.cli.ExpectedExitCodes.DIED_OF_SIGKILL;
+import static dev.pando.cli.ExpectedExitCodes.LOCK_LOST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.PandoClient;
@@ -31,8 +34,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks what a command under {@code pando lock} inherits, and which signals reach it, with the real launchers. Needs
- * Bash, Perl, and util-linux's {@code flock} and {@code script}, which every Debian system has.
+ * A command under {@code pando lock} should behave as it does under {@code flock}. These tests check what it inherits,
+ * and which signals reach it. Each runs a Bash script in which a wrapper precedes the command: {@code FLOCK} as the
+ * reference, {@code LAUNCHER} (the installed script), {@code CHECKOUT} (the script of a source checkout), or
+ * {@code JAR}.
+ *
+ * <p>With the two scripts, the parent is a Perl process, whose children are the JVM and the command. With {@code JAR},
+ * the JVM is the command's parent. In both cases the JVM starts a watchdog process, which kills the command if the JVM
+ * dies.
+ *
+ * <p>Needs Bash, Perl, and util-linux's {@code flock} and {@code script}, which every Debian system has.
  */
 @Tag("slow")
 @Tag("real-clock")
@@ -54,7 +65,10 @@ final class LockTransparencyTest {
               $SIG{TERM} = sub { exit 7 }; print "ready ", getppid, "\\n"; select undef, undef, undef, 0.1 while 1'
             """;
 
-    private static final String STUBBORN = " sh -c 'trap \"\" HUP TERM TSTP; sleep 200 & echo ready $PPID; wait'";
+    private static final int REPORTER_EXIT_CODE = 7;
+
+    private static final String IGNORES_SIGNALS =
+            " sh -c 'trap \"\" HUP TERM TSTP; sleep 200 & echo ready $PPID; wait'";
 
     /** Undoes what the test's JVM does to its children's signals. */
     private static final String RESET_SIGNALS =
@@ -114,6 +128,7 @@ final class LockTransparencyTest {
     @ParameterizedTest
     @ValueSource(strings = {FLOCK, LAUNCHER, CHECKOUT})
     void commandSharesTheCallersDescriptorsAndTheirOffsets(String wrapper) throws Exception {
+        // Descriptors 3, 9 and 10 share one offset in the log. The caller writes a and e, and the command the rest.
         run("exec 3>log 9>&3 10>&3; echo a >&3; " + wrapper
                 + " bash -c 'cat $0 >&3; echo c >&9; echo d >&10' <(echo b) <&-; echo e >&3; cat log");
 
@@ -123,6 +138,8 @@ final class LockTransparencyTest {
     @ParameterizedTest
     @ValueSource(strings = {LAUNCHER, CHECKOUT})
     void environmentDiffersFromFlocksOnlyByTheToken(String wrapper) throws Exception {
+        // `show WRAPPER` prints the command's environment, given variables that a shell or Perl would drop, change or
+        // obey. `comm -3` prints the lines that differ.
         run("""
                 task() { :; }; export -f task
                 show() {
@@ -140,11 +157,12 @@ final class LockTransparencyTest {
         run("trap '' HUP; " + wrapper + " grep -E '^Sig(Blk|Ign)' /proc/self/status");
 
         assertThat(output.readLine()).matches("SigBlk:\t0+");
-        assertThat(output.readLine()).endsWith("0000001");
+        assertThat(output.readLine()).endsWith("0000001"); // the mask of ignored signals; bit 0 is SIGHUP
     }
 
     @Test
     void launcherPassesArgumentsAndExitCodes() throws Exception {
+        // Dumps an empty and a binary argument in hex (7c is '|'). Then runs a missing program, and a directory.
         run(LAUNCHER + " printf '%s|' '' $'\\377\\n' | od -An -tx1; for c in ./missing /; do " + LAUNCHER
                 + " $c 2>/dev/null; echo $?; done");
 
@@ -168,11 +186,12 @@ final class LockTransparencyTest {
                         ". The script has Windows line endings (CRLF); convert them, for example with dos2unix",
                         ". The script's first line names the interpreter /missing, which does not exist",
                         "");
-        assertThat(shell.waitFor()).isEqualTo(127);
+        assertThat(shell.waitFor()).isEqualTo(COMMAND_NOT_FOUND);
     }
 
     @Test
     void jvmWarningsStayOutOfTheOutput() throws Exception {
+        // These options make the JVM print warnings.
         run("JAVA_TOOL_OPTIONS='-XX:+UseLargePages -XX:NewSize=8m -XX:MaxNewSize=4m' " + LAUNCHER + " echo a 2>log");
 
         assertThat(output.lines()).containsExactly("a");
@@ -183,7 +202,7 @@ final class LockTransparencyTest {
     void launcherForwardsSignalsOnATerminal() throws Exception {
         runOnTerminal("exec " + LAUNCHER + REPORTER);
         ProcessHandle pando = awaitCommand();
-        assertThat(locks.holder(name()).orElseThrow().owner()).startsWith(pando.pid() + "@");
+        assertThat(locks.holder(lockName()).orElseThrow().owner()).startsWith(pando.pid() + "@");
 
         for (String signal : List.of("HUP", "INT", "QUIT", "USR1", "USR2", "ALRM")) {
             send(signal, pando);
@@ -228,17 +247,15 @@ final class LockTransparencyTest {
         type(CTRL_C);
 
         assertThat(output.readLine()).isNull();
-        assertThat(locks.holder(name())).isEmpty();
+        assertThat(locks.holder(lockName())).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {LAUNCHER, JAR})
     void ctrlCWhileWaitingStopsTheScriptAndLeavesTheQueue(String wrapper) throws Exception {
-        locks.tryLock(name(), "test", Duration.ofHours(1));
+        locks.tryLock(lockName(), "test", Duration.ofHours(1));
         runOnTerminal(wrapper + " echo ran 2>/dev/null; echo next");
-        while (shell.isAlive() && waiters() == 0) {
-            shell.waitFor(20, TimeUnit.MILLISECONDS);
-        }
+        awaitWaiter();
 
         type(CTRL_C);
 
@@ -248,26 +265,25 @@ final class LockTransparencyTest {
 
     @Test
     void lossEndsTheCommandOfASuspendedJob() throws Exception {
-        // Only the command has the pipe open, so cat ends with it.
+        // `set -m` enables job control, so the script continues after Ctrl+Z. It then waits in `cat <&4` until the
+        // command has ended, because only the command has the pipe open for writing. Then `fg` resumes the job.
         runOnTerminal("set -m; mkfifo pipe; exec 4< <(trap '' TSTP; cat pipe); " + LAUNCHER
-                + " sh -c 'exec \"$@\" 3>pipe' sh" + STUBBORN + "; echo suspended; cat <&4; fg; echo code $?");
+                + " sh -c 'exec \"$@\" 3>pipe' sh" + IGNORES_SIGNALS + "; echo suspended; cat <&4; fg; echo code $?");
         awaitCommand();
         type(CTRL_Z);
         assertThat(output.lines().anyMatch("suspended"::equals)).isTrue();
 
-        locks.unlock(name(), locks.holder(name()).orElseThrow().token());
+        locks.unlock(lockName(), locks.holder(lockName()).orElseThrow().token());
 
-        assertThat(output.lines()).endsWith("code 11");
+        assertThat(output.lines()).endsWith("code " + LOCK_LOST);
     }
 
     @Test
     void commandThatIsSuspendedJustBeforeItsStartDoesNotRunAfterALoss() throws Exception {
         long blocker =
-                locks.tryLock(name(), "test", Duration.ofHours(1)).holder().token();
+                locks.tryLock(lockName(), "test", Duration.ofHours(1)).holder().token();
         runOnTerminal("set -m; " + LAUNCHER + " touch ran; echo suspended; read; fg; echo code $?");
-        while (shell.isAlive() && waiters() == 0) {
-            shell.waitFor(20, TimeUnit.MILLISECONDS);
-        }
+        awaitWaiter();
         shell.descendants().forEach(started::add);
         ProcessHandle jvm = jvm();
         for (ProcessHandle sibling : jvm.parent().orElseThrow().children().toList()) {
@@ -275,7 +291,9 @@ final class LockTransparencyTest {
                 send("STOP", sibling); // keeps the command from starting
             }
         }
-        locks.unlock(name(), blocker);
+
+        // Let pando acquire the lock, which it has once its watchdog runs. Then suspend the job.
+        locks.unlock(lockName(), blocker);
         while (shell.isAlive() && jvm.children().findAny().isEmpty()) {
             shell.waitFor(20, TimeUnit.MILLISECONDS);
         }
@@ -283,11 +301,12 @@ final class LockTransparencyTest {
         type(CTRL_Z);
         assertThat(output.lines().anyMatch("suspended"::equals)).isTrue();
 
-        locks.unlock(name(), locks.holder(name()).orElseThrow().token());
+        // Take the lock away, and let the script continue from `read` to `fg`.
+        locks.unlock(lockName(), locks.holder(lockName()).orElseThrow().token());
         watchdog.onExit().get(30, TimeUnit.SECONDS);
         type("\n");
 
-        assertThat(output.lines()).endsWith("code 11");
+        assertThat(output.lines()).endsWith("code " + LOCK_LOST);
         assertThat(directory.resolve("ran")).doesNotExist();
     }
 
@@ -306,7 +325,7 @@ final class LockTransparencyTest {
     @ParameterizedTest
     @ValueSource(strings = {"parent", "JVM", "parent and JVM"})
     void killingPartOfPandoKillsTheDescendants(String victims) throws Exception {
-        runOnTerminal(LAUNCHER + STUBBORN + " | cat; echo code ${PIPESTATUS[0]}");
+        runOnTerminal(LAUNCHER + IGNORES_SIGNALS + " | cat; echo code ${PIPESTATUS[0]}");
         ProcessHandle pando = awaitCommand();
 
         if (victims.contains("JVM")) {
@@ -316,23 +335,30 @@ final class LockTransparencyTest {
             pando.destroyForcibly();
         }
 
-        assertThat(output.lines()).endsWith("code 137");
+        assertThat(output.lines()).endsWith("code " + DIED_OF_SIGKILL);
     }
 
     private void assertStopsWithoutMoreOutput(ProcessHandle pando) throws InterruptedException {
         pando.destroy();
         assertThat(output.lines()).isEmpty();
-        assertThat(shell.waitFor()).isEqualTo(7);
+        assertThat(shell.waitFor()).isEqualTo(REPORTER_EXIT_CODE);
     }
 
-    private String name() {
+    private String lockName() {
         return directory.getFileName().toString();
     }
 
-    private long waiters() {
-        return locks.list(name(), null, 1).get(0).waiting();
+    private void awaitWaiter() throws InterruptedException {
+        while (shell.isAlive() && waiters() == 0) {
+            shell.waitFor(20, TimeUnit.MILLISECONDS);
+        }
     }
 
+    private long waiters() {
+        return locks.list(lockName(), null, 1).get(0).waiting();
+    }
+
+    /** Runs a script on a pseudo-terminal, so that typed control characters become signals. */
     private void runOnTerminal(String script) throws IOException {
         Files.writeString(directory.resolve("script"), "stty -echo noflsh\n" + script);
         run("SHELL=$BASH exec script -qec 'exec bash script' /dev/null");
@@ -344,7 +370,7 @@ final class LockTransparencyTest {
         builder.environment()
                 .putAll(Map.of(
                         "JAVA_HOME", System.getProperty("java.home"),
-                        "NAME", name(),
+                        "NAME", lockName(),
                         "ROOT", root.toString(),
                         "PANDO_CDS", "off",
                         "PANDO_JAR", jar.toString(),
@@ -375,9 +401,7 @@ final class LockTransparencyTest {
     }
 
     private static void send(String signal, ProcessHandle process) throws Exception {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -s " + signal + " " + process.pid())
-                        .start()
-                        .waitFor())
-                .isZero();
+        Process kill = new ProcessBuilder("sh", "-c", "kill -s " + signal + " " + process.pid()).start();
+        assertThat(kill.waitFor()).isZero();
     }
 }

@@ -1,5 +1,7 @@
 package dev.pando.cli;
 
+import static dev.pando.cli.ExpectedExitCodes.QUOTA_EXCEEDED;
+import static dev.pando.cli.ExpectedExitCodes.USAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.PandoClient;
@@ -14,11 +16,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests {@code pando quota} against real servers. A quota is a map's size limit. Once a map has grown, its server sets
+ * a default quota from {@code --map-memory}, which an operator can override.
+ */
 @Tag("slow")
 @Tag("real-clock")
 class QuotaCommandTest {
     /** Another thread sets the default quota. Storing this many values takes far longer than that thread can stall. */
     private static final int MAX_VALUES = 300_000;
+
+    private static final int PROTOCOL_LEVEL_WITHOUT_QUOTAS = 2;
 
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
@@ -50,10 +58,11 @@ class QuotaCommandTest {
                 PandoClient client = PandoClient.connect(member.address())) {
             String[] put = {"put", "--via", member.address(), "k", "x".repeat(2_000)};
             assertThat(quota(member)).isEqualTo("0 B used, no limit (default)");
-            assertThat(client.status().protocolLevel()).isEqualTo(2);
+            assertThat(client.status().protocolLevel()).isEqualTo(PROTOCOL_LEVEL_WITHOUT_QUOTAS);
 
-            assertThat(fill(ReplicatedMap.of(client, "m")::put)).isGreaterThan(10);
-            assertThat(cli.run(put)).isEqualTo(10);
+            int storedKibibytes = fill(ReplicatedMap.of(client, "m")::put);
+            assertThat(storedKibibytes).isGreaterThan(10); // most of the 16 KiB
+            assertThat(cli.run(put)).isEqualTo(QUOTA_EXCEEDED);
             assertThat(cli.err()).contains("pando quota");
 
             assertThat(quota(member, "1.5 GB")).endsWith("used, limit 1.5 GiB");
@@ -69,13 +78,15 @@ class QuotaCommandTest {
     void shardsShareTheHostsBudgetAndAnOperatorsLimit() throws Exception {
         try (MemberInProcess host = MemberInProcess.run("host", dir, "--map", "m", "--map-memory", "32k");
                 PandoClient client = PandoClient.connect(host.address())) {
-            client.groups().create(ShardedMap.groups("m", 2), 1);
-            try (ShardedMap map = ShardedMap.of(client, "m", 2)) {
+            int shards = 2;
+            int replicas = 1;
+            client.groups().create(ShardedMap.groups("m", shards), replicas);
+            try (ShardedMap map = ShardedMap.of(client, "m", shards)) {
                 assertThat(fill(map::put)).isGreaterThan(4);
             }
 
             assertThat(quota(host, "2m").lines())
-                    .hasSize(2)
+                    .hasSize(shards)
                     .allMatch(line -> line.matches("m-\\d-of-2: .* limit 1.0 MiB"));
         }
     }
@@ -83,10 +94,10 @@ class QuotaCommandTest {
     @Test
     void invalidArgumentsAreUsageErrors() throws Exception {
         try (MemberInProcess member = MemberInProcess.run("start", dir, "--map", "m")) {
-            assertThat(cli.run("quota", "--via", member.address(), "0")).isEqualTo(2);
+            assertThat(cli.run("quota", "--via", member.address(), "0")).isEqualTo(USAGE);
             assertThat(cli.err()).contains("unlimited");
             assertThat(cli.run("quota", "--via", member.address(), "1m", "--reset"))
-                    .isEqualTo(2);
+                    .isEqualTo(USAGE);
             assertThat(cli.err()).contains("not both");
         }
     }

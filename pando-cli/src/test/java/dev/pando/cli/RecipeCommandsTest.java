@@ -1,5 +1,11 @@
 package dev.pando.cli;
 
+import static dev.pando.cli.ExpectedExitCodes.CONFLICT;
+import static dev.pando.cli.ExpectedExitCodes.FAILED;
+import static dev.pando.cli.ExpectedExitCodes.NOT_FOUND;
+import static dev.pando.cli.ExpectedExitCodes.OK;
+import static dev.pando.cli.ExpectedExitCodes.QUOTA_EXCEEDED;
+import static dev.pando.cli.ExpectedExitCodes.USAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,11 +30,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Runs the commands for the built-in state machines (recipes) against a real member, which has the lock table "l", the
+ * queues "a" and "b", and the counter "c".
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class RecipeCommandsTest {
     /** Another thread sets the default quota. Offering this many items takes far longer than that thread can stall. */
     private static final int MAX_ITEMS = 300_000;
+
+    private static final byte ESCAPE = 27;
+    private static final byte NOT_UTF8 = (byte) 0xff;
 
     private static MemberInProcess member;
 
@@ -48,6 +61,7 @@ final class RecipeCommandsTest {
         member.close();
     }
 
+    /** Runs a command, checks its exit code, and returns its output. */
     private String run(int exitCode, String line) {
         assertThat(cli.run(line.split(" "))).as(cli.err()).isEqualTo(exitCode);
         return cli.out().strip();
@@ -55,58 +69,65 @@ final class RecipeCommandsTest {
 
     @Test
     void itemBecomesADeadLetterAndIsRequeued() {
-        cli.variable("PANDO_QUEUE", "a").in(new byte[] {'x', '\n', 27, -1});
-        run(0, "queue limit 1");
-        String id = run(0, "queue offer");
-        String token = run(0, "queue take --raw").lines().findFirst().orElseThrow();
-        assertThat(cli.outBytes()).endsWith('\n', 'x', '\n', 27, -1);
-        run(8, "queue take --wait 1ms");
-        run(0, "queue renew " + token);
-        run(0, "queue give-back " + token);
-        assertThat(run(9, "queue done --json " + token)).isEqualTo("{\"done\":false}");
-        run(9, "queue done " + id);
+        cli.variable("PANDO_QUEUE", "a").in(new byte[] {'x', '\n', ESCAPE, NOT_UTF8});
+        run(OK, "queue limit 1");
+        String id = run(OK, "queue offer");
+        String token = run(OK, "queue take --raw").lines().findFirst().orElseThrow();
+        assertThat(cli.outBytes()).endsWith('\n', 'x', '\n', ESCAPE, NOT_UTF8);
+        run(NOT_FOUND, "queue take --wait 1ms");
+        run(OK, "queue renew " + token);
+
+        // The only allowed delivery ends without success, so the item is set aside as a dead letter.
+        run(OK, "queue give-back " + token);
+        assertThat(run(CONFLICT, "queue done --json " + token)).isEqualTo("{\"done\":false}");
+        run(CONFLICT, "queue done " + id);
         assertThat(cli.err()).contains("lease has ended", "not the item's id");
-        assertThat(run(0, "queue status")).isEqualTo("0 ready, 0 taken, 0 delayed, 1 dead letter(s), delivery limit 1");
-        assertThat(run(0, "queue dead-letters")).isEqualTo(id + "\t1\tx\\u000a\\u001b\\xff");
-        run(0, "queue requeue " + id);
-        run(8, "queue discard " + id);
-        run(0, "queue done " + Json.parse(run(0, "queue take --json")).get("token"));
-        run(8, "queue take");
+        assertThat(run(OK, "queue status"))
+                .isEqualTo("0 ready, 0 taken, 0 delayed, 1 dead letter(s), delivery limit 1");
+        assertThat(run(OK, "queue dead-letters")).isEqualTo(id + "\t1\tx\\u000a\\u001b\\xff");
+
+        // Once requeued, the item is no dead letter, and can be taken again.
+        run(OK, "queue requeue " + id);
+        run(NOT_FOUND, "queue discard " + id);
+        String retaken = run(OK, "queue take --json");
+        run(OK, "queue done " + Json.parse(retaken).get("token"));
+        run(NOT_FOUND, "queue take");
     }
 
     @Test
     void ambiguousQueueNeedsTheFlagAndValuesStayVerbatim() {
-        run(2, "queue status");
+        run(USAGE, "queue status");
         assertThat(cli.err()).contains("give --queue with 'a' or 'b'");
         cli.variable("PANDO_QUEUE", "a,b");
-        run(2, "queue status");
-        run(1, "queue status --queue c");
-        run(0, "queue offer --queue b -- @@x");
-        assertThat(run(0, "queue take --queue b")).endsWith("\n@@x");
+        run(USAGE, "queue status");
+        run(FAILED, "queue status --queue c");
+        run(OK, "queue offer --queue b -- @@x");
+        assertThat(run(OK, "queue take --queue b")).endsWith("\n@@x");
     }
 
     @Test
     void counterAddsAndSetsConditionally() {
-        assertThat(run(0, "counter add")).isEqualTo("1");
-        assertThat(run(0, "counter add -5 --json")).isEqualTo("{\"value\":-4}");
-        run(9, "counter set 7 --if-value 0");
-        run(0, "counter set 7 --if-value -4");
-        run(1, "counter add " + Long.MAX_VALUE);
-        assertThat(run(0, "counter get")).isEqualTo("7");
+        assertThat(run(OK, "counter add")).isEqualTo("1");
+        assertThat(run(OK, "counter add -5 --json")).isEqualTo("{\"value\":-4}");
+        run(CONFLICT, "counter set 7 --if-value 0");
+        run(OK, "counter set 7 --if-value -4");
+        run(FAILED, "counter add " + Long.MAX_VALUE);
+        assertThat(run(OK, "counter get")).isEqualTo("7");
     }
 
     @Test
     void candidateHoldsTheLockUntilInterrupted() throws Exception {
+        // The names of the election and the candidate contain control characters, which the output must escape.
         try (CommandInBackground leader = new CommandInBackground("elect", "e\t", "x\n", "--via", member.address())) {
             String token = leader.nextLine();
-            assertThat(run(0, "elect e\t")).isEqualTo("x\\u000a");
-            assertThat(run(0, "locks e")).isEqualTo("e\\u0009\tx\\u000a\t" + token + "\t0");
-            run(9, "lock e\t --wait 0 -- true");
-            run(9, "unlock e\t 0");
+            assertThat(run(OK, "elect e\t")).isEqualTo("x\\u000a");
+            assertThat(run(OK, "locks e")).isEqualTo("e\\u0009\tx\\u000a\t" + token + "\t0");
+            run(CONFLICT, "lock e\t --wait 0 -- true");
+            run(CONFLICT, "unlock e\t 0");
             leader.interrupt();
             assertThat(leader.exitCode()).isZero();
         }
-        run(8, "elect e\t");
+        run(NOT_FOUND, "elect e\t");
     }
 
     @ParameterizedTest
@@ -124,7 +145,7 @@ final class RecipeCommandsTest {
                 "quota --locks l --queue a"
             })
     void ambiguousArgumentsAreUsageErrors(String line) {
-        run(2, line);
+        run(USAGE, line);
     }
 
     @Test
@@ -133,26 +154,28 @@ final class RecipeCommandsTest {
             holder.nextLine();
             run(75, "lock busy --wait 0 --conflict-exit-code 75 -- true");
             assertThat(cli.err()).contains("'busy' did not become free");
-            assertThat(run(0, "elect busy me --wait 1ms --conflict-exit-code 0 -- false"))
+            assertThat(run(OK, "elect busy me --wait 1ms --conflict-exit-code 0 -- false"))
                     .isEmpty();
             assertThat(cli.err()).isEmpty();
             holder.interrupt();
             assertThat(holder.exitCode()).isZero();
         }
+
+        // The lock is free now, so the command's own exit code is kept, although it equals that of a conflict.
         Path script = Files.writeString(dir.resolve("script"), "exit 9");
-        run(9, "lock busy --wait 0 --conflict-exit-code 0 -- sh " + script);
+        run(CONFLICT, "lock busy --wait 0 --conflict-exit-code 0 -- sh " + script);
     }
 
     @Test
     void twoRecipesCannotShareAName() {
-        run(2, "start --listen 127.0.0.1:0 --map x --queue x --data " + dir);
+        run(USAGE, "start --listen 127.0.0.1:0 --map x --queue x --data " + dir);
         assertThat(cli.err()).contains("--map and --queue both name 'x'");
     }
 
     @Test
     void restoredMemberHasTheRecipes() throws Exception {
-        String value = run(0, "counter get");
-        run(0, "backup " + dir.resolve("backup"));
+        String value = run(OK, "counter get");
+        run(OK, "backup " + dir.resolve("backup"));
         try (MemberInProcess restored = MemberInProcess.run(
                 "start",
                 dir.resolve("data"),
@@ -161,7 +184,7 @@ final class RecipeCommandsTest {
                 "--queue=a",
                 "--queue=b",
                 "--counter=c")) {
-            assertThat(run(0, "counter get --via " + restored.address())).isEqualTo(value);
+            assertThat(run(OK, "counter get --via " + restored.address())).isEqualTo(value);
         }
     }
 
@@ -174,7 +197,7 @@ final class RecipeCommandsTest {
             URI base = URI.create(served.http()).resolve("/");
             String group = "";
             if (command.equals("host")) {
-                run(0, "groups create g --replicas 1");
+                run(OK, "groups create g --replicas 1");
                 group = " --group g";
                 base = base.resolve("groups/g/");
             }
@@ -183,9 +206,9 @@ final class RecipeCommandsTest {
             post(base.resolve("queues/q/offer"), "{'payload': 'job'}");
             post(base.resolve("counters/c/add"), "{'delta': 5}");
 
-            assertThat(run(0, "elect x" + group)).isEqualTo("ann");
-            assertThat(run(0, "queue take" + group)).endsWith("\njob");
-            assertThat(run(0, "counter get" + group)).isEqualTo("5");
+            assertThat(run(OK, "elect x" + group)).isEqualTo("ann");
+            assertThat(run(OK, "queue take" + group)).endsWith("\njob");
+            assertThat(run(OK, "counter get" + group)).isEqualTo("5");
         }
     }
 
@@ -209,14 +232,14 @@ final class RecipeCommandsTest {
                         .isInstanceOf(QuotaExceededException.class);
             }
             cli.variable("PANDO_VIA", host.address()).variable("PANDO_LOCKS", "l");
-            run(2, "queue status");
-            run(2, "quota --queue q");
-            assertThat(run(0, "quota --group g --queue q 1g"))
+            run(USAGE, "queue status");
+            run(USAGE, "quota --queue q");
+            assertThat(run(OK, "quota --group g --queue q 1g"))
                     .doesNotStartWith("0 B")
                     .endsWith("limit 1.0 GiB");
-            run(0, "queue offer --group g x");
-            run(0, "quota --group g --locks l 1");
-            run(10, "lock --group g x -- true");
+            run(OK, "queue offer --group g x");
+            run(OK, "quota --group g --locks l 1");
+            run(QUOTA_EXCEEDED, "lock --group g x -- true");
         }
     }
 }

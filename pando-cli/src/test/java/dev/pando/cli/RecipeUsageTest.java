@@ -1,5 +1,7 @@
 package dev.pando.cli;
 
+import static dev.pando.cli.ExpectedExitCodes.FAILED;
+import static dev.pando.cli.ExpectedExitCodes.USAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.cli.support.PandoFacade;
@@ -61,13 +63,14 @@ final class RecipeUsageTest {
             counter add ids 5                  | --counter NAME
             """)
     void usageErrorNamesTheRemedy(String line, String remedy) {
-        assertThat(cli.run(line.split(" "))).isEqualTo(2);
+        assertThat(cli.run(line.split(" "))).isEqualTo(USAGE);
         assertThat(cli.err()).hasLineCount(1).contains(remedy);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"lock n --wait 1m --", "elect n me --", "lock -- -n --"})
     void commandKeepsItsOptions(String start) {
+        // The program `test` succeeds only if it receives both words. If pando took --json, it would print a line.
         assertThat(cli.run((start + " test --json = --json").split(" ")))
                 .as(cli.err())
                 .isZero();
@@ -92,14 +95,14 @@ final class RecipeUsageTest {
     @CsvSource({"start,--retain-age", "host,--replace-after"})
     void rejectedDurationIsNamedByItsFlag(String command, String flag) {
         assertThat(cli.run(command, flag, "0", "--listen=127.0.0.1:0", "--data=" + dir))
-                .isEqualTo(2);
+                .isEqualTo(USAGE);
         assertThat(cli.err()).contains(flag + " must be");
     }
 
     @Test
     void offeringAnArgumentFileSuggestsStandardInput() throws IOException {
         Path file = Files.writeString(dir.resolve("item"), "two words");
-        assertThat(cli.run("queue", "offer", "@" + file)).isEqualTo(2);
+        assertThat(cli.run("queue", "offer", "@" + file)).isEqualTo(USAGE);
         assertThat(cli.err()).contains("`pando queue offer < " + file + "`").doesNotContain("pando put");
     }
 
@@ -110,7 +113,7 @@ final class RecipeUsageTest {
                         "--election-timeout=" + MemberInProcess.ELECTION_TIMEOUT,
                         "--listen=127.0.0.1:0",
                         "--data=" + dir))
-                .isEqualTo(1);
+                .isEqualTo(FAILED);
         assertThat(cli.err()).contains("--locks l)", "--queue jobs)", "--counter ids)");
     }
 
@@ -125,7 +128,7 @@ final class RecipeUsageTest {
                             "--data=" + dir,
                             "--locks=l",
                             "--queue=a,b"))
-                    .isEqualTo(1);
+                    .isEqualTo(FAILED);
             assertThat(cli.err()).contains("(in the CLI, without --locks and --queue)");
         }
     }

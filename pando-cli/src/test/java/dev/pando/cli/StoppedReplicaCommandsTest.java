@@ -1,5 +1,6 @@
 package dev.pando.cli;
 
+import static dev.pando.cli.ExpectedExitCodes.USAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Host;
@@ -20,7 +21,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code pando export} and {@code pando verify} on the replicas that a running host does not serve. */
+/**
+ * A running host can have the data of replicas that it does not run: deleted ones in its trash, and fenced ones, whose
+ * data may be outdated. {@code pando export} and {@code pando verify} must work on those, and reject a running replica.
+ * The tests put the only replica of group "g" in such a state by editing the stopped host's directory.
+ */
 @Tag("real-clock")
 @Tag("slow")
 final class StoppedReplicaCommandsTest {
@@ -32,10 +37,10 @@ final class StoppedReplicaCommandsTest {
     private Path folder;
 
     private String data;
-    private String file;
+    private String backupFile;
     private ClusterId cluster;
 
-    private Host host() {
+    private Host startHost() {
         return Raft.options().dataDir(Path.of(data)).host("127.0.0.1:0", group -> MAP);
     }
 
@@ -46,8 +51,8 @@ final class StoppedReplicaCommandsTest {
     @BeforeEach
     void writeASnapshotAndALog() {
         data = folder.resolve("data").toString();
-        file = folder.resolve("g.backup").toString();
-        try (Host host = host()) {
+        backupFile = folder.resolve("g.backup").toString();
+        try (Host host = startHost()) {
             Member member = host.start("g");
             cluster = member.status().cluster();
             ReplicatedMap.of(member, "map").put("early", new byte[1]);
@@ -63,8 +68,8 @@ final class StoppedReplicaCommandsTest {
 
     private void verifyExportAndRestore(Host host) {
         succeeds("verify", data, "--group", "g", "--cluster", cluster.toString());
-        succeeds("export", data, "--group", "g", "--cluster", cluster.toString(), "--to", file);
-        succeeds("groups", "restore", "copy", "--from", file, "--replicas=1", "--via", host.address());
+        succeeds("export", data, "--group", "g", "--cluster", cluster.toString(), "--to", backupFile);
+        succeeds("groups", "restore", "copy", "--from", backupFile, "--replicas=1", "--via", host.address());
         succeeds("list", "--group", "copy", "--via", host.address());
         assertThat(cli.out()).contains("early", "late");
     }
@@ -72,9 +77,9 @@ final class StoppedReplicaCommandsTest {
     @Test
     void aTrashedReplicaIsExportedWhileItsNameIsInUse() throws IOException {
         try (HostDirectory stopped = openStopped()) {
-            stopped.trash().add(stopped.records().get(0), "Deleted.", 1);
+            stopped.trash().add(stopped.records().get(0), "Deleted.", /* nowMs= */ 1);
         }
-        try (Host host = host()) {
+        try (Host host = startHost()) {
             host.start("g");
             verifyExportAndRestore(host);
         }
@@ -85,7 +90,7 @@ final class StoppedReplicaCommandsTest {
         try (HostDirectory stopped = openStopped()) {
             stopped.fences().save(stopped.records().get(0), Standing.of(Standing.Kind.ORPHAN, cluster));
         }
-        try (Host host = host()) {
+        try (Host host = startHost()) {
             assertThat(host.member("g")).isEmpty();
             verifyExportAndRestore(host);
         }
@@ -93,12 +98,13 @@ final class StoppedReplicaCommandsTest {
 
     @Test
     void aRunningReplicaAndAnUnknownClusterAreRejected() {
-        try (Host host = host()) {
+        try (Host host = startHost()) {
             assertThat(host.member("g")).isPresent();
-            assertThat(cli.run("export", data, "--group", "g", "--to", file)).isEqualTo(2);
+            assertThat(cli.run("export", data, "--group", "g", "--to", backupFile))
+                    .isEqualTo(USAGE);
             assertThat(cli.err()).contains("A running host is using");
-            assertThat(cli.run("export", data, "--group", "g", "--cluster", "x", "--to", file))
-                    .isEqualTo(2);
+            assertThat(cli.run("export", data, "--group", "g", "--cluster", "x", "--to", backupFile))
+                    .isEqualTo(USAGE);
             assertThat(cli.err()).contains("no replica of group 'g' with cluster x");
             assertThat(folder).isDirectoryNotContaining("glob:**.backup*");
         }

@@ -1,5 +1,7 @@
 package dev.pando.cli;
 
+import static dev.pando.cli.ExpectedExitCodes.ACCESS_DENIED;
+import static dev.pando.cli.ExpectedExitCodes.USAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** The CLI with a witness: a member that votes, but runs no state machine. Any other voter is a full voter. */
 @Tag("real-clock")
 final class WitnessCommandsTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
@@ -45,7 +48,7 @@ final class WitnessCommandsTest {
         String[] arguments =
                 Stream.concat(Stream.of(command.split(" ")), placement).toArray(String[]::new);
 
-        assertThat(fake.run(arguments)).isEqualTo(2);
+        assertThat(fake.run(arguments)).isEqualTo(USAGE);
         assertThat(fake.err()).contains(message, "PANDO_WITNESS");
     }
 
@@ -65,6 +68,7 @@ final class WitnessCommandsTest {
                 assertThat(out.readLine()).contains("address");
                 ReplicatedMap map = ReplicatedMap.of(client, "m");
 
+                // Writes up to 2,000 values of 64 KiB, about five times --map-memory.
                 assertThatThrownBy(() -> IntStream.range(0, 2_000).forEach(i -> map.put("k" + i, new byte[64 << 10])))
                         .isInstanceOf(QuotaExceededException.class);
 
@@ -81,12 +85,12 @@ final class WitnessCommandsTest {
     void aWitnessIsNoWayAroundTheAccessFile() throws Exception {
         assertThat(cli.run("certs", "127.0.0.1", "--out", dir.resolve("tls").toString()))
                 .isZero();
-        String member = dir.resolve("tls-holders/member-127.0.0.1").toString();
-        String reader = dir.resolve("tls-holders/client-admin").toString();
+        String memberTls = dir.resolve("tls-holders/member-127.0.0.1").toString();
+        String readerTls = dir.resolve("tls-holders/client-admin").toString();
         String policy = Files.writeString(dir.resolve("access"), "grant cert:admin read *\n")
                 .toString();
         try (MemberInProcess a = MemberInProcess.run(
-                        "start", dir.resolve("a"), "--map", "m", "--tls-dir", member, "--access-file", policy);
+                        "start", dir.resolve("a"), "--map", "m", "--tls-dir", memberTls, "--access-file", policy);
                 MemberInProcess guarded = MemberInProcess.run(
                         "join",
                         dir.resolve("g"),
@@ -94,20 +98,22 @@ final class WitnessCommandsTest {
                         "--via",
                         a.address(),
                         "--tls-dir",
-                        member,
+                        memberTls,
                         "--access-file",
                         policy);
                 MemberInProcess open = MemberInProcess.run(
-                        "join", dir.resolve("o"), "--witness", "--via", a.address(), "--tls-dir", member)) {
+                        "join", dir.resolve("o"), "--witness", "--via", a.address(), "--tls-dir", memberTls)) {
+            // The client may only read, whether or not the witness that it contacts has the access file.
             for (String via : List.of(guarded.address(), open.address())) {
-                assertThat(cli.run("status", "--via", via, "--tls-dir", reader)).isZero();
-                assertThat(cli.run("put", "k", "v", "--via", via, "--tls-dir", reader))
-                        .isEqualTo(12);
-                assertThat(cli.run("remove", guarded.address(), "--via", via, "--tls-dir", reader))
-                        .isEqualTo(12);
+                assertThat(cli.run("status", "--via", via, "--tls-dir", readerTls))
+                        .isZero();
+                assertThat(cli.run("put", "k", "v", "--via", via, "--tls-dir", readerTls))
+                        .isEqualTo(ACCESS_DENIED);
+                assertThat(cli.run("remove", guarded.address(), "--via", via, "--tls-dir", readerTls))
+                        .isEqualTo(ACCESS_DENIED);
             }
-            assertThat(cli.run("compact", "--member", guarded.address(), "--via", a.address(), "--tls-dir", reader))
-                    .isEqualTo(12);
+            assertThat(cli.run("compact", "--member", guarded.address(), "--via", a.address(), "--tls-dir", readerTls))
+                    .isEqualTo(ACCESS_DENIED);
         }
     }
 
@@ -127,6 +133,7 @@ final class WitnessCommandsTest {
             }
             assertThat(cli.run("put", "k", "v", "--via", witness.address())).isZero();
 
+            // The command waits until a can stop safely, which it can once b has joined.
             try (CommandInBackground wait =
                     new CommandInBackground("status", "--via", a.address(), "--wait-to-stop", a.address())) {
                 String reason = wait.nextErrorLine();

@@ -25,10 +25,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lets clients' certificates expire while the clients wait on a real member. */
+/**
+ * Two clients connect to a real member with a certificate that expires after a few seconds. One client's files are
+ * renewed in time, so its watch continues. The other's watch and its wait for a lock must fail, and name the expiry.
+ */
 @Tag("real-clock")
 @Tag("slow")
 final class ExpiringClientTest {
+    private static final Duration BRIEF_VALIDITY = Duration.ofSeconds(8);
     private static final Duration HOUR = Duration.ofHours(1);
 
     @TempDir
@@ -58,24 +62,24 @@ final class ExpiringClientTest {
         try (Member member = options.start("127.0.0.1:0")) {
             ReplicatedLock.of(member, "locks").tryLock("job", "holder", HOUR);
             Authority.Issued brief = authority.client(
-                    "ann", new Validity(day.from(), Instant.now().plusSeconds(8)));
+                    "ann", new Validity(day.from(), Instant.now().plus(BRIEF_VALIDITY)));
             try (PandoClient expiring = connect(member, "expiring", brief);
                     PandoClient renewed = connect(member, "renewed", brief);
-                    MapSubscription<MapValue> ending =
+                    MapSubscription<MapValue> expiringWatch =
                             ReplicatedMap.of(expiring, "map").watch("key", 0);
-                    MapSubscription<MapValue> lasting =
+                    MapSubscription<MapValue> renewedWatch =
                             ReplicatedMap.of(renewed, "map").watch("key", 0)) {
                 write("renewed", authority.client("ann", day));
                 CompletableFuture<?> wait = ReplicatedLock.of(expiring, "locks").acquireAsync("job", "ann", HOUR, HOUR);
 
-                assertThatThrownBy(() -> ending.next(RealClock.TIMEOUT)).hasMessageContaining("expired on");
+                assertThatThrownBy(() -> expiringWatch.next(RealClock.TIMEOUT)).hasMessageContaining("expired on");
                 assertThat(wait)
                         .failsWithin(RealClock.TIMEOUT)
                         .withThrowableThat()
                         .withMessageContaining("expired on");
 
                 ReplicatedMap.of(renewed, "map").put("key", new byte[] {1});
-                assertThat(lasting.next(RealClock.TIMEOUT)).isPresent();
+                assertThat(renewedWatch.next(RealClock.TIMEOUT)).isPresent();
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.pando.cli.recipes;
 
+import static dev.pando.cli.ExpectedExitCodes.DIED_OF_SIGTERM;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Supervises real processes with a scripted lock and a virtual clock. The test's thread stands in for the handle's. */
+/**
+ * Checks when {@link LockSupervisor} ends the command that runs under a lock. The commands are real processes, but the
+ * test controls the lock and the clock. The clock's last reading shows how long the supervisor waited before SIGKILL.
+ */
 @DisabledOnOs(OS.WINDOWS)
 final class LockSupervisorTest {
     /** Writes the shell's process id to the pipe that the test reads, and stays alive. */
@@ -33,7 +37,7 @@ final class LockSupervisorTest {
     private static final Duration LONG_LEASE = Duration.ofMinutes(1);
 
     private final AtomicBoolean isHeld = new AtomicBoolean(true);
-    private final HeldLock lock = new HeldLock(1, isHeld::get, new CompletableFuture<>());
+    private final HeldLock lock = new HeldLock(/* token= */ 1, isHeld::get, new CompletableFuture<>());
 
     @TempDir
     private Path directory;
@@ -69,7 +73,8 @@ final class LockSupervisorTest {
 
     @Test
     void lostLockIsReleasedOnlyAfterTheCommandHasEnded() throws Exception {
-        supervise(REPORT_AND_WAIT, LONG_LEASE, new SteppingClock(0)); // the time for SIGKILL never comes
+        // The clock stands still, so the time for SIGKILL never comes.
+        supervise(REPORT_AND_WAIT, LONG_LEASE, new SteppingClock(/* stepMs= */ 0));
 
         loseTheLock();
 
@@ -81,7 +86,7 @@ final class LockSupervisorTest {
     @CsvSource({"2000, 200", "60000, 500"})
     void commandThatIgnoresSigtermIsKilledAfterATenthOfTheLeaseOrHalfASecondAndBeforeTheRelease(
             long leaseMs, long graceMs) throws Exception {
-        SteppingClock clock = new SteppingClock(50);
+        SteppingClock clock = new SteppingClock(/* stepMs= */ 50);
         supervise(IGNORE_SIGTERM + REPORT_AND_WAIT, Duration.ofMillis(leaseMs), clock);
 
         loseTheLock();
@@ -92,12 +97,12 @@ final class LockSupervisorTest {
 
     @Test
     void descendantsOfAStoppedCommandGetFiveSecondsWhileTheLockIsHeld() throws Exception {
-        SteppingClock clock = new SteppingClock(500);
+        SteppingClock clock = new SteppingClock(/* stepMs= */ 500);
         supervise("(" + IGNORE_SIGTERM + REPORT_AND_WAIT + ") & wait", LONG_LEASE, clock);
 
         supervising.interrupt(); // counts as SIGTERM
 
-        assertThat(exitCode.get()).isEqualTo(143); // the shell died of SIGTERM
+        assertThat(exitCode.get()).isEqualTo(DIED_OF_SIGTERM);
         assertThat(clock.lastReadingMs()).isEqualTo(5_000);
     }
 

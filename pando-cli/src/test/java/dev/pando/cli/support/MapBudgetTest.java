@@ -11,55 +11,82 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Checks how {@link MapBudget} divides memory into the maps' default quotas. A correction is a new quota for a map, and
+ * is empty if the stored quota can stay.
+ */
 class MapBudgetTest {
     private static final long LIMIT = 64_000;
-    private static final MapBudget EMPTY = new MapBudget(LIMIT, 0, 0, false);
+    private static final MapBudget EMPTY =
+            new MapBudget(LIMIT, /* totalBytes= */ 0, /* maps= */ 0, /* isScarce= */ false);
 
-    private static OptionalLong ofOnlyMap(long bytes, long quota) {
-        return EMPTY.next(bytes, 1, 0).correction(new Usage(bytes, quota, true));
+    /** The largest map that gets no quota. */
+    private static final long SMALL_MAP = LIMIT / 32;
+
+    private static final long NO_GROWTH = 0;
+    private static final int ONE_MAP = 1;
+    private static final int TWO_MAPS = 2;
+    private static final int SHARDS = 100;
+
+    /** Together, the shards start just above half of the budget, where memory is scarce. */
+    private static final long INITIAL_SHARD_BYTES = 330;
+
+    private static Usage withDefaultQuota(long bytes, long quota) {
+        return new Usage(bytes, quota, /* isDefaultQuota= */ true);
+    }
+
+    private static OptionalLong correctionOfOnlyMap(long bytes, long quota) {
+        return EMPTY.next(bytes, ONE_MAP, NO_GROWTH).correction(withDefaultQuota(bytes, quota));
     }
 
     @Test
     void singleMapGetsTheBudgetOnceItIsLarge() {
-        assertThat(ofOnlyMap(2_000, Usage.UNLIMITED)).isEmpty();
-        assertThat(ofOnlyMap(2_001, Usage.UNLIMITED)).hasValue(LIMIT);
-        assertThat(ofOnlyMap(2 * LIMIT, Usage.UNLIMITED)).hasValue(LIMIT);
-        assertThat(ofOnlyMap(2 * LIMIT, LIMIT)).isEmpty();
+        assertThat(correctionOfOnlyMap(SMALL_MAP, Usage.UNLIMITED)).isEmpty();
+        assertThat(correctionOfOnlyMap(SMALL_MAP + 1, Usage.UNLIMITED)).hasValue(LIMIT);
+        assertThat(correctionOfOnlyMap(2 * LIMIT, Usage.UNLIMITED)).hasValue(LIMIT);
+        assertThat(correctionOfOnlyMap(2 * LIMIT, LIMIT)).isEmpty();
     }
 
     @Test
     void storedDefaultFollowsTheBudgetButAnExplicitQuotaStays() {
-        assertThat(ofOnlyMap(0, LIMIT / 2)).hasValue(LIMIT);
-        assertThat(ofOnlyMap(0, LIMIT * 2)).hasValue(LIMIT);
-        assertThat(ofOnlyMap(0, LIMIT + 100)).isEmpty();
-        assertThat(EMPTY.correction(new Usage(0, 1, false))).isEmpty();
-        assertThat(new MapBudget(Usage.UNLIMITED, 0, 0, false)
-                        .next(LIMIT, 2, LIMIT)
-                        .correction(new Usage(0, 1, true)))
-                .hasValue(Usage.UNLIMITED);
+        assertThat(correctionOfOnlyMap(0, LIMIT / 2)).hasValue(LIMIT);
+        assertThat(correctionOfOnlyMap(0, LIMIT * 2)).hasValue(LIMIT);
+        assertThat(correctionOfOnlyMap(0, LIMIT + 100)).isEmpty();
+
+        Usage withExplicitQuota = new Usage(0, 1, /* isDefaultQuota= */ false);
+        assertThat(EMPTY.correction(withExplicitQuota)).isEmpty();
+
+        MapBudget unlimited = new MapBudget(Usage.UNLIMITED, /* totalBytes= */ 0, /* maps= */ 0, /* isScarce= */ false)
+                .next(LIMIT, TWO_MAPS, LIMIT);
+        assertThat(unlimited.correction(withDefaultQuota(0, 1))).hasValue(Usage.UNLIMITED);
     }
 
     @Test
     void scarcityStartsEarlyUnderFastGrowthAndEndsLate() {
-        MapBudget scarce = EMPTY.next(12_000, 2, 12_000);
+        // Scarcity begins when the size plus twice the growth exceeds 32,000 bytes, and ends at 24,000.
+        MapBudget scarce = EMPTY.next(12_000, TWO_MAPS, /* growthBytes= */ 12_000);
 
         assertThat(scarce.isScarce()).isTrue();
-        assertThat(EMPTY.next(30_000, 2, 0).isScarce()).isFalse();
-        assertThat(scarce.next(30_000, 2, 0).isScarce()).isTrue();
-        assertThat(scarce.next(20_000, 2, 0).isScarce()).isFalse();
+        assertThat(EMPTY.next(30_000, TWO_MAPS, NO_GROWTH).isScarce()).isFalse();
+        assertThat(scarce.next(30_000, TWO_MAPS, NO_GROWTH).isScarce()).isTrue();
+        assertThat(scarce.next(20_000, TWO_MAPS, NO_GROWTH).isScarce()).isFalse();
     }
 
+    /** In each round, the first {@code greedy} shards grow to their quotas, and the others keep their size. */
     @ParameterizedTest
     @ValueSource(ints = {1, 10, 100})
     void greedyShardsFillTheBudgetAndThenCauseNoWrites(int greedy) {
-        List<Usage> maps = new ArrayList<>(Collections.nCopies(100, new Usage(330, Usage.UNLIMITED, true)));
+        List<Usage> maps =
+                new ArrayList<>(Collections.nCopies(SHARDS, withDefaultQuota(INITIAL_SHARD_BYTES, Usage.UNLIMITED)));
         MapBudget budget = EMPTY;
         for (int round = 0; round < 100; round++) {
-            budget = budget.next(maps.stream().mapToLong(Usage::bytes).sum(), maps.size(), 0);
+            long totalBytes = maps.stream().mapToLong(Usage::bytes).sum();
+            budget = budget.next(totalBytes, SHARDS, NO_GROWTH);
             for (int i = 0; i < maps.size(); i++) {
                 Usage map = maps.get(i);
                 long quota = budget.correction(map).orElse(map.quotaBytes());
-                maps.set(i, new Usage(i < greedy ? Math.max(quota, map.bytes()) : map.bytes(), quota, true));
+                long bytes = i < greedy ? Math.max(quota, map.bytes()) : map.bytes();
+                maps.set(i, withDefaultQuota(bytes, quota));
             }
         }
 
