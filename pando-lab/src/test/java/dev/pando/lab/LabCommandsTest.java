@@ -1,5 +1,6 @@
 package dev.pando.lab;
 
+import static dev.pando.cli.ExpectedExitCodes.FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.cli.Cli;
@@ -23,6 +24,8 @@ import picocli.CommandLine;
 /** How the lab's commands read their options and input. */
 @Tag("real-clock")
 final class LabCommandsTest {
+    private static final int DEFAULT_MAX_ENTRY_BYTES = 1 << 20;
+
     private final Cli cli = new Cli(new FakeCluster());
 
     @Tag("slow")
@@ -56,7 +59,7 @@ final class LabCommandsTest {
         cli.variable("PANDO_MAX_ENTRY", "1");
 
         for (String command : List.of("demo", "chaos", "bench")) {
-            assertThat(parsedValue(List.of(command), "--max-entry")).as(command).isEqualTo(1 << 20);
+            assertThat(parsedValue(List.of(command), "--max-entry")).as(command).isEqualTo(DEFAULT_MAX_ENTRY_BYTES);
         }
     }
 
@@ -79,7 +82,7 @@ final class LabCommandsTest {
             demo.destroyForcibly();
         }
 
-        assertThat(demo.exitValue()).isEqualTo(1);
+        assertThat(demo.exitValue()).isEqualTo(FAILED);
         assertThat(Files.readString(output))
                 .hasLineCount(1)
                 .contains("line 1 exceeds the maximum entry size of 1,048,576 bytes");

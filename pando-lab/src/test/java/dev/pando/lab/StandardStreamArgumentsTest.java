@@ -1,5 +1,6 @@
 package dev.pando.lab;
 
+import static dev.pando.cli.ExpectedExitCodes.USAGE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,7 +29,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Checks that {@code -} never names a file or directory. */
+/**
+ * Users expect {@code -} to mean standard input or output, so no command may treat it as a file's name. These tests
+ * find every path argument of every command in picocli's model. A setting is an option that can also come from a
+ * variable or from a key of the configuration file.
+ */
 @Tag("slow")
 final class StandardStreamArgumentsTest {
     private static final String REJECTION = "'-' means standard input or output, which cannot be used here";
@@ -47,8 +52,8 @@ final class StandardStreamArgumentsTest {
         List<String> lines = new ArrayList<>();
         for (CommandSpec command : commands(root).toList()) {
             for (ArgSpec argument : paths(command)) {
-                lines.add(name(command) + (argument instanceof OptionSpec option ? " " + option.longestName() : "")
-                        + " -");
+                String flag = argument instanceof OptionSpec option ? " " + option.longestName() : "";
+                lines.add(name(command) + flag + " -");
             }
         }
 
@@ -64,17 +69,24 @@ final class StandardStreamArgumentsTest {
         CommandLine root = Main.commandLine(cli.environment());
         SettingKeys keys = new SettingKeys(root.getCommandSpec());
         Map<String, String> commandsByKey = new TreeMap<>();
-        commands(root).forEach(command -> paths(command).stream()
-                .flatMap(argument -> Stream.ofNullable(keys.keyOf(command, argument)))
-                .forEach(key -> commandsByKey.putIfAbsent(key, name(command))));
+        for (CommandSpec command : commands(root).toList()) {
+            for (ArgSpec argument : paths(command)) {
+                String key = keys.keyOf(command, argument);
+                if (key != null) {
+                    commandsByKey.putIfAbsent(key, name(command));
+                }
+            }
+        }
         assertThat(commandsByKey).containsKeys("data", "tls-dir", "http-token-file");
 
-        for (Map.Entry<String, String> each : commandsByKey.entrySet()) {
-            Path file = Files.writeString(folder.resolve(each.getKey()), each.getKey() + " = '-'");
-            assertRejected(root, each.getValue() + " --config " + file);
-            Map<String, String> variables = Map.of(SettingKeys.variableOf(each.getKey()), "-");
-            if (!SettingKeys.ACCESS_FILE.equals(each.getKey())) { // it has no variable
-                assertRejected(Main.commandLine(cli.environment().withVariables(variables)), each.getValue());
+        for (Map.Entry<String, String> setting : commandsByKey.entrySet()) {
+            String key = setting.getKey();
+            String command = setting.getValue();
+            Path file = Files.writeString(folder.resolve(key), key + " = '-'");
+            assertRejected(root, command + " --config " + file);
+            Map<String, String> variables = Map.of(SettingKeys.variableOf(key), "-");
+            if (!SettingKeys.ACCESS_FILE.equals(key)) { // it has no variable
+                assertRejected(Main.commandLine(cli.environment().withVariables(variables)), command);
             }
         }
     }
@@ -82,21 +94,21 @@ final class StandardStreamArgumentsTest {
     @Test
     void aRejectedSettingIsAUsageErrorThatNamesItsOrigin() {
         for (String variable : List.of("PANDO_DATA", "PANDO_CONFIG")) {
-            assertThat(cli.variable(variable, "-").run("verify")).isEqualTo(2);
+            assertThat(cli.variable(variable, "-").run("verify")).isEqualTo(USAGE);
             assertThat(cli.err()).hasLineCount(1).contains(REJECTION, variable);
         }
     }
 
     @Test
     void aDashIsNoArgumentFile() {
-        assertThat(cli.run("version", "@-")).isEqualTo(2);
+        assertThat(cli.run("version", "@-")).isEqualTo(USAGE);
         assertThat(cli.err()).contains("cannot be read from standard input");
     }
 
     @Test
     void theShellRejectsADashAsTheBackupFile() {
         assertThat(cli.in("backup -\n".getBytes(UTF_8)).run("shell", "--via", "a:1"))
-                .isEqualTo(2);
+                .isEqualTo(USAGE);
         assertThat(cli.err()).contains(REJECTION);
     }
 
@@ -118,13 +130,17 @@ final class StandardStreamArgumentsTest {
                 .flatMap(command -> Stream.concat(Stream.of(command.getCommandSpec()), commands(command)));
     }
 
-    /** Includes string arguments whose label shows that they are paths. */
     private static List<ArgSpec> paths(CommandSpec command) {
         return command.args().stream()
-                .filter(argument -> argument.paramLabel().matches(".*(FILE|DIR|PATH).*")
-                        || Stream.of(argument.auxiliaryTypes())
-                                .anyMatch(type -> type == Path.class || type == File.class))
+                .filter(StandardStreamArgumentsTest::isPath)
                 .toList();
+    }
+
+    private static boolean isPath(ArgSpec argument) {
+        boolean hasPathLabel = argument.paramLabel().matches(".*(FILE|DIR|PATH).*");
+        boolean hasPathType =
+                Stream.of(argument.auxiliaryTypes()).anyMatch(type -> type == Path.class || type == File.class);
+        return hasPathLabel || hasPathType;
     }
 
     private static String name(CommandSpec command) {

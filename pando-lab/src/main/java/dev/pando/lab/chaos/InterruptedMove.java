@@ -11,9 +11,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Fault: like {@link MembershipChurn}, but a random host or the controller is killed and restarted during the rebalance, and
- * again during the drain. Each operation must succeed without being submitted again. Each kill that hits one in flight
- * counts.
+ * A fault of {@code pando chaos} that crashes a host while replicas move between hosts. It adds a host and rebalances
+ * the replicas, and then drains a random host, which moves all replicas off it. During each of the two operations, it
+ * kills and restarts either a random host or the controller, which is the host that directs the moves.
+ *
+ * <p>Each operation must succeed without being submitted again. A kill counts as a hit if the operation was still in
+ * flight.
  */
 record InterruptedMove(
         FaultKind kind, HostCluster cluster, FaultEnvironment faultEnvironment, Victims victims, Random random)
@@ -39,6 +42,7 @@ record InterruptedMove(
         return new Injection(what, Set.of(), new Hits(first.hits() + second.hits()), () -> {});
     }
 
+    /** A phrase for the log, such as "killed 2 during", and 1 if the kill was a hit or 0 if it came too late. */
     private record Interruption(String what, int hits) {}
 
     private Interruption interrupt(Supplier<Relocation> operation) throws IOException, InterruptedException {
@@ -47,7 +51,12 @@ record InterruptedMove(
         running.awaitSteps(random.nextInt(MAX_STEPS_BEFORE_KILL + 1));
         Thread.sleep(random.nextInt(MAX_KILL_DELAY_MS));
         // Chosen this late because a drain can move the controller.
-        MemberProcess victim = killsController ? cluster.awaitController() : victims.one();
+        MemberProcess victim;
+        if (killsController) {
+            victim = cluster.awaitController();
+        } else {
+            victim = victims.one();
+        }
         victim.kill();
         boolean wasInFlight = running.isInFlight();
         if (killsController) {

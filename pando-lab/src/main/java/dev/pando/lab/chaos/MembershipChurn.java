@@ -8,8 +8,11 @@ import java.io.IOException;
 import java.util.Random;
 
 /**
- * Fault: exchanges a member or host for a new one, either gracefully ({@link FaultKind#MEMBERSHIP}) or after killing it
- * and deleting its data ({@link FaultKind#REPLACE}).
+ * A fault of {@code pando chaos} that exchanges a process for a new one, either gracefully
+ * ({@link FaultKind#MEMBERSHIP}) or after killing it and deleting its data ({@link FaultKind#REPLACE}).
+ *
+ * <p>The processes are either the members of one Raft cluster, or hosts, each of which runs replicas of several shards.
+ * On hosts, a rebalance spreads the replicas evenly, and a drain moves all replicas off one host.
  */
 record MembershipChurn(
         FaultKind kind, Processes processes, FaultEnvironment faultEnvironment, Victims victims, Random random)
@@ -18,16 +21,27 @@ record MembershipChurn(
     @Override
     public Injection inject() throws IOException, InterruptedException {
         if (processes instanceof HostCluster hosts) {
-            return kind == FaultKind.REPLACE ? replaceHost(hosts) : addAndDrain(hosts);
+            if (kind == FaultKind.REPLACE) {
+                return replaceHost(hosts);
+            }
+            return addAndDrain(hosts);
         }
         Cluster members = (Cluster) processes;
-        return kind == FaultKind.REPLACE ? replaceMember(members) : joinAndLeave(members);
+        if (kind == FaultKind.REPLACE) {
+            return replaceMember(members);
+        }
+        return joinAndLeave(members);
     }
 
     /** A full member or a witness joins, then a random member of that kind leaves, possibly the leader. */
     private Injection joinAndLeave(Cluster cluster) throws IOException, InterruptedException {
         boolean isWitness = cluster.isWitness(victims.one());
-        MemberProcess joined = isWitness ? cluster.joinWitness() : cluster.join();
+        MemberProcess joined;
+        if (isWitness) {
+            joined = cluster.joinWitness();
+        } else {
+            joined = cluster.join();
+        }
         MemberProcess leaving = victims.all().stream()
                 .filter(member -> cluster.isWitness(member) == isWitness)
                 .findFirst()
@@ -65,7 +79,8 @@ record MembershipChurn(
      */
     private Injection replaceHost(HostCluster cluster) throws IOException, InterruptedException {
         MemberProcess lost = loseOne();
-        if (random.nextBoolean()) {
+        boolean returnsEmpty = random.nextBoolean();
+        if (returnsEmpty) {
             cluster.resume(lost);
             cluster.awaitLeaders();
             int steps = cluster.startRebalance().await().steps().size();

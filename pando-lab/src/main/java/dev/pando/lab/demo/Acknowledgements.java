@@ -42,7 +42,8 @@ final class Acknowledgements {
         gaps.acknowledged(nowNs);
         lastIndex = Math.max(lastIndex, index);
         progress.accept(count);
-        if (marked && !isAcknowledgedSinceMark && submittedNs - markNs >= 0) {
+        boolean isSubmittedSinceMark = marked && submittedNs - markNs >= 0;
+        if (isSubmittedSinceMark && !isAcknowledgedSinceMark) {
             isAcknowledgedSinceMark = true;
             firstSinceMarkNs = nowNs;
         }
@@ -84,7 +85,8 @@ final class Acknowledgements {
      * @throws CommandException on timeout, or if a sender failed
      */
     synchronized long awaitFirstSinceMark(Duration limit) throws InterruptedException {
-        if (!await(() -> isAcknowledgedSinceMark, limit)) {
+        boolean isInTime = await(() -> isAcknowledgedSinceMark, limit);
+        if (!isInTime) {
             throw stalled(limit);
         }
         return firstSinceMarkNs;
@@ -99,11 +101,12 @@ final class Acknowledgements {
     synchronized void awaitCount(long target, Duration stall) throws InterruptedException {
         while (count < target) {
             long before = count;
-            if (!await(() -> count > before, stall)) {
+            boolean isInTime = await(() -> count > before, stall);
+            if (!isInTime) {
                 throw stalled(stall);
             }
         }
-        check();
+        throwIfSenderFailed();
     }
 
     /**
@@ -113,7 +116,8 @@ final class Acknowledgements {
      * @throws CommandException on timeout, or if a sender failed
      */
     synchronized void awaitUntil(String what, BooleanSupplier holds, Duration limit) throws InterruptedException {
-        if (!await(holds, limit)) {
+        boolean isInTime = await(holds, limit);
+        if (!isInTime) {
             throw new CommandException("timed out after %d s waiting until %s".formatted(limit.toSeconds(), what));
         }
     }
@@ -122,7 +126,7 @@ final class Acknowledgements {
     private synchronized boolean await(BooleanSupplier holds, Duration limit) throws InterruptedException {
         long deadlineNs = System.nanoTime() + limit.toNanos();
         while (!holds.getAsBoolean()) {
-            check();
+            throwIfSenderFailed();
             long leftNs = deadlineNs - System.nanoTime();
             if (leftNs <= 0) {
                 return false;
@@ -132,7 +136,7 @@ final class Acknowledgements {
         return true;
     }
 
-    private void check() {
+    private void throwIfSenderFailed() {
         if (failure != null) {
             ErrorReport reason = ErrorReport.of(failure);
             throw new CommandException(reason.exitCode(), "a sender failed: " + reason.message(), failure);

@@ -4,7 +4,11 @@ import dev.pando.lab.process.MemberProcess;
 import java.io.IOException;
 import java.util.Random;
 
-/** The steps that a demo scenario repeats, such as growing and shrinking the cluster. One repetition is a round. */
+/**
+ * The steps that a scenario of {@code pando demo} repeats, such as growing and shrinking the cluster. One repetition is
+ * a round. The {@link ScenarioDriver} starts and stops the member processes, while clients, called senders, keep
+ * appending.
+ */
 final class Rounds {
     private final ScenarioDriver driver;
     private final Scenario scenario;
@@ -80,7 +84,8 @@ final class Rounds {
      * two rounds, then a follower for two. The new member alternately takes the victim's address and a new one.
      */
     private void replaceOne(int number) throws IOException, InterruptedException {
-        boolean isLeader = (number - 1) / 2 % 2 == 0;
+        int positionInCycle = (number - 1) % 4;
+        boolean isLeader = positionInCycle < 2;
         boolean sameAddress = number % 2 == 1;
         MemberProcess leader = driver.cluster().leader().member();
         MemberProcess lost = isLeader ? leader : driver.cluster().otherThan(leader);

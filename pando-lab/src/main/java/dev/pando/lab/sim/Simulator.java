@@ -35,7 +35,16 @@ interface Simulator {
         } catch (RuntimeException | Error e) {
             Violation violation = new Violation("simulator", "the simulator itself failed with " + e, e);
             return new SimulationResult(
-                    seed, violation, options.minMembers(), 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>(), 0);
+                    seed,
+                    violation,
+                    options.minMembers(),
+                    /* virtualNanos= */ 0,
+                    /* operations= */ 0,
+                    /* leaderChanges= */ 0,
+                    /* plannedFaults= */ 0,
+                    /* faults= */ new TreeMap<>(),
+                    /* reached= */ new TreeMap<>(),
+                    /* traceHash= */ 0);
         }
     }
 }

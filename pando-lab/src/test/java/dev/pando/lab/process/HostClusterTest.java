@@ -9,6 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Checks, on made-up listings, the reasons that {@link HostCluster} gives for not being healthy yet. Each check
+ * compares the expected shards or hosts with those that the listing has.
+ */
 final class HostClusterTest {
     @Test
     void aShardIsHealthyOnlyIfItExistsWithThreeReplicasAndNoTrouble() {
@@ -29,8 +33,22 @@ final class HostClusterTest {
                 "No quorum.",
                 List.of(host("a:1", "ok"), host("b:1", "full"), host("d:1", "unreachable")),
                 List.of(
-                        new Fleet.Operation(1, "create", "", Fleet.Operation.State.DONE, 1, 0, ""),
-                        new Fleet.Operation(2, "drain", "", Fleet.Operation.State.RUNNING, 0, 1, "")));
+                        new Fleet.Operation(
+                                1,
+                                "create",
+                                "",
+                                Fleet.Operation.State.DONE,
+                                /* completed= */ 1,
+                                /* remaining= */ 0,
+                                ""),
+                        new Fleet.Operation(
+                                2,
+                                "drain",
+                                "",
+                                Fleet.Operation.State.RUNNING,
+                                /* completed= */ 0,
+                                /* remaining= */ 1,
+                                "")));
 
         assertThat(HostCluster.fleetTroubles(List.of("a:1", "b:1", "c:1"), fleet))
                 .containsExactly(
@@ -42,12 +60,18 @@ final class HostClusterTest {
     }
 
     private static Fleet.HostState host(String address, String condition) {
-        return new Fleet.HostState(address, "", false, true, condition);
+        return new Fleet.HostState(address, /* zone= */ "", /* isDrained= */ false, /* isVoter= */ true, condition);
     }
 
     private static GroupListing.Group group(String name, int replicas, String trouble) {
         GroupListing.Replica voter = new GroupListing.Replica("host:1", Optional.empty(), "voter", "running", "", 1);
         return new GroupListing.Group(
-                name, Optional.empty(), Optional.empty(), 1, 1, Collections.nCopies(replicas, voter), trouble);
+                name,
+                Optional.empty(),
+                Optional.empty(),
+                /* term= */ 1,
+                /* commitIndex= */ 1,
+                Collections.nCopies(replicas, voter),
+                trouble);
     }
 }

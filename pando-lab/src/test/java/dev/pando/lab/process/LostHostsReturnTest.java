@@ -14,7 +14,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kills two of three host processes, recovers the third, and starts the two again with their old disks. */
+/**
+ * Kills all three host processes, recovers one as if the others were lost, and then starts those two again with their
+ * old disks. They are a majority of the old cluster, so they could elect a leader and serve outdated data. They must
+ * instead keep that data as an orphan: a cluster that no longer serves its group.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class LostHostsReturnTest {
@@ -26,7 +30,8 @@ final class LostHostsReturnTest {
     @Test
     void theReturnedMajorityNeverServesItsOldValueEvenAfterAnotherCrash(@TempDir Path folder) throws Exception {
         PlacementStrategy loopback = PlacementStrategy.onLoopback(ProgramCommand.ofThisProcess());
-        try (HostCluster cluster = new HostCluster(folder, loopback, TUNING, PandoFacade.PANDO, null, 1)) {
+        try (HostCluster cluster =
+                new HostCluster(folder, loopback, TUNING, PandoFacade.PANDO, /* tls= */ null, /* shards= */ 1)) {
             cluster.grow(3);
             awaitThreeVoters(cluster);
             MemberProcess survivor = cluster.members().get(0);
@@ -45,6 +50,7 @@ final class LostHostsReturnTest {
             awaitThreeVoters(cluster);
             assertThat(run(survivor, "groups list")).contains("[orphan]").doesNotContain("groups delete");
 
+            // The two must remember that they were replaced, even when the survivor is not there to tell them.
             killAll(cluster);
             resume(cluster, lost);
             String read = "get " + key + " --timeout 5s --via " + lost.get(0).address();
@@ -81,6 +87,7 @@ final class LostHostsReturnTest {
         }
     }
 
+    /** Waits until all three hosts are healthy voters of the Raft group that holds the hosts' metadata. */
     private static void awaitThreeVoters(HostCluster cluster) throws InterruptedException {
         try (PandoClient client = cluster.clientOf(0)) {
             Groups groups = client.groups();
