@@ -10,13 +10,16 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The operator's latest backup of each group. */
+/** Keeps the simulated operator's latest backup of each group in memory, so that the operator can restore it later. */
 final class Backups {
     private static final int READ_BYTES = 1 << 20;
 
     private final Map<String, byte[]> latest = new HashMap<>();
 
-    /** Backs up the group if the host leads it and has its whole log. */
+    /**
+     * Backs up the group's committed entries. Does nothing unless the host leads the group and has never compacted its
+     * log.
+     */
     void take(OperatedHost host, String group) {
         LocalMember member =
                 host.member(group).filter(OperatedHost::leadsQuorum).orElse(null);
@@ -29,8 +32,9 @@ final class Backups {
         try {
             BackupWriter writer = new BackupWriter(backup, member.cluster());
             while (writer.lastIndex() < lastIndex) {
-                writer.write(log.read(writer.lastIndex() + 1, Long.MAX_VALUE, READ_BYTES)
-                        .get(0));
+                long nextIndex = writer.lastIndex() + 1;
+                var records = log.read(nextIndex, Long.MAX_VALUE, READ_BYTES);
+                writer.write(records.get(0));
             }
             writer.finish();
         } catch (IOException e) {

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A process with the production client of hosts: an application, or one run of the CLI. */
+/**
+ * A simulated process that connects to hosts with the production client code. It plays either an application (see
+ * {@link Traffic}) or one run of the CLI (see {@link Commands}), and occupies a client machine until {@link #exit}.
+ */
 final class ClientProcess {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final long SESSION_TTL_MS = 900_000;
@@ -31,6 +34,7 @@ final class ClientProcess {
     private final HostConnections connections;
     private final Map<String, ThreadlessClient> groups = new HashMap<>();
 
+    /** Starts the process. {@code via} are the addresses of the hosts that it contacts first. */
     ClientProcess(Site site, List<String> via) {
         this.via = via;
         this.machine = site.idleClientMachine();
@@ -38,21 +42,28 @@ final class ClientProcess {
         this.connections = new HostConnections(process.transport(), this::newLoop, via);
     }
 
-    /** The machine's owner receives the loop's failures. */
+    /**
+     * Creates an event loop. Its failure handler is empty because the machine already reports failures to the
+     * {@link Site}.
+     */
     private EventLoop newLoop() {
         return process.loop(LoopKind.RAFT, "client", failure -> {});
     }
 
+    /** Creates a client for admin commands. */
     FleetClient fleet() {
         return connections.fleetClient(newLoop(), TIMEOUT, new SeededRandom(process.random()));
     }
 
     /** Returns the group's client, which stays open until {@link #closeGroup}. */
     ThreadlessClient group(String name) {
-        return groups.computeIfAbsent(
-                name,
-                unused -> connections.threadlessClient(
-                        name, newLoop(), new SeededRandom(process.random()), SESSION_TTL_MS));
+        return groups.computeIfAbsent(name, this::openGroup);
+    }
+
+    private ThreadlessClient openGroup(String name) {
+        EventLoop loop = newLoop();
+        SeededRandom random = new SeededRandom(process.random());
+        return connections.threadlessClient(name, loop, random, SESSION_TTL_MS);
     }
 
     void closeGroup(String name, ThreadlessClient client) {

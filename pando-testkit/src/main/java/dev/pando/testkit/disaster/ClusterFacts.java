@@ -9,9 +9,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the oracle knows about one cluster of a group's name. */
+/**
+ * What the {@link Oracle} knows about one Raft cluster. A group's name can pass through several clusters, because each
+ * recovery, restore or re-creation makes a new one.
+ *
+ * <p>A {@link BitSet} here holds the numbers of writes (see {@link WriteSet}). A cluster is <i>rewound</i> once the
+ * operator has installed a disk copy of one of its replicas. That replica has forgotten what it acknowledged after the
+ * copy was taken, so Raft no longer guarantees those later writes.
+ */
 final class ClusterFacts {
+    /** The time of an event that has not happened. It is later than every real time. */
     static final long NEVER = Long.MAX_VALUE;
+
+    /** How long before its successor starts a cluster may have been stopped, and still count as working. */
+    private static final long STOP_TOLERANCE_NANOS = 3 * SECOND;
 
     final String group;
     final ClusterId id;
@@ -19,22 +30,25 @@ final class ClusterFacts {
     /** The writes that responses of this cluster have shown, and those that its survivor had before a recovery. */
     final BitSet acknowledged = new BitSet();
 
-    /** The writes that predate each copy of a replica that the operator has started; null if there is none. */
+    /**
+     * The writes that were acknowledged before every installed disk copy was taken; null unless the cluster is rewound.
+     */
     private @Nullable BitSet inEveryCopy;
 
     /** The clusters that this one took the name from although nothing allowed that, each with the explanation. */
     final Map<ClusterFacts, String> displaced = new LinkedHashMap<>();
 
-    /** The cluster that this one was recovered from. */
+    /** The cluster that this one was recovered from; null if no recovery created this one. */
     @Nullable ClusterFacts predecessor;
 
+    /** When the recovery created this cluster, or {@link #NEVER}. */
     long recoveredNanos = NEVER;
 
     /** The latest period in which a leader had a quorum without interruption. */
     private long worksFromNanos = NEVER;
 
     private long worksUntilNanos;
-    private boolean works;
+    private boolean hadQuorumAtLastSample;
 
     /** The hosts of the quorum at the end of that period. */
     private List<OperatedHost> lastQuorum = List.of();
@@ -47,6 +61,7 @@ final class ClusterFacts {
         this.id = id;
     }
 
+    /** Returns whether this cluster descends from the other through one or more recoveries. */
     boolean succeeds(ClusterFacts other) {
         return predecessor != null && (predecessor == other || predecessor.succeeds(other));
     }
@@ -54,20 +69,26 @@ final class ClusterFacts {
     /** @param quorum the hosts of a leader's connected voters; empty if those are no majority */
     void sampleQuorum(List<OperatedHost> quorum, long nowNanos) {
         if (!quorum.isEmpty()) {
-            worksFromNanos = works ? worksFromNanos : nowNanos;
+            if (!hadQuorumAtLastSample) {
+                worksFromNanos = nowNanos;
+            }
             worksUntilNanos = nowNanos;
             lastQuorum = quorum;
         }
-        works = !quorum.isEmpty();
+        hadQuorumAtLastSample = !quorum.isEmpty();
     }
 
-    /** A cluster that loses its name is stopped before its successor starts, so a recent stop without a fault is no break. */
+    /**
+     * Returns whether the cluster had a quorum during the whole period. Pando stops a cluster that loses its name
+     * before it starts the successor. The quorum may therefore end shortly before the period does, unless a fault
+     * explains that.
+     */
     boolean workedThroughout(long fromNanos, long untilNanos, Contacts contacts) {
-        boolean hasNoFault = !isRewound()
-                && lastQuorum.stream().allMatch(host -> contacts.since(host, lastQuorum.get(0)) <= worksUntilNanos);
-        return worksFromNanos <= fromNanos
-                && worksUntilNanos > Math.max(fromNanos, untilNanos - 3 * SECOND)
-                && hasNoFault;
+        boolean workedAtStart = worksFromNanos <= fromNanos && worksUntilNanos > fromNanos;
+        boolean workedNearEnd = worksUntilNanos > untilNanos - STOP_TOLERANCE_NANOS;
+        boolean quorumStayedConnected =
+                lastQuorum.stream().allMatch(host -> contacts.since(host, lastQuorum.get(0)) <= worksUntilNanos);
+        return workedAtStart && workedNearEnd && quorumStayedConnected && !isRewound();
     }
 
     /** Records that a replica starts from a copy, which was taken when these writes had been acknowledged. */
@@ -82,7 +103,7 @@ final class ClusterFacts {
         return inEveryCopy != null;
     }
 
-    /** Returns those of the writes whose quorum no copy has undermined. */
+    /** Returns those of the given writes that the cluster must still have: all of them, unless it is rewound. */
     BitSet guaranteed(BitSet writes) {
         BitSet guaranteed = (BitSet) writes.clone();
         if (inEveryCopy != null) {

@@ -29,10 +29,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs {@code pando groups} commands through some hosts, each in a process of its own, with the client code of the CLI.
- * A future returns whether its command has succeeded, and never fails.
+ * Runs the simulated operator's {@code pando groups} commands with the client code of the CLI. Each command runs in a
+ * {@link ClientProcess} of its own. A command that may destroy data is also recorded in the oracle's
+ * {@link Confirmations}.
+ *
+ * <p>The returned futures never fail. A boolean result says whether the command has succeeded.
+ *
+ * @param via the addresses of the hosts that a command contacts first, as in {@code --via}
  */
 record Commands(Site site, Oracle oracle, List<String> via) {
+    private static final int PARALLEL_MOVES = 4;
+    private static final List<String> NO_MORE_HOSTS = List.of();
+    private static final Set<String> ALL_GROUPS = Set.of();
+
     /** The operator interrupts a command after this time. Its operation continues. */
     private static final long TIMEOUT_NANOS = 8 * SECOND;
 
@@ -44,65 +53,86 @@ record Commands(Site site, Oracle oracle, List<String> via) {
         return via(List.of(host.address()));
     }
 
+    /** Lists the groups. The result is empty if the command fails. */
     CompletableFuture<Optional<GroupListing>> list() {
-        return launch("list", client -> client.survey(List.of(), Set.of())
-                        .thenApply(survey -> survey.listing(List.of())))
-                .handle((listing, failure) -> Optional.ofNullable(listing));
+        return launch("list", Commands::fetchListing).handle((listing, failure) -> Optional.ofNullable(listing));
+    }
+
+    private static CompletableFuture<GroupListing> fetchListing(FleetClient client) {
+        return client.survey(NO_MORE_HOSTS, ALL_GROUPS).thenApply(survey -> survey.listing(List.of()));
     }
 
     CompletableFuture<Boolean> ensure(List<String> groups, int replicas) {
         Goal goal = Goal.creation(Goal.Kind.ENSURE, groups, replicas);
-        return run("ensure " + groups + " --replicas " + replicas, client -> client.maySkip(goal)
-                .thenCompose(isComplete -> isComplete ? completedFuture(true) : operate(client, goal)));
+        return run("ensure " + groups + " --replicas " + replicas, client -> operateUnlessComplete(client, goal));
+    }
+
+    private CompletableFuture<Boolean> operateUnlessComplete(FleetClient client, Goal goal) {
+        return client.maySkip(goal).thenCompose(isComplete -> {
+            if (isComplete) {
+                return completedFuture(true);
+            }
+            return operate(client, goal);
+        });
     }
 
     /** @param cluster empty to delete the whole name */
     CompletableFuture<Boolean> delete(String group, Optional<ClusterId> cluster) {
         Goal goal = cluster.map(id -> Goal.deletion(group, id)).orElseGet(() -> Goal.deletion(List.of(group)));
-        return confirm(
+        return runDestructive(
                 Confirmations.Kind.DELETE,
-                each -> each.group.equals(group) && cluster.orElse(each.id).equals(each.id),
+                candidate -> candidate.group.equals(group)
+                        && cluster.orElse(candidate.id).equals(candidate.id),
                 "delete " + group + cluster.map(id -> " --cluster " + id).orElse(""),
                 client -> operate(client, goal));
     }
 
     CompletableFuture<Boolean> restore(String group, int replicas, byte[] backup) {
-        return confirm(
+        return runDestructive(
                 Confirmations.Kind.RESTORE,
-                each -> each.group.equals(group),
+                candidate -> candidate.group.equals(group),
                 "restore " + group,
                 client -> restore(client, group, replicas, backup));
     }
 
     private CompletableFuture<Boolean> restore(FleetClient client, String group, int replicas, byte[] backup) {
-        return client.enrol(List.of(), false)
-                .thenCompose(enrolled -> client.survey(List.of(), Set.of()))
-                .thenCompose(survey -> {
-                    BackupUploads uploads = new BackupUploads(client, survey);
-                    Goal goal = uploads.plan(Set.of(group), replicas, 0);
-                    Goal.Upload upload = Objects.requireNonNull(goal.backups().get(group));
-                    return uploads.sendChunk(upload, 0, backup)
-                            .thenCompose(sent -> uploads.finish(upload))
-                            .thenCompose(kept -> operate(client, goal));
-                });
+        return client.enrol(NO_MORE_HOSTS, /* excusesDead= */ false)
+                .thenCompose(enrolled -> client.survey(NO_MORE_HOSTS, ALL_GROUPS))
+                .thenApply(survey -> new BackupUploads(client, survey))
+                .thenCompose(uploads -> uploadAndRestore(client, uploads, group, replicas, backup));
+    }
+
+    private CompletableFuture<Boolean> uploadAndRestore(
+            FleetClient client, BackupUploads uploads, String group, int replicas, byte[] backup) {
+        Goal goal = uploads.plan(Set.of(group), replicas, /* advanceIndexBy= */ 0);
+        Goal.Upload upload = Objects.requireNonNull(goal.backups().get(group));
+        return uploads.sendChunk(upload, 0, backup)
+                .thenCompose(sent -> uploads.finish(upload))
+                .thenCompose(kept -> operate(client, goal));
     }
 
     CompletableFuture<Boolean> adopt(String group, ClusterId cluster) {
-        return confirm(
+        return runDestructive(
                 Confirmations.Kind.ADOPT,
-                each -> each.id.equals(cluster),
+                candidate -> candidate.id.equals(cluster),
                 "adopt " + group + " --cluster " + cluster,
                 client -> client.repairs().adopt(group, cluster));
     }
 
     CompletableFuture<Boolean> merge(String host) {
-        return confirm(Confirmations.Kind.MERGE, each -> false, "merge " + host, client -> client.repairs()
-                .merge(host));
+        return runDestructive(
+                Confirmations.Kind.MERGE, Commands::coversNoCluster, "merge " + host, client -> client.repairs()
+                        .merge(host));
     }
 
     CompletableFuture<Boolean> unfence(String host) {
-        return confirm(Confirmations.Kind.UNFENCE, each -> false, "unfence " + host, client -> client.repairs()
-                .unfence(host));
+        return runDestructive(
+                Confirmations.Kind.UNFENCE, Commands::coversNoCluster, "unfence " + host, client -> client.repairs()
+                        .unfence(host));
+    }
+
+    private static boolean coversNoCluster(ClusterFacts unused) {
+        return false;
     }
 
     CompletableFuture<Boolean> resume(String group, String host) {
@@ -114,11 +144,12 @@ record Commands(Site site, Oracle oracle, List<String> via) {
     }
 
     CompletableFuture<Boolean> drain(String host) {
-        return run("drain " + host, client -> operate(client, Goal.moves(Goal.Kind.DRAIN, List.of(host), 4)));
+        return run(
+                "drain " + host, client -> operate(client, Goal.moves(Goal.Kind.DRAIN, List.of(host), PARALLEL_MOVES)));
     }
 
     CompletableFuture<Boolean> rebalance() {
-        return run("rebalance", client -> operate(client, Goal.moves(Goal.Kind.REBALANCE, List.of(), 4)));
+        return run("rebalance", client -> operate(client, Goal.moves(Goal.Kind.REBALANCE, List.of(), PARALLEL_MOVES)));
     }
 
     CompletableFuture<Boolean> undrain(String host) {
@@ -143,79 +174,105 @@ record Commands(Site site, Oracle oracle, List<String> via) {
         List<String> others = site.hosts(host -> host != only).stream()
                 .map(host -> host.machine.host())
                 .toList();
-        others.forEach(other -> site.world.network().resetConnections(client, other, true));
-        return via(only)
-                .rebuildFleet()
-                .whenComplete((done, failure) ->
-                        others.forEach(other -> site.world.network().resetConnections(client, other, false)));
+        setFirewall(client, others, /* isBlocking= */ true);
+        CompletableFuture<Boolean> rebuild = via(only).rebuildFleet();
+        return rebuild.whenComplete((done, failure) -> setFirewall(client, others, /* isBlocking= */ false));
     }
 
+    private void setFirewall(String client, List<String> hosts, boolean isBlocking) {
+        hosts.forEach(host -> site.world.network().resetConnections(client, host, isBlocking));
+    }
+
+    /** Finds the fleet, and commits a command in its metadata group. */
     private static CompletableFuture<Boolean> commit(FleetClient client, Command.OfClient command) {
-        return client.census(List.of(), false).thenCompose(census -> client.commit(command));
+        return client.census(NO_MORE_HOSTS, /* all= */ false).thenCompose(census -> client.commit(command));
     }
 
+    /** Submits a goal, which the fleet pursues as a background operation, and waits until that operation ends. */
     private CompletableFuture<Boolean> operate(FleetClient client, Goal goal) {
+        // The token identifies the operation. Its sign bit distinguishes it from an operation id.
         long token = SeededRandom.mix(site.now() + goal.hosts().hashCode()) | Long.MIN_VALUE;
-        return client.enrol(List.of(), !goal.hosts().isEmpty())
+        boolean excusesDead = !goal.hosts().isEmpty(); // a host that is to be drained may be down
+        return client.enrol(NO_MORE_HOSTS, excusesDead)
                 .thenCompose(enrolled -> client.commit(new Command.Submit(token, goal)))
-                .thenCompose(done -> follow(client, token, Optional.empty()).exceptionally(failure -> {
-                    throw new OutcomeUnknownException(Failures.messageOf(failure));
-                }));
+                .thenCompose(done -> awaitSubmitted(client, token));
     }
 
-    private static CompletableFuture<Boolean> follow(FleetClient client, long token, Optional<Fleet.Operation> seen) {
-        return client.follow(new Request.Follow(token, seen, 0)).thenCompose(update -> switch (update.operation()
-                .state()) {
-            case RUNNING -> follow(client, token, Optional.of(update.operation()));
-            case DONE -> completedFuture(true);
-            case FAILED, CANCELLED ->
-                failedFuture(new OutcomeUnknownException(update.operation().toString()));
+    /** Waits for an operation. It has been submitted, so after any failure it may have taken effect. */
+    private static CompletableFuture<Boolean> awaitSubmitted(FleetClient client, long token) {
+        return follow(client, token, Optional.empty()).exceptionally(failure -> {
+            throw new OutcomeUnknownException(Failures.messageOf(failure));
         });
     }
 
-    /** Runs a destructive command. One that fails with a definite outcome excuses nothing. */
-    private <T> CompletableFuture<Boolean> confirm(
+    private static CompletableFuture<Boolean> follow(FleetClient client, long token, Optional<Fleet.Operation> seen) {
+        Request.Follow request = new Request.Follow(token, seen, /* knownSteps= */ 0);
+        return client.follow(request).thenCompose(update -> followIfRunning(client, token, update.operation()));
+    }
+
+    private static CompletableFuture<Boolean> followIfRunning(
+            FleetClient client, long token, Fleet.Operation operation) {
+        return switch (operation.state()) {
+            case RUNNING -> follow(client, token, Optional.of(operation));
+            case DONE -> completedFuture(true);
+            case FAILED, CANCELLED -> failedFuture(new OutcomeUnknownException(operation.toString()));
+        };
+    }
+
+    /**
+     * Runs a destructive command, and informs the oracle that the operator accepts its consequences for the clusters
+     * that match {@code covers}. That confirmation is withdrawn if the command has definitely not taken effect.
+     */
+    private <T> CompletableFuture<Boolean> runDestructive(
             Confirmations.Kind kind,
             Predicate<ClusterFacts> covers,
-            String line,
+            String commandLine,
             Function<FleetClient, CompletableFuture<T>> command) {
         Confirmations.Confirmation confirmation = oracle.confirmations.begin(kind, covers);
-        return launch(line, command).handle((result, failure) -> {
+        return launch(commandLine, command).handle((result, failure) -> {
             oracle.sample();
-            confirmation.end(failure == null || Failures.unchecked(failure) instanceof OutcomeUnknownException);
+            boolean mayHaveTakenEffect =
+                    failure == null || Failures.unchecked(failure) instanceof OutcomeUnknownException;
+            confirmation.end(mayHaveTakenEffect);
             site.reached.reachedIf(failure == null && kind == Confirmations.Kind.ADOPT, Situation.CLUSTER_ADOPTED);
             site.reached.reachedIf(failure == null && kind == Confirmations.Kind.RESTORE, Situation.GROUP_RESTORED);
             return failure == null;
         });
     }
 
-    private <T> CompletableFuture<Boolean> run(String line, Function<FleetClient, CompletableFuture<T>> command) {
-        return Async.succeeds(launch(line, command));
+    private <T> CompletableFuture<Boolean> run(
+            String commandLine, Function<FleetClient, CompletableFuture<T>> command) {
+        return Async.succeeds(launch(commandLine, command));
     }
 
-    private <T> CompletableFuture<T> launch(String line, Function<FleetClient, CompletableFuture<T>> command) {
-        site.log(null, "operator: " + line + " --via " + String.join(",", via));
+    /**
+     * Runs a command in a new process. The future gets the command's result or failure after the process has exited.
+     */
+    private <T> CompletableFuture<T> launch(String commandLine, Function<FleetClient, CompletableFuture<T>> command) {
+        site.log(null, "operator: " + commandLine + " --via " + String.join(",", via));
         ClientProcess process = new ClientProcess(site, via);
         CompletableFuture<T> running = Async.start(() -> command.apply(process.fleet()));
         site.schedule(TIMEOUT_NANOS, () -> running.completeExceptionally(new OutcomeUnknownException("Interrupted.")));
         CompletableFuture<T> ended = new CompletableFuture<>();
         site.after(running, () -> {
             process.exit();
-            report(line, running.handle((result, failure) -> failure).join());
+            Throwable failure = running.handle((result, thrown) -> thrown).join();
+            report(commandLine, failure);
             Async.forward(() -> running, ended);
         });
         return ended;
     }
 
-    private void report(String line, @Nullable Throwable failure) {
+    /** Logs a command's outcome. A command may fail, but an unexpected type of exception is a violation. */
+    private void report(String commandLine, @Nullable Throwable failure) {
         if (failure == null) {
-            site.log(null, "operator: " + line + " succeeds");
+            site.log(null, "operator: " + commandLine + " succeeds");
             return;
         }
         RuntimeException cause = Failures.unchecked(failure);
-        site.log(null, "operator: " + line + " fails: " + cause);
+        site.log(null, "operator: " + commandLine + " fails: " + cause);
         if (!(cause instanceof RaftException || cause instanceof IllegalArgumentException)) {
-            site.violated(new Violation("Client", line + " threw " + cause, cause));
+            site.violated(new Violation("Client", commandLine + " threw " + cause, cause));
         }
     }
 }

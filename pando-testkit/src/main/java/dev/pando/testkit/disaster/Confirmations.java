@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** The destructive commands that the operator has confirmed, and the clusters that each of them names. */
+/**
+ * Losing data is no bug if the operator has asked for it, for example by deleting a group. This class records the
+ * destructive commands that the simulated operator has confirmed, and the clusters that each command covers.
+ * {@link Commands} adds them, and the checks consult them before they report a violation.
+ */
 final class Confirmations {
     private final Map<ClusterId, ClusterFacts> clusters;
     private final List<Confirmation> all = new ArrayList<>();
@@ -35,8 +39,11 @@ final class Confirmations {
             this.covers = covers;
         }
 
+        /** Limits the confirmation to the clusters that exist now, or withdraws it if the command had no effect. */
         void end(boolean mayHaveTakenEffect) {
-            covers = clusters.values().stream().filter(covers).toList()::contains;
+            List<ClusterFacts> coveredNow =
+                    clusters.values().stream().filter(covers).toList();
+            covers = coveredNow::contains;
             if (!mayHaveTakenEffect) {
                 all.remove(this);
             }
@@ -55,19 +62,21 @@ final class Confirmations {
     }
 
     boolean has(Kind kind) {
-        return all.stream().anyMatch(each -> each.kind == kind);
+        return all.stream().anyMatch(confirmation -> confirmation.kind == kind);
     }
 
     boolean has(Kind kind, ClusterFacts cluster) {
-        return all.stream().anyMatch(each -> each.kind == kind && each.covers.test(cluster));
+        return all.stream().anyMatch(confirmation -> confirmation.kind == kind && confirmation.covers.test(cluster));
     }
 
     /** Returns whether the operator has allowed a name to pass from one cluster to another. */
     boolean allowsTransfer(ClusterFacts from, ClusterFacts to) {
-        return has(Kind.ADOPT, to)
-                || clusters.values().stream()
-                        .filter(owner ->
-                                owner == from || owner.succeeds(from)) // a successor may get the name and never run
-                        .anyMatch(owner -> has(Kind.DELETE, owner) || has(Kind.RESTORE, owner));
+        if (has(Kind.ADOPT, to)) {
+            return true;
+        }
+        // A successor may have got the name without ever running, so a command that covers the successor counts too.
+        return clusters.values().stream()
+                .filter(owner -> owner == from || owner.succeeds(from))
+                .anyMatch(owner -> has(Kind.DELETE, owner) || has(Kind.RESTORE, owner));
     }
 }

@@ -4,8 +4,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Tracks since when two hosts could have exchanged messages. A host cannot act on a record that it cannot reach. */
+/**
+ * Tracks since when two hosts could have exchanged messages. The checks need this because a host is not to blame for
+ * ignoring a recovery that it had no way to learn of. The {@link Oracle} calls {@link #sample} periodically.
+ */
 final class Contacts {
+    /** Earlier than every real time. */
+    private static final long UNDISTURBED = -1;
+
     private final Site site;
 
     /** When a link was last cut, or one of its ends paused. */
@@ -31,7 +37,7 @@ final class Contacts {
 
     /** Returns since when both hosts have been running and connected, or {@link ClusterFacts#NEVER}. */
     long since(OperatedHost one, OperatedHost other) {
-        long disturbed = disturbedNanos.getOrDefault(new Link(one, other), -1L);
+        long disturbed = disturbedNanos.getOrDefault(new Link(one, other), UNDISTURBED);
         if (!one.isUp() || !other.isUp() || disturbed == site.now()) {
             return ClusterFacts.NEVER;
         }

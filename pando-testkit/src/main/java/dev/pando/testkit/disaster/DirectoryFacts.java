@@ -7,9 +7,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What the oracle knows about a host's data directory. A copy of the directory gets a copy of these facts. */
+/**
+ * What the {@link Oracle} knows about a host's data directory. The simulated operator copies disks and rolls them back,
+ * so these facts belong to the directory and not to the machine: a copy of the directory gets a copy of the facts.
+ */
 final class DirectoryFacts {
-    /** The same in all copies of a directory. */
+    /** A token that all copies of one directory share. It is compared by identity. */
     final Object hostId;
 
     /** The clusters that have run on this directory. */
@@ -18,6 +21,7 @@ final class DirectoryFacts {
     /** For each cluster, writes that its replica here is known to have on disk. */
     final Map<ClusterFacts, BitSet> stored = new LinkedHashMap<>();
 
+    /** The fleet that the directory was last seen in; null before it has entered one. */
     @Nullable FleetFacts fleet;
 
     /** The highest index that the replica of the metadata group has applied. */
@@ -34,10 +38,13 @@ final class DirectoryFacts {
         this.hostId = hostId;
     }
 
-    /** Returns whether a replica here belongs to a cluster of which the operator has started an earlier copy. */
+    /**
+     * Returns whether a log here may contradict another replica's committed entries. That is possible once the operator
+     * has installed a disk copy of any replica of the same cluster, or of the metadata group.
+     */
     boolean mayHaveForkedLog() {
-        return (fleet != null && fleet.safeIndex != Long.MAX_VALUE)
-                || seen.stream().anyMatch(ClusterFacts::isRewound);
+        boolean isMetadataRewound = fleet != null && fleet.isRewound();
+        return isMetadataRewound || seen.stream().anyMatch(ClusterFacts::isRewound);
     }
 
     DirectoryFacts copy() {

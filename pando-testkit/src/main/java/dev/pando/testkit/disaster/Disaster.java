@@ -9,19 +9,32 @@ import dev.pando.testkit.world.SeededRandom;
 import java.util.List;
 import java.util.Set;
 
-/** Plans the loss of a majority, the documented recovery with some mistakes, and the return of the lost hosts. */
+/**
+ * Plans one simulated disaster: a group or the whole fleet loses its majority, the operator follows the documented
+ * recovery with some mistakes, and most of the lost hosts return. Planning only adds steps to a {@link Procedure},
+ * which {@link FleetSimulation} then runs.
+ */
 record Disaster(Tools tools, Procedure steps, SeededRandom random) {
     private static final int WHOLE_FLEET_PER_MILLE = 350;
     private static final int ONLY_CUT_OFF_PER_MILLE = 150;
     private static final int DESTROYED_PER_MILLE = 100;
     private static final int RETURNS_PER_MILLE = 850;
-    private static final int EXCEPTS_PER_MILLE = 100;
+    private static final int OMITS_A_GROUP_PER_MILLE = 100;
+    private static final int CLEANS_UP_PER_MILLE = 700;
 
+    /**
+     * Plans a disaster that spares {@code survivor}. The lost hosts return half of {@code lastsNanos} after the
+     * recovery.
+     */
     void plan(OperatedHost survivor, long lastsNanos) {
         Site site = tools.site();
         List<OperatedHost> lost = victims(survivor);
         boolean isOnlyCutOff = random.happens(ONLY_CUT_OFF_PER_MILLE);
-        steps.then(isOnlyCutOff ? () -> site.cutOff(lost) : () -> lost.forEach(this::lose));
+        if (isOnlyCutOff) {
+            steps.then(() -> site.cutOff(lost));
+        } else {
+            steps.then(() -> lost.forEach(this::lose));
+        }
         if (!lost.isEmpty()) {
             planRecovery(survivor, lost);
         }
@@ -29,17 +42,28 @@ record Disaster(Tools tools, Procedure steps, SeededRandom random) {
         if (isOnlyCutOff) {
             steps.then(() -> site.reconnect(lost));
         }
-        lost.stream().filter(host -> random.happens(RETURNS_PER_MILLE)).forEach(host -> steps.then(host::start));
+        for (OperatedHost host : lost) {
+            boolean returns = random.happens(RETURNS_PER_MILLE);
+            if (returns) {
+                steps.then(host::start);
+            }
+        }
     }
 
     /** Returns the other voters of one group, or all other hosts. */
     private List<OperatedHost> victims(OperatedHost survivor) {
-        List<String> voters = survivor.member(random.oneOf(tools.site().groups)).stream()
+        String group = random.oneOf(tools.site().groups);
+        List<String> voters = survivor.member(group).stream()
                 .flatMap(member -> member.roster().voters().stream())
                 .map(Peer::address)
                 .toList();
-        boolean isWholeFleet = voters.size() < 2 || random.happens(WHOLE_FLEET_PER_MILLE);
-        return tools.site().hosts(host -> host != survivor && (isWholeFleet || voters.contains(host.address())));
+        if (voters.size() > 1) {
+            boolean isWholeFleet = random.happens(WHOLE_FLEET_PER_MILLE);
+            if (!isWholeFleet) {
+                return tools.site().hosts(host -> host != survivor && voters.contains(host.address()));
+            }
+        }
+        return tools.site().hosts(host -> host != survivor);
     }
 
     private void lose(OperatedHost host) {
@@ -53,9 +77,8 @@ record Disaster(Tools tools, Procedure steps, SeededRandom random) {
 
     private void planRecovery(OperatedHost survivor, List<OperatedHost> lost) {
         Site site = tools.site();
-        Set<String> except = random.happens(EXCEPTS_PER_MILLE) ? Set.of(random.oneOf(site.groups)) : Set.of();
-        HostRecovery.Request request = new HostRecovery.Request(Site.addresses(lost), except, random.nextBoolean());
-        for (OperatedHost host : site.hosts(each -> each.isSupervised() && !lost.contains(each))) {
+        HostRecovery.Request request = randomRequest(lost);
+        for (OperatedHost host : site.hosts(candidate -> candidate.isSupervised() && !lost.contains(candidate))) {
             steps.usually(() -> {
                 tools.disks().recover(host, request);
                 host.start();
@@ -64,11 +87,23 @@ record Disaster(Tools tools, Procedure steps, SeededRandom random) {
         }
         Commands commands = tools.commands().via(survivor);
         steps.usually(commands::rebuildFleet);
-        boolean cleansUp = random.happens(700);
+        boolean cleansUp = random.happens(CLEANS_UP_PER_MILLE);
         if (cleansUp) {
             steps.usually(() -> Async.forAll(Site.addresses(lost), commands::drain));
             steps.usually(() -> Async.forAll(Site.addresses(lost), commands::removeHost));
         }
-        steps.usually(() -> commands.ensure(site.groups, 1));
+        steps.usually(() -> commands.ensure(site.groups, /* replicas= */ 1));
+    }
+
+    /** Chooses the options of {@code pando recover --lost}. */
+    private HostRecovery.Request randomRequest(List<OperatedHost> lost) {
+        Set<String> omittedGroups = Set.of();
+        boolean omitsAGroup = random.happens(OMITS_A_GROUP_PER_MILLE);
+        if (omitsAGroup) {
+            String group = random.oneOf(tools.site().groups);
+            omittedGroups = Set.of(group);
+        }
+        boolean includesShared = random.nextBoolean(); // also recovers groups that have several surviving voters
+        return new HostRecovery.Request(Site.addresses(lost), omittedGroups, includesShared);
     }
 }

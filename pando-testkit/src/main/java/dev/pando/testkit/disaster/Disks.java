@@ -14,9 +14,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
-/** What the operator does to the disks of hosts. Each method stops the host first, and informs the oracle. */
+/**
+ * What the simulated operator does to the disks of hosts: copying, wiping, replacing and recovering them. A method that
+ * changes a disk stops the host first, and leaves it stopped. It also updates the {@link Oracle}, so that the checks do
+ * not blame Pando for data that the operator has destroyed.
+ */
 final class Disks {
     private final Site site;
     private final Oracle oracle;
@@ -79,6 +84,7 @@ final class Disks {
         if (host != image.source()) {
             host.directory.original = image.source();
         }
+        // The replicas in the image have forgotten everything since the snapshot, so later writes may be lost.
         image.acknowledged().forEach(ClusterFacts::rewindTo);
         FleetFacts fleet = image.facts().fleet;
         if (fleet != null) {
@@ -89,40 +95,53 @@ final class Disks {
 
     /** Runs {@code pando recover --lost}. */
     void recover(OperatedHost host, HostRecovery.Request request) {
-        offline(host, "runs recover with " + request, () -> {
-            MemoryDisk disk = host.machine.disk();
-            if (!HostDirectory.isHost(disk, OperatedHost.DATA)) {
-                return;
+        offline(host, "runs recover with " + request, () -> recoverHost(host, request));
+    }
+
+    private void recoverHost(OperatedHost host, HostRecovery.Request request) throws IOException {
+        MemoryDisk disk = host.machine.disk();
+        if (!HostDirectory.isHost(disk, OperatedHost.DATA)) {
+            return;
+        }
+        // An operator does a dry run first.
+        HostRecovery unused = HostRecovery.plan(disk, clusterIds, OperatedHost.DATA, request);
+        HostRecovery recovery = HostRecovery.run(disk, clusterIds, OperatedHost.DATA, request);
+        recovery.outcomes().forEach((group, outcome) -> {
+            Recovery.Recovered recovered = outcome.recovered();
+            if (recovered != null) {
+                oracle.recovered(host, group, outcome.cluster(), recovered.cluster());
+                declareLost(request.lost());
             }
-            HostRecovery unused = HostRecovery.plan(disk, clusterIds, OperatedHost.DATA, request);
-            HostRecovery.run(disk, clusterIds, OperatedHost.DATA, request)
-                    .outcomes()
-                    .forEach((group, outcome) -> {
-                        Recovery.Recovered recovered = outcome.recovered();
-                        if (recovered != null) {
-                            oracle.recovered(host, group, outcome.cluster(), recovered.cluster());
-                            site.hosts(each -> request.lost().contains(each.address())
-                                            && !each.isUp()
-                                            && each.directory.fleet != null)
-                                    .forEach(lost -> lost.isDeclaredLost = true);
-                        }
-                    });
         });
+    }
+
+    private void declareLost(List<String> addresses) {
+        for (OperatedHost host : site.hosts()) {
+            boolean isStoppedFleetHost = !host.isUp() && host.directory.fleet != null;
+            if (isStoppedFleetHost && addresses.contains(host.address())) {
+                host.isDeclaredLost = true;
+            }
+        }
     }
 
     /** Runs {@code pando recover --group}. */
     void recover(OperatedHost host, String group) {
-        offline(host, "runs recover --group " + group, () -> {
-            MemoryDisk disk = host.machine.disk();
-            StoredReplica.current(disk, group).ifPresent(replica -> {
-                try (Recovery recovery = LocalRecovery.open(disk, clusterIds, replica.path(), ProtocolLevel.HIGHEST)) {
-                    oracle.recovered(
-                            host, group, replica.cluster(), recovery.run().cluster());
-                }
-            });
-        });
+        offline(host, "runs recover --group " + group, () -> recoverGroup(host, group));
     }
 
+    private void recoverGroup(OperatedHost host, String group) {
+        MemoryDisk disk = host.machine.disk();
+        StoredReplica replica = StoredReplica.current(disk, group).orElse(null);
+        if (replica == null) {
+            return;
+        }
+        try (Recovery recovery = LocalRecovery.open(disk, clusterIds, replica.path(), ProtocolLevel.HIGHEST)) {
+            Recovery.Recovered recovered = recovery.run();
+            oracle.recovered(host, group, replica.cluster(), recovered.cluster());
+        }
+    }
+
+    /** Stops the host, and runs a command on its disk. The command may be unwise, so a rejection is only logged. */
     private void offline(OperatedHost host, String event, OfflineCommand command) {
         oracle.sample();
         host.stop();

@@ -7,7 +7,10 @@ import dev.pando.StateMachine;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** A state machine that halts at each command, so that the operator has something to skip or retire. */
+/**
+ * A state machine that throws at every command, which makes Pando halt it. The simulated operator then has a command to
+ * skip, or a state machine to retire.
+ */
 final class FailingMachine implements StateMachine<Long, Long> {
     static final MachineType<Long, Long> TYPE = new MachineType<>("failing", Codec.longs(), Codec.longs());
 

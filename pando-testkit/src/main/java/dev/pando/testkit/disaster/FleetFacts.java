@@ -6,14 +6,22 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What the oracle knows about one metadata group. */
+/**
+ * What the {@link Oracle} knows about one fleet: a set of hosts that share a metadata group. The metadata group decides
+ * which Raft cluster owns each group name, and such a decision is called a <i>grant</i> here.
+ *
+ * <p>If the metadata group loses its quorum, the operator <i>rebuilds</i> the fleet from a survivor. The result is a
+ * new fleet with facts of its own.
+ */
 final class FleetFacts {
+    private static final long ALL_SAFE = Long.MAX_VALUE;
+
     final ClusterId id;
 
-    /** The fleet that this one was rebuilt from. */
+    /** The fleet that this one was rebuilt from; null if no rebuild created this one. */
     @Nullable FleetFacts predecessor;
 
-    /** The host on whose copy this fleet was rebuilt, if any. */
+    /** If the rebuild ran on a copy of a host's disk, the host that was copied; otherwise null. */
     @Nullable OperatedHost original;
 
     /** When that host was last in contact with a quorum of the predecessor, after the rebuild; or 0. */
@@ -22,16 +30,30 @@ final class FleetFacts {
     /** The highest index that a replica of the metadata group has applied. */
     long index;
 
-    /** The decisions up to this index are safe. The operator has started a copy of a voter that lacks the later ones. */
-    long safeIndex = Long.MAX_VALUE;
+    /**
+     * The metadata index up to which grants cannot be lost. It falls when the operator installs a disk copy that lacks
+     * later entries.
+     */
+    long safeIndex = ALL_SAFE;
 
+    /** The latest grant of each group name. */
     private final Map<String, Grant> grants = new LinkedHashMap<>();
 
-    /** @param index the metadata has the decision from this index at the latest */
+    /**
+     * A decision that a cluster owns its group's name.
+     *
+     * @param index a metadata index at or after the decision
+     * @param nanos when the oracle noticed the decision
+     */
     record Grant(ClusterFacts owner, long index, long nanos) {}
 
     FleetFacts(ClusterId id) {
         this.id = id;
+    }
+
+    /** Returns whether the operator has installed a disk copy of one of the fleet's hosts. */
+    boolean isRewound() {
+        return safeIndex != ALL_SAFE;
     }
 
     void grant(ClusterFacts cluster, long nanos) {
@@ -54,6 +76,7 @@ final class FleetFacts {
         return this == other || (predecessor != null && predecessor.isOrSucceeds(other));
     }
 
+    /** Returns the first fleet in the chain of rebuilds that has led to this one. */
     FleetFacts root() {
         return predecessor == null ? this : predecessor.root();
     }

@@ -16,8 +16,19 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A fleet with its clients, its operator and the oracle. The run calls the phases in the order of their declaration. */
+/**
+ * Simulates a fleet of hosts whose operator recovers from disasters and makes mistakes, while clients read and write
+ * and the {@link Oracle} watches. The package comment defines the terms.
+ *
+ * <p>A run calls {@link #start}, {@link #runWorkload}, {@link #settle} and {@link #verify} in that order, on the
+ * simulator's thread. During the workload, the run's faults call {@link #disaster} and {@link #act}.
+ */
 public final class FleetSimulation implements OperatorFaults.Operator {
+    /** The replica counts of new groups. A count that is listed more often is more likely. */
+    private static final List<Integer> REPLICA_COUNTS = List.of(1, 1, 2, 3, 3, 3);
+
+    private static final int PEER_LIST_PER_MILLE = 400;
+
     private static final int RETURNS_AT_THE_END_PER_MILLE = 700;
     private static final long FORMATION_NANOS = 30 * SECOND;
 
@@ -61,7 +72,10 @@ public final class FleetSimulation implements OperatorFaults.Operator {
         SeededRandom random = site.world.newRandom("fleet");
         List<OperatedHost> hosts =
                 Stream.generate(site::addHost).limit(hostCount).toList();
-        boolean hasPeers = hostCount == 1 || random.happens(400);
+        boolean hasPeers = true; // a lone host has no other host to join
+        if (hostCount != 1) {
+            hasPeers = random.happens(PEER_LIST_PER_MILLE);
+        }
         if (hasPeers) {
             hosts.forEach(host -> host.setPeers(hosts));
         } else {
@@ -71,11 +85,12 @@ public final class FleetSimulation implements OperatorFaults.Operator {
         oracle.samplePeriodically();
         lastCopies.checkPeriodically();
         awaitFleet(hostCount);
-        hosts.forEach(host -> tools.images().add(tools.disks().snapshot(host)));
+        hosts.forEach(tools::keepImage);
         for (String group : site.groups) {
-            create(group, Math.min(hostCount, random.oneOf(List.of(1, 1, 2, 3, 3, 3))));
+            int replicas = random.oneOf(REPLICA_COUNTS);
+            create(group, Math.min(hostCount, replicas));
         }
-        hosts.forEach(host -> tools.images().add(tools.disks().snapshot(host)));
+        hosts.forEach(tools::keepImage);
     }
 
     private void awaitFleet(int hostCount) {
@@ -91,14 +106,14 @@ public final class FleetSimulation implements OperatorFaults.Operator {
     private static long countHealthyHosts(OperatedHost host) {
         return host.fleet().stream()
                 .flatMap(fleet -> fleet.hosts().stream())
-                .filter(each -> each.condition().equals("ok"))
+                .filter(listed -> listed.condition().equals("ok"))
                 .count();
     }
 
     private void create(String group, int replicas) {
         List<String> via = List.of(site.hosts().get(0).address());
         boolean isCreated = site.await(tools.commands().via(via).ensure(List.of(group), replicas));
-        boolean isWritten = site.await(traffic.callAsNewClient(via, group, true));
+        boolean isWritten = site.await(traffic.callAsNewClient(via, group, Traffic.Access.WRITE));
         if (!isCreated || !isWritten) {
             throw new Violation("Liveness", group + " cannot be created and written although nothing has failed");
         }
@@ -111,46 +126,72 @@ public final class FleetSimulation implements OperatorFaults.Operator {
         site.pass(nanos);
     }
 
-    /** Ends the operator's actions and brings most stopped hosts back. Clients go on until all could know of each other. */
+    /**
+     * Ends the operator's actions and brings most stopped hosts back. If two clusters then run under one name, the
+     * clients continue until the hosts have had time to notice that. Finally it reads from every running member.
+     */
     public void settle() {
         procedures.forEach(Procedure::abandon);
-        SeededRandom random = site.world.newRandom("returns");
-        site.hosts(host -> host.isSupervised() || random.happens(RETURNS_AT_THE_END_PER_MILLE))
-                .forEach(OperatedHost::start);
+        chooseReturningHosts().forEach(OperatedHost::start);
         long endNanos = site.now() + Oracle.GRACE_NANOS + SECOND;
         do {
             site.pass(3 * SECOND / 2);
         } while (site.now() < endNanos && runsTwoClustersOfOneName());
         traffic.stop();
         for (String group : site.groups) {
-            site.hosts().forEach(host -> traffic.callMember(host, group, false));
+            site.hosts().forEach(host -> traffic.callMember(host, group, Traffic.Access.READ));
         }
         site.pass(SECOND / 2);
     }
 
-    private boolean runsTwoClustersOfOneName() {
-        return site.groups.stream()
-                .anyMatch(group -> site.hosts().stream()
-                                .flatMap(host -> host.member(group).stream())
-                                .map(LocalMember::cluster)
-                                .distinct()
-                                .count()
-                        > 1);
+    /** Returns the supervised hosts, and most of those that the operator has stopped. */
+    private List<OperatedHost> chooseReturningHosts() {
+        SeededRandom random = site.world.newRandom("returns");
+        List<OperatedHost> returning = new ArrayList<>();
+        for (OperatedHost host : site.hosts()) {
+            boolean returns = true;
+            if (!host.isSupervised()) {
+                returns = random.happens(RETURNS_AT_THE_END_PER_MILLE);
+            }
+            if (returns) {
+                returning.add(host);
+            }
+        }
+        return returning;
     }
 
+    private boolean runsTwoClustersOfOneName() {
+        return site.groups.stream().anyMatch(group -> countRunningClusters(group) > 1);
+    }
+
+    private long countRunningClusters(String group) {
+        return site.hosts().stream()
+                .flatMap(host -> host.member(group).stream())
+                .map(LocalMember::cluster)
+                .distinct()
+                .count();
+    }
+
+    /**
+     * Checks that the remedies that Pando suggests lead to a healthy fleet, and that no cluster has lost its last
+     * replica.
+     */
     public void verify() {
         List<OperatedHost> inFleets = site.hosts(host -> host.isUp() && host.directory.fleet != null);
         if (!inFleets.isEmpty()) {
-            new WayOut(tools, traffic, site.world.newRandom("way out").oneOf(inFleets)).follow();
+            OperatedHost entry = site.world.newRandom("way out").oneOf(inFleets);
+            new WayOut(tools, traffic, entry).follow();
         }
         lastCopies.check();
-        site.pass(0);
+        site.pass(0); // throws the violation, if a check has found one
     }
 
     @Override
     public boolean disaster(SeededRandom random, long lastsNanos) {
-        return begin(random, steps -> new Disaster(tools, steps, random)
-                .plan(random.oneOf(site.hosts(OperatedHost::isUp)), lastsNanos));
+        return begin(random, steps -> {
+            OperatedHost survivor = random.oneOf(site.hosts(OperatedHost::isUp));
+            new Disaster(tools, steps, random).plan(survivor, lastsNanos);
+        });
     }
 
     @Override
@@ -158,6 +199,7 @@ public final class FleetSimulation implements OperatorFaults.Operator {
         return begin(random, steps -> new OperatorAction(tools, steps, random, lastsNanos).plan());
     }
 
+    /** Lets the planner fill a new procedure, and starts that. Returns false if no host is running. */
     private boolean begin(SeededRandom random, Consumer<Procedure> planner) {
         if (site.running().isEmpty()) {
             return false;

@@ -29,7 +29,7 @@ final class LastCopyCheck {
         site.schedule(INTERVAL_NANOS, this::checkPeriodically);
     }
 
-    /** Runs an action of the operator that may destroy replicas. */
+    /** Runs an action of the operator. Replicas that the action destroys do not count as a violation. */
     void excuse(Runnable action) {
         check();
         action.run();
@@ -48,6 +48,7 @@ final class LastCopyCheck {
         holders = present;
     }
 
+    /** Returns the workload's clusters that have data on some disk, each with one host that holds it. */
     private Map<ClusterFacts, OperatedHost> scan() {
         Map<ClusterFacts, OperatedHost> found = new LinkedHashMap<>();
         for (OperatedHost host : site.hosts()) {

@@ -26,8 +26,16 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A machine that runs the production host, across restarts and changes of its disk. */
+/**
+ * A simulated machine that runs the production {@link HostRuntime}. The object outlives the host's processes, and the
+ * operator may wipe or replace its disk in between (see {@link Disks}).
+ *
+ * <p>A host is <i>supervised</i> from {@link #start} until {@link #stop}: the simulation restarts it after a crash, as
+ * systemd would.
+ */
 final class OperatedHost {
+    private static final int SEGMENT_BYTES = 16 << 10;
+
     static final Path DATA = Path.of("/data");
 
     private static final RaftOptions OPTIONS =
@@ -50,7 +58,10 @@ final class OperatedHost {
 
     private RaftOptions options = OPTIONS;
     private HostOptions hostOptions = HOST_OPTIONS;
+
+    /** Null while the host is down. */
     private @Nullable HostRuntime runtime;
+
     private boolean isSupervised;
     private long startNanos;
 
@@ -59,10 +70,12 @@ final class OperatedHost {
         this.machine = site.world.machine(new Callbacks());
     }
 
+    /** Sets the hosts with which this one forms a fleet, from its next start. */
     void setPeers(List<OperatedHost> peers) {
         options = options.peers(Site.addresses(peers));
     }
 
+    /** Sets the host whose fleet this one joins, from its next start. */
     void setJoin(OperatedHost via) {
         hostOptions = hostOptions.join(via.address());
     }
@@ -85,7 +98,9 @@ final class OperatedHost {
         startNanos = site.now();
         Environment process = machine.startHost(hostOptions, new Callbacks());
         try {
-            watch(HostRuntime.open(process, options, hostOptions, address(), this::optionsOf));
+            HostRuntime opened = HostRuntime.open(process, options, hostOptions, address(), this::optionsOf);
+            runtime = opened;
+            exitWhenClosed(opened);
         } catch (RaftException e) {
             site.log(this, "does not start: " + e.getMessage());
         }
@@ -96,7 +111,7 @@ final class OperatedHost {
 
     private RaftOptions optionsOf(String group) {
         return Raft.options()
-                .segmentBytes(16 << 10)
+                .segmentBytes(SEGMENT_BYTES)
                 .joinTimeout(Duration.ofSeconds(5))
                 .machine(WriteSet.TYPE, () -> new WriteSet(machine.number(), () -> clusterOf(group)))
                 .machine(FailingMachine.TYPE, FailingMachine::new);
@@ -109,8 +124,7 @@ final class OperatedHost {
     }
 
     /** Ends the process once its host has stopped, as an application would. */
-    private void watch(HostRuntime opened) {
-        runtime = opened;
+    private void exitWhenClosed(HostRuntime opened) {
         site.after(opened.closed(), () -> {
             if (runtime == opened) {
                 machine.kill();
@@ -159,6 +173,7 @@ final class OperatedHost {
         return runtime == null ? Optional.empty() : runtime.fleet();
     }
 
+    /** Returns whether this host leads the fleet's metadata group, and has a quorum there. */
     boolean isController() {
         return metadataMember().filter(OperatedHost::leadsQuorum).isPresent();
     }

@@ -8,6 +8,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.situation.Situation;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,11 +18,19 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Follows which clusters and fleets exist, and which cluster each fleet has given a name to. It samples what
- * applications can see on each host, and reads none of Pando's own records of recoveries, which are under test.
+ * The simulator's own record of which clusters and fleets exist, and which cluster owns each group name.
+ * {@link ResponseChecks} and {@link LastCopyCheck} judge Pando against this record. The package comment defines the
+ * terms.
+ *
+ * <p>The oracle samples what an application can see on each host, periodically and before each response is checked. It
+ * reads none of Pando's own records of recoveries, because those are under test. It also checks
+ * {@code FleetsStayApart}: a host must not move into the wrong fleet.
  */
 final class Oracle {
-    /** How long a running host may take to act on a record that it can reach. It covers one connect timeout. */
+    /**
+     * How long a running host may take to act on a decision that it can learn from another host. It covers one connect
+     * timeout.
+     */
     static final long GRACE_NANOS = 5 * SECOND;
 
     private static final long SAMPLE_NANOS = SECOND / 10;
@@ -41,6 +50,7 @@ final class Oracle {
         this.contacts = new Contacts(site);
     }
 
+    /** Returns the facts about a cluster, which are created on first use. */
     ClusterFacts cluster(String group, ClusterId id) {
         return clusters.computeIfAbsent(id, unused -> new ClusterFacts(group, id));
     }
@@ -51,12 +61,14 @@ final class Oracle {
                 .toList();
     }
 
+    /** Returns the observations of the host's latest process. They start empty after each restart. */
     HostWatch watch(OperatedHost host) {
-        return watches.compute(
-                host,
-                (unused, known) -> known != null && known.startNanos == host.startNanos()
-                        ? known
-                        : new HostWatch(host.startNanos()));
+        HostWatch watch = watches.get(host);
+        if (watch == null || watch.startNanos != host.startNanos()) {
+            watch = new HostWatch(host.startNanos());
+            watches.put(host, watch);
+        }
+        return watch;
     }
 
     /** Records a confirmed recovery. Its plan gives up the writes that the survivor does not have. */
@@ -65,8 +77,8 @@ final class Oracle {
         ClusterFacts successor = cluster(group, to);
         successor.predecessor = predecessor;
         successor.recoveredNanos = site.now();
-        successor.acknowledged.or(
-                predecessor.guaranteed(survivor.directory.stored.getOrDefault(predecessor, new BitSet())));
+        BitSet survivorWrites = survivor.directory.stored.getOrDefault(predecessor, new BitSet());
+        successor.acknowledged.or(predecessor.guaranteed(survivorWrites));
         site.log(survivor, "has recovered " + predecessor + " as " + to);
         site.reached.reached(Situation.RECOVERY_RAN);
     }
@@ -94,6 +106,7 @@ final class Oracle {
         }
     }
 
+    /** Records which fleet a host is in, and how much of the metadata the host has applied. */
     private void sampleFleet(OperatedHost host) {
         LocalMember member = host.metadataMember().orElse(null);
         if (member == null || member.cluster().equals(ClusterId.UNKNOWN)) {
@@ -107,9 +120,8 @@ final class Oracle {
                 Math.max(directory.metadataIndex, member.briefStatus().appliedIndex());
         fleet.index = Math.max(fleet.index, directory.metadataIndex);
         for (FleetFacts rebuilt : fleets.values()) {
-            if (rebuilt.original == host
-                    && rebuilt.predecessor == fleet
-                    && member.readiness().isReady()) {
+            boolean isRebuiltFromCopyOfHost = rebuilt.original == host && rebuilt.predecessor == fleet;
+            if (isRebuiltFromCopyOfHost && member.readiness().isReady()) {
                 rebuilt.originalWorkedNanos = site.now();
             }
         }
@@ -125,51 +137,70 @@ final class Oracle {
     }
 
     /**
-     * A rebuilt fleet must know the names that its first host knew. An empty host must not ignore a fleet that could
-     * have claimed it ever since it started.
+     * Creates the facts about a fleet that is first seen on this host. If the host had a fleet before, this is a
+     * rebuild.
      */
     private FleetFacts formedOn(OperatedHost host, ClusterId id) {
         FleetFacts formed = new FleetFacts(id);
         FleetFacts former = host.directory.fleet;
         if (former != null) {
-            formed.predecessor = former;
-            formed.original = host.directory.original;
-            formed.inherit(former, host.directory.metadataIndex, site.now());
-            site.reached.reached(Situation.RECOVERY_RAN);
-            site.reached.reached(Situation.FLEET_REBUILT);
-            site.hosts(other -> other.directory.fleet == former && !other.isUp())
-                    .forEach(lost -> lost.isDeclaredLost = true);
-            return formed;
-        }
-        for (OperatedHost other : site.hosts(OperatedHost::isController)) {
-            FleetFacts claimant = other.directory.fleet;
-            if (claimant != null && couldClaimSince(other, claimant, host) <= host.startNanos()) {
-                formed.inherit(claimant, claimant.index, site.now());
-            }
+            recordRebuild(host, former, formed);
+        } else {
+            inheritFromClaimants(host, formed);
         }
         return formed;
     }
 
+    /** Expects a rebuilt fleet to know the names that its first host knew. */
+    private void recordRebuild(OperatedHost host, FleetFacts former, FleetFacts rebuilt) {
+        rebuilt.predecessor = former;
+        rebuilt.original = host.directory.original;
+        rebuilt.inherit(former, host.directory.metadataIndex, site.now());
+        site.reached.reached(Situation.RECOVERY_RAN);
+        site.reached.reached(Situation.FLEET_REBUILT);
+        for (OperatedHost lost : site.hosts(other -> other.directory.fleet == former && !other.isUp())) {
+            lost.isDeclaredLost = true;
+        }
+    }
+
+    /**
+     * A wiped host may form a new fleet while its old fleet still lists it. If the old fleet could have claimed the
+     * host ever since the host started, the new fleet is expected to respect the old fleet's names.
+     */
+    private void inheritFromClaimants(OperatedHost host, FleetFacts formed) {
+        for (OperatedHost controller : site.hosts(OperatedHost::isController)) {
+            FleetFacts claimant = controller.directory.fleet;
+            if (claimant != null && couldClaimSince(controller, claimant, host) <= host.startNanos()) {
+                formed.inherit(claimant, claimant.index, site.now());
+            }
+        }
+    }
+
+    /** Returns since when the controller has had a quorum, has listed the host, and could reach it. */
     private long couldClaimSince(OperatedHost controller, FleetFacts fleet, OperatedHost host) {
         HostWatch watch = watch(controller);
         return Math.max(
                 contacts.since(controller, host), Math.max(watch.hasQuorumSince(fleet), watch.listsSince(host)));
     }
 
-    /** After a merge, the operator of either fleet can move and delete the groups of the other. */
+    /**
+     * Checks a host's move into another fleet, whose operator can then move and delete the host's groups. Unless a
+     * merge was requested, the host must neither leave a working fleet for one rebuilt from a disk copy, nor move
+     * between unrelated fleets that both have groups.
+     */
     private void checkMayEnter(OperatedHost host, FleetFacts entered) {
         FleetFacts left = host.directory.fleet;
         if (left == null || confirmations.has(Confirmations.Kind.MERGE)) {
             return;
         }
-        boolean followsCopy = entered.predecessor == left && site.now() - entered.originalWorkedNanos < GRACE_NANOS / 2;
-        if (followsCopy) {
+        boolean originalWorkedRecently = site.now() - entered.originalWorkedNanos < GRACE_NANOS / 2;
+        if (entered.predecessor == left && originalWorkedRecently) {
             site.violated(new Violation(
                     "FleetsStayApart",
                     host + " has left the working " + left + " for " + entered + ", which was rebuilt from a copy of "
                             + entered.original));
         }
-        if (left.root() != entered.root() && isEstablished(left) && isEstablished(entered)) {
+        if (left.root() != entered.root() && hasUndeletedGroup(left) && hasUndeletedGroup(entered)) {
             site.violated(new Violation(
                     "FleetsStayApart",
                     host + " has moved from " + left + " to the unrelated " + entered
@@ -177,7 +208,7 @@ final class Oracle {
         }
     }
 
-    private boolean isEstablished(FleetFacts fleet) {
+    private boolean hasUndeletedGroup(FleetFacts fleet) {
         return allGroups()
                 .flatMap(group -> fleet.grantOf(group).stream())
                 .anyMatch(grant -> !confirmations.has(Confirmations.Kind.DELETE, grant.owner()));
@@ -188,9 +219,14 @@ final class Oracle {
     }
 
     private void sampleGroups(OperatedHost host) {
-        List<ClusterFacts> running = allGroups()
-                .flatMap(group -> host.member(group).map(member -> cluster(group, member.cluster())).stream())
-                .toList();
+        List<ClusterFacts> running = new ArrayList<>();
+        for (String group : allGroups().toList()) {
+            LocalMember member = host.member(group).orElse(null);
+            if (member != null) {
+                ClusterFacts cluster = cluster(group, member.cluster());
+                running.add(cluster);
+            }
+        }
         HostWatch watch = watch(host);
         for (ClusterFacts cluster : running) {
             if (watch.runsSince(cluster) == ClusterFacts.NEVER) {
@@ -200,6 +236,9 @@ final class Oracle {
         watch.update(host, running, site.now());
     }
 
+    /**
+     * Records that a host has begun to run a cluster. A cluster's first run shows that the fleet has given it the name.
+     */
     private void onRunning(OperatedHost host, ClusterFacts cluster) {
         site.log(host, "runs " + cluster);
         host.directory.seen.add(cluster);
@@ -212,7 +251,10 @@ final class Oracle {
         onMember.accept(host, cluster.group);
     }
 
-    /** A transfer that nothing allows becomes a violation once a client misses a write because of it. */
+    /**
+     * Decides whether a name was allowed to pass from its owner to another cluster. A wrong transfer is only recorded
+     * here. It becomes a violation once a client misses a write because of it.
+     */
     private void judgeTransfer(FleetFacts fleet, ClusterFacts owner, ClusterFacts taker) {
         if (confirmations.allowsTransfer(owner, taker) || hasAdoptedRival(owner)) {
             return;
@@ -233,16 +275,36 @@ final class Oracle {
                 .anyMatch(other -> other != owner && confirmations.has(Confirmations.Kind.ADOPT, other));
     }
 
-    /** Returns whether each running host of the fleet could reach the cluster's running hosts ever since a time or its start. */
+    /**
+     * Returns whether the cluster's running hosts are all in the fleet, and each running host of the fleet could reach
+     * them.
+     */
     private boolean isWithinReach(ClusterFacts cluster, FleetFacts fleet, long sinceNanos) {
         List<OperatedHost> holders = site.hosts(host -> host.isUp() && host.directory.seen.contains(cluster));
-        return site.hosts(host -> host.isUp() && host.directory.fleet == fleet).stream()
-                .allMatch(host -> holders.stream()
-                        .allMatch(holder -> holder.directory.fleet == fleet
-                                && contacts.since(host, holder)
-                                        <= Math.max(sinceNanos, Math.max(host.startNanos(), holder.startNanos()))));
+        List<OperatedHost> fleetHosts = site.hosts(host -> host.isUp() && host.directory.fleet == fleet);
+        for (OperatedHost host : fleetHosts) {
+            for (OperatedHost holder : holders) {
+                long bothUpNanos = Math.max(host.startNanos(), holder.startNanos());
+                boolean stayedConnected = contacts.since(host, holder) <= Math.max(sinceNanos, bothUpNanos);
+                if (holder.directory.fleet != fleet || !stayedConnected) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
+    /**
+     * Returns since when {@code other} has run the cluster within reach of {@code host}, or {@link ClusterFacts#NEVER}.
+     */
+    long reachesReplicaSince(OperatedHost host, OperatedHost other, ClusterFacts cluster) {
+        return Math.max(contacts.since(host, other), watch(other).runsSince(cluster));
+    }
+
+    /**
+     * Returns the hosts of the voters that this host reaches, if it leads the cluster and they are a majority;
+     * otherwise none.
+     */
     private List<OperatedHost> quorumLedBy(OperatedHost host, ClusterFacts cluster) {
         LocalMember leader = host.member(cluster.group).orElse(null);
         if (leader == null || !leader.cluster().equals(cluster.id) || !OperatedHost.leadsQuorum(leader)) {
@@ -251,8 +313,7 @@ final class Oracle {
         List<Peer> voters = leader.roster().voters();
         List<OperatedHost> connected = voters.stream()
                 .flatMap(voter -> site.hostAt(voter.address()).stream())
-                .filter(voter ->
-                        Math.max(contacts.since(host, voter), watch(voter).runsSince(cluster)) != ClusterFacts.NEVER)
+                .filter(voter -> reachesReplicaSince(host, voter, cluster) != ClusterFacts.NEVER)
                 .toList();
         return 2 * connected.size() > voters.size() ? connected : List.of();
     }

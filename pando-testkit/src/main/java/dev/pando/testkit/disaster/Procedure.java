@@ -9,7 +9,11 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Steps that the operator takes one after another, with short breaks and whether or not the last one has succeeded. */
+/**
+ * A queue of steps for the simulated operator. {@link Disaster} or {@link OperatorAction} adds the steps, and
+ * {@link #proceed} takes them one after another, with short random breaks. A step that fails does not stop the later
+ * ones.
+ */
 final class Procedure {
     private static final long MAX_BREAK_NANOS = SECOND;
     private static final int FORGOTTEN_PER_MILLE = 150;
@@ -23,6 +27,7 @@ final class Procedure {
         this.random = random;
     }
 
+    /** Adds a step that is over as soon as it returns. */
     void then(Runnable step) {
         command(() -> {
             step.run();
@@ -30,6 +35,7 @@ final class Procedure {
         });
     }
 
+    /** Adds a step that lasts until its future completes. */
     void command(Supplier<CompletableFuture<?>> step) {
         steps.add(step);
     }
@@ -54,8 +60,14 @@ final class Procedure {
     void proceed() {
         Supplier<CompletableFuture<?>> step = steps.poll();
         if (step != null) {
-            site.after(step.get(), () -> site.schedule(random.skewed(0, MAX_BREAK_NANOS), this::proceed));
+            CompletableFuture<?> running = step.get();
+            site.after(running, this::proceedAfterBreak);
         }
+    }
+
+    private void proceedAfterBreak() {
+        long breakNanos = random.skewed(0, MAX_BREAK_NANOS);
+        site.schedule(breakNanos, this::proceed);
     }
 
     void abandon() {

@@ -12,8 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks each response for {@code NoSilentLoss} and {@code NoWayBack}. The response to a write shows the whole state,
- * so it counts as a linearizable read.
+ * After a recovery or an operator's mistake, several Raft clusters may exist under one group name. This class checks
+ * that each call of {@link Traffic} was served by the right cluster, with the right data. Every response lists all
+ * writes that its cluster has, so a write is checked like a linearizable read.
+ *
+ * <p>{@code NoSilentLoss} fails if a response lacks a write that was acknowledged before the call began.
+ * {@code NoWayBack} fails if a cluster serves although a recovery has replaced it by a successor. Neither fails if the
+ * operator has caused the outcome, or if the host could not have known better. Each {@code why...} method returns the
+ * reason why Pando is to blame, or empty if it is not.
  */
 final class ResponseChecks {
     private final Site site;
@@ -39,41 +45,67 @@ final class ResponseChecks {
         this.oracle = oracle;
     }
 
+    /** Records what is known when a call begins. */
     Call begin(String caller, Set<ClusterFacts> seen, String group) {
         Map<ClusterFacts, BitSet> acknowledged = new LinkedHashMap<>();
         oracle.clustersOf(group).forEach(cluster -> acknowledged.put(cluster, (BitSet) cluster.acknowledged.clone()));
         return new Call(caller, group, site.now(), seen, List.copyOf(seen), acknowledged);
     }
 
+    /** Checks the response to a call, and records its writes as acknowledged. */
     void end(Call call, WriteSet.Response response) {
         oracle.sample();
-        OperatedHost host =
-                site.hosts(each -> each.machine.number() == response.machine()).get(0);
+        OperatedHost host = site.hosts(candidate -> candidate.machine.number() == response.machine())
+                .get(0);
         ClusterFacts server = oracle.cluster(call.group(), response.cluster());
-        String served = call.caller() + " is served by " + server + " on " + host;
-        site.log(host, served + ", with " + response.writes().cardinality() + " writes");
+        site.log(
+                host,
+                describe(call, host, server) + ", with " + response.writes().cardinality() + " writes");
         call.acknowledged().forEach((other, writes) -> {
             BitSet missed = (BitSet) writes.clone();
             missed.andNot(response.writes());
-            if (other.succeeds(server)) {
-                whyKnowsSuccessor(call, host, server, other)
-                        .ifPresent(why -> site.violated(OperatorCheck.NO_WAY_BACK.violation(
-                                served + ", which " + other + " has succeeded; " + why)));
-            }
-            if (!missed.isEmpty()) {
-                Optional<String> fault = other == server
-                        ? whyMustKeep(call, host, server, missed)
-                        : whyMustYield(call, host, server, other);
-                fault.ifPresent(why -> site.violated(OperatorCheck.NO_SILENT_LOSS.violation(
-                        served + " without the writes " + missed + " of " + other + "; " + why)));
-            }
+            checkNoWayBack(call, host, server, other);
+            checkNoSilentLoss(call, host, server, other, missed);
         });
         call.seen().add(server);
         server.acknowledged.or(response.writes());
         recordStored(host, server, response.writes());
     }
 
-    /** A member may apply an entry before it has stored it. */
+    private void checkNoWayBack(Call call, OperatedHost host, ClusterFacts server, ClusterFacts other) {
+        if (!other.succeeds(server)) {
+            return;
+        }
+        Optional<String> reason = whyKnowsSuccessor(call, host, server, other);
+        if (reason.isPresent()) {
+            String detail = describe(call, host, server) + ", which " + other + " has succeeded; " + reason.get();
+            site.violated(OperatorCheck.NO_WAY_BACK.violation(detail));
+        }
+    }
+
+    /** @param missed the writes that {@code other} had acknowledged, and that the response of {@code server} lacks */
+    private void checkNoSilentLoss(
+            Call call, OperatedHost host, ClusterFacts server, ClusterFacts other, BitSet missed) {
+        if (missed.isEmpty()) {
+            return;
+        }
+        Optional<String> reason =
+                other == server ? whyMustKeep(call, host, server, missed) : whyMustYield(call, host, server, other);
+        if (reason.isPresent()) {
+            String detail = describe(call, host, server) + " without the writes " + missed + " of " + other + "; "
+                    + reason.get();
+            site.violated(OperatorCheck.NO_SILENT_LOSS.violation(detail));
+        }
+    }
+
+    private static String describe(Call call, OperatedHost host, ClusterFacts server) {
+        return call.caller() + " is served by " + server + " on " + host;
+    }
+
+    /**
+     * Records that the host has the writes on disk, provided that its log has reached the commit index. A member may
+     * apply an entry before it has stored it.
+     */
     private static void recordStored(OperatedHost host, ClusterFacts server, BitSet writes) {
         host.member(server.group)
                 .filter(member -> member.cluster().equals(server.id))
@@ -92,8 +124,7 @@ final class ResponseChecks {
             return Optional.of("the caller has used the successor");
         }
         for (OperatedHost other : site.hosts(OperatedHost::isUp)) {
-            long since = Math.max(
-                    oracle.contacts.since(host, other), oracle.watch(other).runsSince(successor));
+            long since = oracle.reachesReplicaSince(host, other, successor);
             boolean knowsAddress = oracle.watch(host).listsSince(other) <= Math.max(since, host.startNanos() + SECOND);
             if (knowsAddress && hadTime(call, host, since)) {
                 return Optional.of("the host could reach " + other + ", which runs the successor");
@@ -107,20 +138,23 @@ final class ResponseChecks {
         if (!server.guaranteed(missed).isEmpty()) {
             return Optional.of("no earlier copy of a disk accounts for that");
         }
+        // A disk copy explains the loss. But a copy must not serve while it can reach the host that it was copied from.
         OperatedHost original = host.directory.original;
         if (original == null
                 || original.directory.hostId != host.directory.hostId
                 || oracle.confirmations.has(Confirmations.Kind.UNFENCE)) {
             return Optional.empty();
         }
-        long since = Math.max(
-                oracle.contacts.since(host, original), oracle.watch(original).runsSince(server));
+        long since = oracle.reachesReplicaSince(host, original, server);
         return hadTime(call, host, since)
                 ? Optional.of("the host is a copy of " + original + ", which it could reach")
                 : Optional.empty();
     }
 
-    /** Returns why the name belongs to the other cluster; empty if a confirmed plan or a lack of contact excuses the host. */
+    /**
+     * Returns why the name belongs to the other cluster; empty if a confirmed plan or a lack of contact excuses the
+     * host.
+     */
     private Optional<String> whyMustYield(Call call, OperatedHost host, ClusterFacts server, ClusterFacts other) {
         if (oracle.confirmations.allowsTransfer(other, server)) {
             return Optional.empty();
@@ -139,7 +173,11 @@ final class ResponseChecks {
                 .map(grant -> "the host is in contact with " + fleet + ", in which that cluster has the name");
     }
 
-    /** A host that starts must ask before it serves. One that is running already has a grace period. */
+    /**
+     * Returns whether the host had time before the call to learn something that has been available since
+     * {@code sinceNanos}. A host that starts must ask the others before it serves. A host that is already running has a
+     * grace period.
+     */
     private static boolean hadTime(Call call, OperatedHost host, long sinceNanos) {
         boolean isSinceStart = sinceNanos <= host.startNanos() && host.startNanos() <= call.startNanos();
         return isSinceStart || sinceNanos <= call.startNanos() - Oracle.GRACE_NANOS;

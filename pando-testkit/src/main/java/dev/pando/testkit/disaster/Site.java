@@ -15,7 +15,13 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The machines that the operator looks after. The methods that let time pass throw the first violation. */
+/**
+ * The simulated data center of a {@link FleetSimulation}: its hosts, client machines, network links and virtual time.
+ * Injected faults find their targets here.
+ *
+ * <p>A check does not throw, but reports to {@link #violated}. {@link #pass} and {@link #await}, which advance the
+ * time, throw the first reported violation.
+ */
 final class Site implements FaultTargets {
     static final long SECOND = 1_000_000_000;
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
@@ -26,8 +32,15 @@ final class Site implements FaultTargets {
     /** Detects livelock. Many times the number of tasks in a whole healthy run. */
     private static final int MAX_TASKS = 10_000_000;
 
+    private static final int JOURNAL_FILE_BYTES = 32 << 10;
+    private static final long POLL_NANOS = SECOND / 50;
+
     final World world;
+
+    /** The names of the groups that the workload uses. */
     final List<String> groups;
+
+    /** Counts the rare situations that the run has reached, as a measure of coverage. */
     final SituationCounter reached;
 
     private final FleetSimulation.Listener listener;
@@ -42,7 +55,7 @@ final class Site implements FaultTargets {
                 IntStream.range(0, groupCount).mapToObj(number -> "g" + number).toList();
         this.reached = reached;
         this.listener = listener;
-        world.setJournalFileBytes(32 << 10);
+        world.setJournalFileBytes(JOURNAL_FILE_BYTES);
     }
 
     /** Adds a machine with an empty disk, whose host has not started. */
@@ -65,8 +78,8 @@ final class Site implements FaultTargets {
         return hosts.stream().filter(host -> host.address().equals(address)).findFirst();
     }
 
-    static List<String> addresses(List<OperatedHost> some) {
-        return some.stream().map(OperatedHost::address).toList();
+    static List<String> addresses(List<OperatedHost> selected) {
+        return selected.stream().map(OperatedHost::address).toList();
     }
 
     /** Returns a machine for clients on which no process runs. */
@@ -90,25 +103,26 @@ final class Site implements FaultTargets {
     }
 
     /** Cuts the links between these hosts and all others. Clients still reach both sides. */
-    void cutOff(List<OperatedHost> some) {
-        log(null, some + " are cut off from the other hosts");
-        forEachLink(some, world.network()::cut);
+    void cutOff(List<OperatedHost> selected) {
+        log(null, selected + " are cut off from the other hosts");
+        forEachLink(selected, world.network()::cut);
     }
 
-    void reconnect(List<OperatedHost> some) {
-        log(null, some + " are connected again");
-        forEachLink(some, world.network()::heal);
+    void reconnect(List<OperatedHost> selected) {
+        log(null, selected + " are connected again");
+        forEachLink(selected, world.network()::heal);
     }
 
-    private void forEachLink(List<OperatedHost> some, BiConsumer<String, String> action) {
-        for (OperatedHost inside : some) {
-            for (OperatedHost outside : hosts(host -> !some.contains(host))) {
+    private void forEachLink(List<OperatedHost> selected, BiConsumer<String, String> action) {
+        for (OperatedHost inside : selected) {
+            for (OperatedHost outside : hosts(host -> !selected.contains(host))) {
                 action.accept(inside.machine.host(), outside.machine.host());
                 action.accept(outside.machine.host(), inside.machine.host());
             }
         }
     }
 
+    /** Adds an event to the trace. The host is null if the event concerns no single host. */
     void log(@Nullable OperatedHost host, String event) {
         listener.happened(host == null ? null : host.machine, event);
     }
@@ -130,11 +144,14 @@ final class Site implements FaultTargets {
         world.time().schedule(delayNanos, task);
     }
 
-    /** Runs a task after the future, outside the simulated process that completes it, so that exceptions end the run. */
+    /**
+     * Runs a task after the future, outside the simulated process that completes it, so that exceptions end the run.
+     */
     void after(CompletableFuture<?> future, Runnable task) {
         CompletableFuture<?> unused = future.whenComplete((result, failure) -> schedule(0, task));
     }
 
+    /** Advances the virtual time, and runs the tasks that become due. */
     void pass(long nanos) {
         long endNanos = now() + nanos;
         while (violation == null && world.time().nextNanos() <= endNanos) {
@@ -153,7 +170,7 @@ final class Site implements FaultTargets {
     /** Lets time pass until the future, which must have a timeout, is done. */
     <T> T await(CompletableFuture<T> future) {
         while (!future.isDone()) {
-            pass(SECOND / 50);
+            pass(POLL_NANOS);
         }
         return future.join();
     }

@@ -15,7 +15,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A replica's directory on a host's disk, found without the host's help. */
+/**
+ * A replica's directory on a simulated host's disk. The checks read the disk directly, because the host may be down or
+ * wrong. A host keeps each replica in {@code replicas/NUMBER-GROUP}, and may move a deleted one to {@code trash}.
+ *
+ * @param number the number in the directory's name; a later replica has a higher one
+ * @param identity the content of the replica's identity file
+ */
 record StoredReplica(long number, String group, Path path, Identity identity) {
     ClusterId cluster() {
         return identity.cluster();
@@ -24,16 +30,18 @@ record StoredReplica(long number, String group, Path path, Identity identity) {
     /** Returns the replicas that have been members of their groups, including those in the trash. */
     static List<StoredReplica> all(MemoryDisk disk) {
         return Stream.of("replicas", "trash")
-                .flatMap(folder -> in(disk, folder, group -> true).stream())
+                .flatMap(folder -> listFolder(disk, folder, group -> true).stream())
                 .filter(replica -> !replica.cluster().equals(ClusterId.UNKNOWN))
                 .toList();
     }
 
+    /** Returns the group's newest replica outside the trash. */
     static Optional<StoredReplica> current(MemoryDisk disk, String group) {
-        return in(disk, "replicas", group::equals).stream().max(Comparator.comparingLong(StoredReplica::number));
+        return listFolder(disk, "replicas", group::equals).stream()
+                .max(Comparator.comparingLong(StoredReplica::number));
     }
 
-    private static List<StoredReplica> in(MemoryDisk disk, String folder, Predicate<String> isWanted) {
+    private static List<StoredReplica> listFolder(MemoryDisk disk, String folder, Predicate<String> isWanted) {
         List<StoredReplica> found = new ArrayList<>();
         if (disk.isDead()) {
             return found;
@@ -43,7 +51,8 @@ record StoredReplica(long number, String group, Path path, Identity identity) {
             for (String name : disk.list(parent)) {
                 int hyphen = name.indexOf('-');
                 String group = name.substring(hyphen + 1);
-                if (hyphen > 0 && !name.contains(".") && isWanted.test(group)) {
+                boolean isReplicaName = hyphen > 0 && !name.contains(".");
+                if (isReplicaName && isWanted.test(group)) {
                     long number = Long.parseLong(name.substring(0, hyphen));
                     Path path = parent.resolve(name);
                     identityIn(disk, path)

@@ -6,11 +6,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What the operator works with.
+ * The collaborators that the simulated operator's procedures share: {@link Disaster}, {@link OperatorAction} and
+ * {@link WayOut}.
  *
- * @param images the snapshots of disks, oldest first
+ * @param images the disk snapshots to which the operator may roll hosts back, oldest first
  */
 record Tools(Site site, Commands commands, Disks disks, Backups backups, List<Disks.Image> images) {
+    /** Takes a snapshot of a host's disk, and adds it to the images. */
+    void keepImage(OperatedHost host) {
+        Disks.Image image = disks.snapshot(host);
+        images.add(image);
+    }
+
     /** Starts a new host, which joins the fleet of another. */
     void addHost(OperatedHost via) {
         OperatedHost added = site.addHost();
@@ -20,9 +27,11 @@ record Tools(Site site, Commands commands, Disks disks, Backups backups, List<Di
 
     /** Skips the commands at which a replica has halted. */
     static void skipHalted(LocalMember member) {
-        for (MachinesStatus.MachineStatus machine :
-                member.status().machines().map(MachinesStatus::details).orElse(List.of())) {
-            if (machine.haltedIndex() != 0) {
+        List<MachinesStatus.MachineStatus> machines =
+                member.status().machines().map(MachinesStatus::details).orElse(List.of());
+        for (MachinesStatus.MachineStatus machine : machines) {
+            boolean isHalted = machine.haltedIndex() != 0;
+            if (isHalted) {
                 CompletableFuture<?> unused = member.forceSkipAsync(machine.haltedIndex());
             }
         }

@@ -17,10 +17,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Checks {@code AWayOut}. It lists the groups, applies the first possible remedy of the first trouble, and repeats that
- * until none is left. Each group must then take a write and a read through every host of the fleet.
+ * Checks {@code AWayOut}: whatever has happened to a fleet, an operator who follows Pando's advice gets it healthy
+ * again. The listing of groups reports each problem as a {@link Trouble}, with the commands that may fix it, its
+ * <i>remedies</i>.
  *
- * <p>It decides by the remedies' data alone. Besides that it only knows which hosts are permanently lost, and its backups.
+ * <p>At the end of a run, this class lists the groups, applies a remedy of the first trouble that has a possible one,
+ * and repeats that until no trouble is left. It then <i>probes</i> the fleet: each group must serve a write, and a read
+ * through every reachable host. Like a real operator, it knows only the listing, its backups, and which hosts are
+ * permanently lost.
  */
 final class WayOut {
     private static final int MAX_ROUNDS = 150;
@@ -29,16 +33,25 @@ final class WayOut {
     private static final long RETRY_NANOS = 12 * SECOND;
     private static final int MAX_PROBES = 3;
     private static final long ROUND_NANOS = SECOND;
+    private static final int REPLICAS = 3;
 
     private final Tools tools;
     private final Site site;
     private final Traffic traffic;
     private final Map<Trouble.Remedy, Integer> attempts = new HashMap<>();
     private OperatedHost entry;
+
+    /** The possible remedies of the trouble that is being worked on. */
     private List<Trouble.Remedy> lastAdvice = List.of();
+
+    /** Why the fleet was not healthy in the latest round, for the violation's message. */
     private String obstacle = "";
+
     private int probes;
-    private long advisedNanos;
+
+    /** When the advice last changed, a remedy was applied, or a probe began. */
+    private long waitingSinceNanos;
+
     private boolean isStuck;
 
     /** @param entry the host through which the operator lists the groups */
@@ -47,7 +60,7 @@ final class WayOut {
         this.site = tools.site();
         this.traffic = traffic;
         this.entry = entry;
-        this.advisedNanos = site.now();
+        this.waitingSinceNanos = site.now();
     }
 
     void follow() {
@@ -61,11 +74,10 @@ final class WayOut {
         throw OperatorCheck.A_WAY_OUT.violation("after the remedies listed through " + entry + ", " + obstacle);
     }
 
-    /** Returns whether the fleet is healthy. */
+    /** Lists the groups once, and acts on the listing. Returns whether the fleet is healthy. */
     private boolean takeStep() {
         site.hosts(OperatedHost::isSupervised).forEach(OperatedHost::start);
-        site.hosts()
-                .forEach(host -> site.groups.forEach(group -> host.member(group).ifPresent(Tools::skipHalted)));
+        skipHaltedCommands();
         if (!entry.isUp()) {
             entry = site.hosts(OperatedHost::isUp).stream().findFirst().orElse(entry);
         }
@@ -82,35 +94,55 @@ final class WayOut {
             return probe(listing);
         }
         obstacle = "this remains: " + describe(troubles.get(0));
-        List<Trouble.Remedy> advice = troubles.stream()
-                .map(trouble ->
-                        trouble.remedies().stream().filter(this::isPossible).toList())
-                .filter(remedies -> !remedies.isEmpty())
-                .findFirst()
-                .orElse(List.of());
-        consider(advice);
+        consider(firstPossibleRemedies(troubles));
         return false;
     }
 
-    /** A trouble that is new may be an election in progress. A remedy that has not helped may need time to work. */
+    private void skipHaltedCommands() {
+        for (OperatedHost host : site.hosts()) {
+            for (String group : site.groups) {
+                host.member(group).ifPresent(Tools::skipHalted);
+            }
+        }
+    }
+
+    /** Returns the possible remedies of the first trouble that has any. */
+    private List<Trouble.Remedy> firstPossibleRemedies(List<Trouble> troubles) {
+        for (Trouble trouble : troubles) {
+            List<Trouble.Remedy> possible =
+                    trouble.remedies().stream().filter(this::isPossible).toList();
+            if (!possible.isEmpty()) {
+                return possible;
+            }
+        }
+        return List.of();
+    }
+
+    /**
+     * Applies the remedy that has been tried least often, or waits. New advice waits for one round, because its trouble
+     * may be only an election in progress. A retry waits longer, because the last attempt may need time to work.
+     */
     private void consider(List<Trouble.Remedy> advice) {
         if (!advice.equals(lastAdvice)) {
             lastAdvice = advice;
-            advisedNanos = site.now();
+            waitingSinceNanos = site.now();
             return;
         }
         Trouble.Remedy next =
                 advice.stream().min(Comparator.comparing(this::attemptsOf)).orElse(null);
-        long waitedNanos = site.now() - advisedNanos;
+        long waitedNanos = site.now() - waitingSinceNanos;
         if (next == null || attemptsOf(next) == MAX_ATTEMPTS) {
             isStuck = waitedNanos > 2 * RETRY_NANOS;
         } else if (attemptsOf(next) == 0 || waitedNanos > RETRY_NANOS) {
             apply(next);
-            advisedNanos = site.now();
+            waitingSinceNanos = site.now();
         }
     }
 
-    /** Each new host is another one, so adding one repeats nothing. */
+    /**
+     * Returns how often a remedy has been tried. A fleet may need several new hosts, so several additions count as one
+     * attempt.
+     */
     private int attemptsOf(Trouble.Remedy remedy) {
         int count = attempts.getOrDefault(remedy, 0);
         return remedy.action() == Trouble.Action.ADD_HOST ? count / HOSTS_PER_ATTEMPT : count;
@@ -123,7 +155,7 @@ final class WayOut {
 
     private boolean probe(GroupListing listing) {
         probes++;
-        advisedNanos = site.now();
+        waitingSinceNanos = site.now();
         List<String> groups = listing.groups().stream()
                 .filter(group -> !group.isOrphan())
                 .map(GroupListing.Group::name)
@@ -135,10 +167,11 @@ final class WayOut {
         obstacle = "no trouble is listed, but a call to one of " + groups + " through one of " + hosts + " fails";
         List<CompletableFuture<Boolean>> calls = new ArrayList<>();
         for (String group : groups) {
-            calls.add(traffic.callAsNewClient(List.of(entry.address()), group, true));
-            hosts.forEach(host -> calls.add(traffic.callAsNewClient(List.of(host), group, false)));
+            calls.add(traffic.callAsNewClient(List.of(entry.address()), group, Traffic.Access.WRITE));
+            hosts.forEach(host -> calls.add(traffic.callAsNewClient(List.of(host), group, Traffic.Access.READ)));
         }
-        return !site.await(Async.forAll(calls, call -> call)).contains(false);
+        List<Boolean> successes = site.await(Async.forAll(calls, call -> call));
+        return !successes.contains(false);
     }
 
     private boolean isPossible(Trouble.Remedy remedy) {
@@ -157,7 +190,8 @@ final class WayOut {
         site.log(null, "remedy: " + remedy.command());
         site.reached.reached(Situation.FLEET_REMEDY_APPLIED);
         Disks disks = tools.disks();
-        Commands commands = tools.commands().via(List.of(remedy.via().isEmpty() ? entry.address() : remedy.via()));
+        String via = remedy.via().isEmpty() ? entry.address() : remedy.via();
+        Commands commands = tools.commands().via(List.of(via));
         String group = remedy.group();
         OperatedHost host = site.hostAt(remedy.host()).orElse(entry);
         switch (remedy.action()) {
@@ -165,8 +199,11 @@ final class WayOut {
             case STOP_HOST -> host.stop();
             case RESTART_HOST, BACKUP -> restart(host, host::stop);
 
-            case RECOVER_HOST ->
-                restart(host, () -> disks.recover(host, new HostRecovery.Request(remedy.lostHosts(), Set.of(), false)));
+            case RECOVER_HOST -> {
+                HostRecovery.Request request = new HostRecovery.Request(
+                        remedy.lostHosts(), /* except= */ Set.of(), /* includesShared= */ false);
+                restart(host, () -> disks.recover(host, request));
+            }
             case RECOVER_GROUP -> restart(host, () -> disks.recover(host, group));
             case ADD_HOST -> tools.addHost(entry);
             case RESUME -> site.await(commands.resume(group, remedy.host()));
@@ -175,9 +212,10 @@ final class WayOut {
             case DRAIN -> site.await(commands.drain(remedy.host()));
             case REMOVE_HOST -> site.await(commands.removeHost(remedy.host()));
             case REBUILD_FLEET -> site.await(commands.rebuildFleet());
-            case ENSURE -> site.await(commands.ensure(List.of(group), 3));
+            case ENSURE -> site.await(commands.ensure(List.of(group), REPLICAS));
             case RESTORE ->
-                site.await(commands.restore(group, 3, tools.backups().of(group).orElseThrow()));
+                site.await(commands.restore(
+                        group, REPLICAS, tools.backups().of(group).orElseThrow()));
             case DELETE -> site.await(commands.delete(group, remedy.cluster()));
             case ADOPT -> site.await(commands.adopt(group, remedy.cluster().orElseThrow()));
             case MERGE -> site.await(commands.merge(remedy.host()));

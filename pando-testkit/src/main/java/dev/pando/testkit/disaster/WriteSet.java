@@ -12,12 +12,24 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.function.Supplier;
 
-/** A state machine that keeps the numbers of all writes. Each response shows all of them, and who has served it. */
+/**
+ * The state machine of the fleet simulation. Each write is a unique number, and the state is the set of all numbers
+ * written. Every response contains the whole set, and names the machine and the cluster that have computed it.
+ * {@link ResponseChecks} can therefore tell from one response whether a write is lost, or the wrong cluster has served.
+ */
 final class WriteSet implements StateMachine<Long, WriteSet.Response> {
     static final MachineType<Long, Response> TYPE = new MachineType<>("writes", Codec.longs(), new ResponseCodec());
 
+    /** The argument of a read. Its value is ignored. */
+    static final long QUERY = 0;
+
     private final int machine;
+
+    /**
+     * Reads the cluster id from disk. It is called late, because a joining replica does not know its cluster at first.
+     */
     private final Supplier<ClusterId> storedCluster;
+
     private ClusterId cluster = ClusterId.UNKNOWN;
     private BitSet writes = new BitSet();
 
@@ -68,10 +80,15 @@ final class WriteSet implements StateMachine<Long, WriteSet.Response> {
         @Override
         public Response decode(byte[] bytes) {
             ByteBuffer in = ByteBuffer.wrap(bytes);
-            return new Response(in.getInt(), new ClusterId(in.getLong(), in.getLong()), BitSet.valueOf(in));
+            int machine = in.getInt();
+            long clusterHigh = in.getLong();
+            long clusterLow = in.getLong();
+            return new Response(machine, new ClusterId(clusterHigh, clusterLow), BitSet.valueOf(in));
         }
 
-        /** Responses differ between members on purpose. */
+        /**
+         * Returns a constant. Responses differ between members on purpose, and Pando must not take that for divergence.
+         */
         @Override
         public long resultChecksum(byte[] encoded) {
             return 0;

@@ -8,10 +8,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Makes each check fail, by doing harm without informing the oracle. */
+/**
+ * Shows that the checks of the fleet simulation can fail. The checks accept a loss that the operator has announced to
+ * the {@link Oracle}, so these tests change a disk without announcing it. A violation's message begins with the name of
+ * its check.
+ */
 @Tag("slow")
 final class FleetChecksTest {
-    private final ScriptedFleet fleet = new ScriptedFleet(1, 1);
+    private final ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 1, /* replicas= */ 1);
     private final OperatedHost host = fleet.host(0);
     private final Traffic traffic = new Traffic(fleet.site, new ResponseChecks(fleet.site, fleet.oracle));
 
@@ -66,16 +70,18 @@ final class FleetChecksTest {
         assertThatThrownBy(() -> fleet.followRemedies(host)).hasMessageStartingWith("AWayOut");
     }
 
+    /** Writes through the host's member. Throws if a check rejects the response. */
     private void write() {
         fleet.passUntil(() -> host.member(GROUP).isPresent());
-        fleet.run(traffic.callMember(host, GROUP, true));
+        fleet.assertSucceeds(traffic.callMember(host, GROUP, Traffic.Access.WRITE));
     }
 
+    /** Restarts the host with other files, without informing the oracle. */
     private void replaceFiles(Map<Path, byte[]> files) {
         host.stop();
         host.machine.disk().wipe();
         host.machine.disk().load(files);
         host.start();
-        fleet.pass(3);
+        fleet.passSeconds(3);
     }
 }

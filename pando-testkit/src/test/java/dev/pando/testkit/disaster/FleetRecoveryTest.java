@@ -14,10 +14,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a fleet serves after recoveries, and after disks were wiped, copied or put back. */
+/**
+ * Checks what a fleet serves after the operator has recovered a group from one survivor, and the hosts that were
+ * declared lost return. The recovery creates a new cluster; the old one is its predecessor. The operator can choose
+ * between such clusters with {@code adopt}.
+ *
+ * <p>A {@link ScriptedFleet} begins with one group, a set of numbers that contains 1. {@code write(host, 2)} adds 2
+ * through that host. {@code read(host)} returns the set, such as "{1, 2}", or "an error".
+ * With two added hosts, the metadata group keeps its quorum while two of a, b and c are down.
+ */
 @Tag("slow")
 final class FleetRecoveryTest {
-    private final ScriptedFleet fleet = new ScriptedFleet(3, 3);
+    private final ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 3);
     private final OperatedHost a = fleet.host(0);
     private final OperatedHost b = fleet.host(1);
     private final OperatedHost c = fleet.host(2);
@@ -31,30 +39,25 @@ final class FleetRecoveryTest {
         List.of(hosts).forEach(OperatedHost::start);
     }
 
-    private ClusterId recoverAlone(OperatedHost survivor, long write, OperatedHost... lost) {
+    /** Recovers the group and rebuilds the fleet on one survivor, and then writes a number. Returns the new cluster. */
+    private ClusterId recoverAndWrite(OperatedHost survivor, long number, OperatedHost... lost) {
         fleet.recover(survivor, lost);
-        fleet.run(fleet.via(survivor).rebuildFleet());
-        return fleet.write(survivor, write);
-    }
-
-    private OperatedHost copyOf(OperatedHost host) {
-        OperatedHost copy = fleet.site.addHost();
-        fleet.disks.install(fleet.disks.snapshot(host), copy);
-        return copy;
+        fleet.assertSucceeds(fleet.via(survivor).rebuildFleet());
+        return fleet.write(survivor, number);
     }
 
     @Test
     void lostMajorityNeverServesAfterItsReturnNorAfterARestartWithoutTheSurvivor() {
         stop(b, c);
-        recoverAlone(a, 2, b, c);
-        fleet.run(fleet.via(a).removeHost(b.address()));
-        fleet.run(fleet.via(a).removeHost(c.address()));
+        recoverAndWrite(a, 2, b, c);
+        fleet.assertSucceeds(fleet.via(a).removeHost(b.address()));
+        fleet.assertSucceeds(fleet.via(a).removeHost(c.address()));
 
-        fleet.startWithoutServing(b, c);
+        fleet.startAndAssertNotServing(b, c);
         assertThat(fleet.read(b)).isEqualTo("{1, 2}");
 
         stop(a, b, c);
-        fleet.startWithoutServing(b, c);
+        fleet.startAndAssertNotServing(b, c);
     }
 
     @Test
@@ -78,9 +81,10 @@ final class FleetRecoveryTest {
         fleet.site.reconnect(List.of(b, c));
         fleet.passUntil(() -> b.member(GROUP).isEmpty() && c.member(GROUP).isEmpty());
         assertThat(fleet.read(b)).isEqualTo("{1, 2}");
-        assertThat(fleet.site.await(fleet.via(a).resume(GROUP, b.address()))).isFalse();
+        boolean isResumed = fleet.site.await(fleet.via(a).resume(GROUP, b.address()));
+        assertThat(isResumed).isFalse();
 
-        fleet.run(fleet.via(a).adopt(GROUP, original));
+        fleet.assertSucceeds(fleet.via(a).adopt(GROUP, original));
         assertThat(a.member(GROUP)).isEmpty();
         assertThat(fleet.read(a)).isEqualTo("{1, 3}");
     }
@@ -100,17 +104,18 @@ final class FleetRecoveryTest {
     void staleRecoveryDoesNotDisplaceAGroupWhoseNewHostsAreOnlyDown() {
         fleet.addHosts(2);
         stop(a);
-        fleet.pass(3);
+        fleet.passSeconds(3);
         OperatedHost d = fleet.host(3);
-        fleet.run(fleet.via(d).drain(b.address()));
-        fleet.run(fleet.via(d).drain(c.address()));
-        fleet.run(fleet.via(d).undrain(b.address()));
-        fleet.run(fleet.via(d).undrain(c.address()));
+        // Move the replicas of b and c to the new hosts, while a is down and cannot learn of that.
+        fleet.assertSucceeds(fleet.via(d).drain(b.address()));
+        fleet.assertSucceeds(fleet.via(d).drain(c.address()));
+        fleet.assertSucceeds(fleet.via(d).undrain(b.address()));
+        fleet.assertSucceeds(fleet.via(d).undrain(c.address()));
         fleet.write(d, 2);
         fleet.disks.recover(a, GROUP);
         stop(d);
 
-        fleet.startWithoutServing(a);
+        fleet.startAndAssertNotServing(a);
         start(d);
 
         assertThat(fleet.read(a)).isEqualTo("{1, 2}");
@@ -118,24 +123,24 @@ final class FleetRecoveryTest {
 
     @Test
     void copyBesideItsOriginalStaysFencedAfterTheOriginalHasStopped() {
-        OperatedHost copy = copyOf(a);
-        fleet.startWithoutServing(copy);
+        OperatedHost copy = fleet.copyOf(a);
+        fleet.startAndAssertNotServing(copy);
 
         stop(a, copy);
-        fleet.startWithoutServing(copy);
+        fleet.startAndAssertNotServing(copy);
 
         assertThat(fleet.troubles(copy)).contains(Trouble.Kind.HOST_FENCED);
     }
 
     @Test
     void rehearsalOnACopyStopsOnceTheOriginalsRun() {
-        OperatedHost copy = copyOf(a);
+        OperatedHost copy = fleet.copyOf(a);
         fleet.write(a, 2);
         stop(a, b, c);
-        recoverAlone(copy, 3, b, c);
+        recoverAndWrite(copy, 3, b, c);
 
         start(b, c);
-        fleet.pass(8);
+        fleet.passSeconds(8);
         assertThat(fleet.read(b)).as("while the evidence does not decide").isEqualTo("an error");
         start(a);
 
@@ -145,17 +150,17 @@ final class FleetRecoveryTest {
 
     @Test
     void recoveryAtANewAddressSurvivesALoneOriginalAndIsConfirmedByAMerge() {
-        OperatedHost moved = copyOf(a);
+        OperatedHost moved = fleet.copyOf(a);
         stop(a, b, c);
-        recoverAlone(moved, 2, b, c);
+        recoverAndWrite(moved, 2, b, c);
         start(a);
-        fleet.pass(15);
+        fleet.passSeconds(15);
         assertThat(fleet.read(moved)).isEqualTo("{1, 2}");
         stop(a);
         start(b, c);
-        fleet.pass(8);
+        fleet.passSeconds(8);
 
-        fleet.run(fleet.via(moved).merge(b.address()));
+        fleet.assertSucceeds(fleet.via(moved).merge(b.address()));
 
         assertThat(fleet.read(b)).isEqualTo("{1, 2}");
     }
@@ -163,15 +168,15 @@ final class FleetRecoveryTest {
     @Test
     void twoRebuildsStopTheirCommonNameUntilTheyAreMergedAndOneClusterIsAdopted() {
         stop(b, c);
-        recoverAlone(a, 2, b, c);
+        recoverAndWrite(a, 2, b, c);
         stop(a);
-        ClusterId second = recoverAlone(b, 3, a, c);
+        ClusterId second = recoverAndWrite(b, 3, a, c);
         start(a);
-        fleet.pass(8);
+        fleet.passSeconds(8);
         assertThat(List.of(fleet.read(a), fleet.read(b))).containsOnly("an error");
 
-        fleet.run(fleet.via(a).merge(b.address()));
-        fleet.run(fleet.via(a).adopt(GROUP, second));
+        fleet.assertSucceeds(fleet.via(a).merge(b.address()));
+        fleet.assertSucceeds(fleet.via(a).adopt(GROUP, second));
 
         assertThat(fleet.read(a)).isEqualTo("{1, 3}");
     }
@@ -180,27 +185,26 @@ final class FleetRecoveryTest {
     void missedDeletionGoesToTheTrashFromWhichTheGroupCanBeAdopted() {
         fleet.addHosts(2);
         stop(b, c);
-        fleet.pass(4);
-        fleet.run(fleet.via(a).delete(GROUP, Optional.empty()));
-        fleet.startWithoutServing(b, c);
+        fleet.passSeconds(4);
+        fleet.assertSucceeds(fleet.via(a).delete(GROUP, Optional.empty()));
+        fleet.startAndAssertNotServing(b, c);
         assertThat(fleet.troubles(a)).containsOnly(Trouble.Kind.TRASH);
 
-        fleet.run(fleet.via(a).adopt(GROUP, original));
+        fleet.assertSucceeds(fleet.via(a).adopt(GROUP, original));
 
         assertThat(fleet.read(a)).isEqualTo("{1}");
     }
 
     @Test
     void recoveryDoesNotDisplaceAGroupWhoseQuorumOnlyTheRecoveredHostCannotReach() {
-        fleet.site.await(b.metadataMember()
-                .orElseThrow()
-                .transferLeadershipAsync(b.metadataMember().orElseThrow().self().id()));
+        var metadataOnB = b.metadataMember().orElseThrow();
+        fleet.site.await(metadataOnB.transferLeadershipAsync(metadataOnB.self().id()));
         stop(a);
         fleet.write(b, 2);
-        fleet.site.world.network().cutBoth(a.machine.host(), c.machine.host());
+        fleet.disconnect(a, c);
 
         fleet.recover(a, b, c);
-        fleet.pass(15);
+        fleet.passSeconds(15);
 
         assertThat(fleet.read(b)).isEqualTo("{1, 2}");
     }
@@ -208,6 +212,7 @@ final class FleetRecoveryTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void predecessorOnStandaloneHostsStopsAtTheFirstContact(boolean startsCutOff) {
+        // These three hosts join no fleet. They start an empty group of their own.
         OperatedHost survivor = fleet.site.addHost();
         OperatedHost[] lost = {fleet.site.addHost(), fleet.site.addHost()};
         start(survivor);
@@ -223,9 +228,9 @@ final class FleetRecoveryTest {
             start(lost);
             fleet.passUntil(() -> lost[0].member(GROUP).isPresent());
             fleet.site.reconnect(List.of(lost));
-            fleet.pass(10);
+            fleet.passSeconds(10);
         }
-        fleet.startWithoutServing(lost);
+        fleet.startAndAssertNotServing(lost);
 
         assertThat(fleet.read(survivor)).isEqualTo("{7}");
     }
@@ -234,7 +239,7 @@ final class FleetRecoveryTest {
     void readReplicaThatRemembersItsLeaderDoesNotBlockARecovery() {
         fleet.addHosts(2);
         fleet.site.await(fleet.host(3).runtime().join(GROUP, List.of(a.address()), RaftOptions::readReplica));
-        fleet.pass(3);
+        fleet.passSeconds(3);
         stop(b, c);
 
         fleet.recover(a, b, c);
@@ -247,10 +252,10 @@ final class FleetRecoveryTest {
         OperatedHost first = fleet.copyOf(a);
         stop(a, b, c);
         start(first);
-        fleet.pass(3);
+        fleet.passSeconds(3);
         OperatedHost second = fleet.copyOf(first);
 
-        fleet.startWithoutServing(second);
+        fleet.startAndAssertNotServing(second);
     }
 
     @Test
@@ -262,9 +267,9 @@ final class FleetRecoveryTest {
         OperatedHost survivor = fleet.host(3);
         stop(a, survivor, fleet.host(4));
         start(survivor);
-        fleet.pass(5);
+        fleet.passSeconds(5);
 
-        fleet.run(fleet.via(survivor).rebuildFleet());
+        fleet.assertSucceeds(fleet.via(survivor).rebuildFleet());
 
         assertThat(fleet.list(survivor).groups())
                 .extracting(GroupListing.Group::cluster)

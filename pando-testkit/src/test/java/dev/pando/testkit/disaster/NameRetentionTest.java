@@ -15,10 +15,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A fleet keeps its record of a name's owner, so that no client finds the group empty or outdated. */
+/**
+ * A fleet records which cluster owns each group name. These tests check that the record survives rebuilds, crashes and
+ * rolled-back disks, so that no client finds the group empty or outdated.
+ *
+ * <p>Most tests recover host a while b and c still work. The recovered cluster is then an <i>orphan</i>: the fleet
+ * keeps it, but it owns the name only after the operator <i>adopts</i> it.
+ *
+ * <p>A {@link ScriptedFleet} begins with one group, a set of numbers that contains 1. {@code write(host, 2)} adds 2
+ * through that host. {@code read(host)} returns the set, such as "{1, 2}", or "an error".
+ */
 @Tag("slow")
 final class NameRetentionTest {
-    private final ScriptedFleet fleet = new ScriptedFleet(3, 3);
+    private static final long MILLISECOND = Site.SECOND / 1_000;
+    private static final int MAX_WAIT_MS = 60_000;
+
+    private final ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 3);
     private final OperatedHost a = fleet.host(0);
     private final OperatedHost b = fleet.host(1);
     private final OperatedHost c = fleet.host(2);
@@ -30,10 +42,10 @@ final class NameRetentionTest {
         for (OperatedHost host : List.of(b, c)) {
             fleet.disks.wipe(host);
             host.start();
-            fleet.pass(10);
+            fleet.passSeconds(10);
         }
 
-        fleet.run(a.runtime().discard(GROUP).thenApply(done -> true));
+        fleet.assertSucceeds(a.runtime().discard(GROUP).thenApply(done -> true));
 
         assertThat(fleet.troubles(a)).contains(Trouble.Kind.GROUP_LOST);
     }
@@ -42,15 +54,15 @@ final class NameRetentionTest {
     void rebuildAfterAKillKeepsTheLastAdoption() {
         ClusterId original = clusterAt(a);
         fleet.recover(a, b, c);
-        fleet.run(fleet.via(a).adopt(GROUP, clusterAt(a)));
+        fleet.assertSucceeds(fleet.via(a).adopt(GROUP, clusterAt(a)));
         fleet.write(a, 2);
-        fleet.run(fleet.via(a).adopt(GROUP, original));
+        fleet.assertSucceeds(fleet.via(a).adopt(GROUP, original));
         fleet.write(b, 3);
         fleet.site.hosts().forEach(OperatedHost::stop);
         a.start();
-        fleet.pass(5);
+        fleet.passSeconds(5);
 
-        fleet.run(fleet.via(a).rebuildFleet());
+        fleet.assertSucceeds(fleet.via(a).rebuildFleet());
 
         assertThat(fleet.read(a)).isEqualTo("an error");
     }
@@ -60,15 +72,16 @@ final class NameRetentionTest {
         loseAllReplicas();
         ClusterId former = a.metadataMember().orElseThrow().cluster();
         CompletableFuture<Boolean> interrupted = fleet.via(a).rebuildFleet();
+        // Kill the host as soon as it runs the new metadata group, before the rebuild has finished.
         while (a.metadataMember().stream().allMatch(member -> member.cluster().equals(former))) {
             assertThat(interrupted).isNotDone();
-            fleet.site.pass(Site.SECOND / 10_000);
+            fleet.site.pass(MILLISECOND / 10);
         }
         a.stop();
         fleet.site.await(interrupted);
         a.start();
 
-        fleet.run(fleet.via(a).rebuildFleet());
+        fleet.assertSucceeds(fleet.via(a).rebuildFleet());
 
         assertThat(fleet.troubles(a)).contains(Trouble.Kind.GROUP_LOST).doesNotContain(Trouble.Kind.TRASH);
     }
@@ -78,16 +91,16 @@ final class NameRetentionTest {
     void adoptionThatRestoredDisksLackBecomesAConflict(boolean crashes) {
         fleet.recover(a, b, c);
         List<Disks.Image> images = List.of(fleet.disks.snapshot(b), fleet.disks.snapshot(c));
-        fleet.run(fleet.via(a).adopt(GROUP, clusterAt(a)));
+        fleet.assertSucceeds(fleet.via(a).adopt(GROUP, clusterAt(a)));
         fleet.write(a, 2);
         a.stop();
         images.forEach(image -> fleet.disks.install(image, image.source()));
         b.start();
         c.start();
-        fleet.pass(8);
+        fleet.passSeconds(8);
 
         startAdopter(crashes);
-        fleet.pass(30);
+        fleet.passSeconds(30);
 
         assertConflictKeepsTheWrites();
     }
@@ -96,33 +109,39 @@ final class NameRetentionTest {
     @ValueSource(booleans = {false, true})
     void adoptionThatTheSurvivorMissedBecomesAConflict(boolean crashes) {
         fleet.recover(a, b, c);
-        fleet.run(fleet.via(a).undrain(a.address())); // a later entry, so that each log has the orphan as committed
-        fleet.pass(1);
+        fleet.assertSucceeds(
+                fleet.via(a).undrain(a.address())); // a later entry, so that each log has the orphan as committed
+        fleet.passSeconds(1);
         b.stop();
-        fleet.pass(4);
-        fleet.run(fleet.via(a).adopt(GROUP, clusterAt(a)));
+        fleet.passSeconds(4);
+        fleet.assertSucceeds(fleet.via(a).adopt(GROUP, clusterAt(a)));
         fleet.write(a, 2);
         a.stop();
         c.stop();
         b.start();
-        fleet.run(fleet.via(b).rebuildFleet());
+        fleet.assertSucceeds(fleet.via(b).rebuildFleet());
 
         startAdopter(crashes);
-        fleet.pass(20);
+        fleet.passSeconds(20);
 
         assertConflictKeepsTheWrites();
     }
 
-    /** @param crashes whether the host is killed as soon as it has given up its replica of the metadata group */
+    /**
+     * Starts host a, which is the only running host that knows of the adoption.
+     *
+     * @param crashes whether the host is killed and restarted as soon as it has given up its replica of the metadata
+     *     group
+     */
     private void startAdopter(boolean crashes) {
         Optional<Path> former = metadataPath();
         a.start();
         if (!crashes) {
             return;
         }
-        for (int step = 0; metadataPath().equals(former); step++) {
-            assertThat(step).isLessThan(60_000);
-            fleet.site.pass(Site.SECOND / 1_000);
+        for (int waitedMs = 0; metadataPath().equals(former); waitedMs++) {
+            assertThat(waitedMs).isLessThan(MAX_WAIT_MS);
+            fleet.site.pass(MILLISECOND);
         }
         a.stop();
         a.start();
@@ -135,20 +154,20 @@ final class NameRetentionTest {
     private void assertConflictKeepsTheWrites() {
         assertThat(fleet.read(a)).as("%s", fleet.list(a).troubles()).isEqualTo("an error");
         assertThat(fleet.troubles(a)).contains(Trouble.Kind.GROUP_CONFLICT);
-        fleet.run(fleet.via(a).adopt(GROUP, clusterAt(a)));
+        fleet.assertSucceeds(fleet.via(a).adopt(GROUP, clusterAt(a)));
         assertThat(fleet.read(a)).isEqualTo("{1, 2}");
     }
 
     /** Leaves only the first host, with nothing but the metadata. The others do not even refuse connections. */
     private void loseAllReplicas() {
         fleet.addHosts(1);
-        fleet.run(fleet.via(a).drain(a.address()));
-        fleet.run(fleet.via(a).undrain(a.address()));
-        fleet.pass(3);
+        fleet.assertSucceeds(fleet.via(a).drain(a.address()));
+        fleet.assertSucceeds(fleet.via(a).undrain(a.address()));
+        fleet.passSeconds(3);
         List<OperatedHost> lost = fleet.site.hosts(host -> host != a);
         fleet.site.cutOff(lost);
         lost.forEach(OperatedHost::stop);
-        fleet.pass(5);
+        fleet.passSeconds(5);
     }
 
     private static ClusterId clusterAt(OperatedHost host) {

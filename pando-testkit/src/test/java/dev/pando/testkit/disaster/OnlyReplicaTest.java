@@ -9,6 +9,7 @@ import dev.pando.GroupListing;
 import dev.pando.Trouble;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -16,52 +17,60 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A group with one replica is never deleted or created empty because the fleet has lost track of it. */
+/**
+ * A fleet can lose track of a group that has only one replica, for example when a disk is wiped or the fleet's metadata
+ * is rolled back. These tests check that the fleet then neither deletes the group nor creates it again, empty.
+ *
+ * <p>A {@link ScriptedFleet} begins with one group, a set of numbers that contains 1. {@code write(host, 2)} adds 2
+ * through that host. {@code read(host)} returns the set, such as "{1, 2}", or "an error".
+ */
 @Tag("slow")
 final class OnlyReplicaTest {
     /** Moves the group off a host, and returns its new host. */
     private static OperatedHost moveOff(ScriptedFleet fleet, OperatedHost host) {
-        fleet.run(fleet.via(host).drain(host.address()));
-        fleet.run(fleet.via(host).undrain(host.address()));
-        fleet.pass(4);
+        fleet.assertSucceeds(fleet.via(host).drain(host.address()));
+        fleet.assertSucceeds(fleet.via(host).undrain(host.address()));
+        fleet.passSeconds(4);
         return fleet.holder();
     }
 
     @Test
     void groupWithoutASurvivorIsLostAfterARebuildUntilItIsRestored() {
-        ScriptedFleet fleet = new ScriptedFleet(3, 1);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 1);
         OperatedHost survivor = fleet.host(0);
         OperatedHost holder = moveOff(fleet, survivor);
         Backups backups = new Backups();
         backups.take(holder, GROUP);
         List<OperatedHost> lost = List.of(fleet.host(1), fleet.host(2));
         lost.forEach(OperatedHost::stop);
-        fleet.pass(3);
-        fleet.run(fleet.via(survivor).rebuildFleet());
-        lost.forEach(host -> fleet.run(fleet.via(survivor).drain(host.address())));
+        fleet.passSeconds(3);
+        fleet.assertSucceeds(fleet.via(survivor).rebuildFleet());
+        lost.forEach(host -> fleet.assertSucceeds(fleet.via(survivor).drain(host.address())));
 
-        assertThat(fleet.site.await(fleet.via(survivor).ensure(List.of(GROUP), 1)))
-                .isFalse();
+        boolean isCreatedAgain = fleet.site.await(fleet.via(survivor).ensure(List.of(GROUP), /* replicas= */ 1));
+        assertThat(isCreatedAgain).isFalse();
         assertThat(fleet.read(survivor)).isEqualTo("an error");
         assertThat(fleet.troubles(survivor)).contains(Trouble.Kind.GROUP_LOST);
 
-        fleet.run(fleet.via(survivor).restore(GROUP, 1, backups.of(GROUP).orElseThrow()));
+        fleet.assertSucceeds(fleet.via(survivor)
+                .restore(GROUP, /* replicas= */ 1, backups.of(GROUP).orElseThrow()));
         fleet.write(survivor, 2);
-        fleet.startWithoutServing(holder);
+        fleet.startAndAssertNotServing(holder);
         assertThat(fleet.read(holder)).isEqualTo("{1, 2}");
     }
 
+    /** The first host has no other host in its options, so after a wipe its fleet has to find it. */
     @ParameterizedTest
     @ValueSource(ints = {0, 300, 3_700})
     void wipedFirstHostReturnsToItsFleetInsteadOfFormingAnother(int downMs) {
-        ScriptedFleet fleet = new ScriptedFleet(3, 1);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 1);
         OperatedHost first = fleet.host(0);
         moveOff(fleet, first);
         fleet.disks.wipe(first);
         fleet.site.pass(downMs * 1_000_000L);
         first.start();
 
-        fleet.site.await(fleet.via(first).ensure(List.of(GROUP), 1));
+        fleet.site.await(fleet.via(first).ensure(List.of(GROUP), /* replicas= */ 1));
 
         assertThat(fleet.read(first)).isEqualTo("{1}");
     }
@@ -69,7 +78,7 @@ final class OnlyReplicaTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 3_700})
     void wipedFirstHostCannotStartAGroupThatItsFleetHas(int downMs) {
-        ScriptedFleet fleet = new ScriptedFleet(3, 1);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 1);
         OperatedHost first = fleet.host(0);
         moveOff(fleet, first);
         fleet.disks.wipe(first);
@@ -85,10 +94,10 @@ final class OnlyReplicaTest {
 
     @Test
     void metadataThatWentBackInTimeImportsTheGroupsThatItHasForgotten() {
-        ScriptedFleet fleet = new ScriptedFleet(2, 1);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 2, /* replicas= */ 1);
         OperatedHost voter = fleet.site.hosts(OperatedHost::isController).get(0);
         Disks.Image earlier = fleet.disks.snapshot(voter);
-        fleet.run(fleet.via(voter).ensure(List.of("x", "y", "z"), 1));
+        fleet.assertSucceeds(fleet.via(voter).ensure(List.of("x", "y", "z"), /* replicas= */ 1));
 
         fleet.disks.install(earlier, voter);
         voter.start();
@@ -100,38 +109,43 @@ final class OnlyReplicaTest {
                 .containsExactly(GROUP, "x", "y", "z");
         assertThat(fleet.list(voter).groups())
                 .filteredOn(GroupListing.Group::canServe)
-                .hasSize(3);
+                .hasSize(3); // the rollback has erased the only replica of one new group
     }
 
     @Test
     void unrelatedHostAtARemovedHostsAddressLeadsNoClientToTheFleet() {
-        ScriptedFleet fleet = new ScriptedFleet(3, 1);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 1);
         OperatedHost retired = fleet.host(2);
-        fleet.run(fleet.via(fleet.host(0)).drain(retired.address()));
+        fleet.assertSucceeds(fleet.via(fleet.host(0)).drain(retired.address()));
         fleet.disks.wipe(retired);
-        fleet.run(fleet.via(fleet.host(0)).removeHost(retired.address()));
+        fleet.assertSucceeds(fleet.via(fleet.host(0)).removeHost(retired.address()));
         retired.forgetOtherHosts();
         retired.start();
-        fleet.run(fleet.via(retired).ensure(List.of(Site.UNRELATED_GROUP), 1));
+        fleet.assertSucceeds(fleet.via(retired).ensure(List.of(Site.UNRELATED_GROUP), /* replicas= */ 1));
 
-        fleet.run(fleet.via(retired).via(Site.addresses(fleet.site.hosts())).ensure(List.of(GROUP), 1));
+        fleet.assertSucceeds(
+                fleet.via(retired).via(Site.addresses(fleet.site.hosts())).ensure(List.of(GROUP), /* replicas= */ 1));
 
         assertThat(fleet.read(retired)).isEqualTo("an error");
     }
 
     @Test
     void backupReplacesAGroupWhoseOnlyReplicaHasFailed() throws IOException {
-        ScriptedFleet fleet = new ScriptedFleet(3, 1);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 1);
         OperatedHost holder = fleet.holder();
         Backups backups = new Backups();
         backups.take(holder, GROUP);
         holder.stop();
         MemoryDisk disk = holder.machine.disk();
-        disk.flip(StoredReplica.current(disk, GROUP).orElseThrow().path().resolve("identity"), 30, 1);
+        Path identityFile =
+                StoredReplica.current(disk, GROUP).orElseThrow().path().resolve("identity");
+        int corruptOffset = 30;
+        disk.flip(identityFile, corruptOffset, 1); // the replica cannot start with this flipped bit
         holder.start();
-        fleet.pass(5);
+        fleet.passSeconds(5);
 
-        fleet.run(fleet.via(holder).restore(GROUP, 1, backups.of(GROUP).orElseThrow()));
+        fleet.assertSucceeds(fleet.via(holder)
+                .restore(GROUP, /* replicas= */ 1, backups.of(GROUP).orElseThrow()));
 
         assertThat(fleet.read(holder)).isEqualTo("{1}");
     }

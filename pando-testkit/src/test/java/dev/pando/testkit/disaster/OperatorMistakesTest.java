@@ -10,20 +10,27 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The shortest forms of the failures that seeds with an operator have shown. */
+/**
+ * Regression tests for failures that simulated runs with a random operator have found, each reduced to its shortest
+ * form. The operator either starts a <i>copy</i> of a host's disk beside the <i>original</i> host, or rolls disks back
+ * so that the fleet's metadata forgets decisions.
+ *
+ * <p>A {@link ScriptedFleet} begins with one group, a set of numbers that contains 1. {@code write(host, 2)} adds 2
+ * through that host. {@code read(host)} returns the set, such as "{1, 2}", or "an error".
+ */
 @Tag("slow")
 final class OperatorMistakesTest {
     @Test
     void copyOfTheOnlyMetadataVoterStopsOnceItReachesItsOriginal() {
-        ScriptedFleet fleet = new ScriptedFleet(1, 1);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 1, /* replicas= */ 1);
         OperatedHost copy = fleet.copyOf(fleet.host(0));
         fleet.site.cutOff(List.of(copy));
         copy.start();
-        fleet.pass(8);
+        fleet.passSeconds(8);
         fleet.write(copy, 2);
 
         fleet.site.reconnect(List.of(copy));
-        fleet.pass(5);
+        fleet.passSeconds(5);
 
         assertThat(fleet.host(0).member(GROUP)).isPresent();
         assertThat(copy.member(GROUP)).isEmpty();
@@ -31,50 +38,45 @@ final class OperatorMistakesTest {
 
     @Test
     void rebuiltCopyDoesNotServeBesideAnOriginalThatWasRebuiltToo() {
-        ScriptedFleet fleet = new ScriptedFleet(3, 1);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 1);
         OperatedHost original = fleet.holder();
         fleet.site.hosts(host -> host != original).forEach(OperatedHost::stop);
         OperatedHost copy = fleet.copyOf(original);
-        fleet.pass(5);
-        fleet.run(fleet.via(original).rebuildFleet());
+        fleet.passSeconds(5);
+        fleet.assertSucceeds(fleet.via(original).rebuildFleet());
         original.stop();
         copy.start();
-        fleet.pass(5);
-        fleet.run(fleet.via(copy).rebuildFleet());
+        fleet.passSeconds(5);
+        fleet.assertSucceeds(fleet.via(copy).rebuildFleet());
 
         copy.stop();
         original.start();
-        fleet.pass(3);
+        fleet.passSeconds(3);
 
-        fleet.startWithoutServing(copy);
+        fleet.startAndAssertNotServing(copy);
         assertThat(original.member(GROUP)).isPresent();
     }
 
     @Test
     void rebuildFailsIfOnlyItsHostReachesAHostWithAQuorum() {
-        ScriptedFleet fleet = new ScriptedFleet(3, 3);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 3);
         OperatedHost follower = fleet.host(1);
         OperatedHost copy = fleet.copyOf(fleet.host(2));
         Optional<ClusterId> before = follower.fleet().flatMap(Fleet::id);
-        fleet.site
-                .world
-                .network()
-                .cutBoth(copy.machine.host(), fleet.host(0).machine.host());
-        fleet.site
-                .world
-                .network()
-                .cutBoth(copy.machine.host(), fleet.host(2).machine.host());
+        // The copy reaches only the follower, and the command reaches only the copy.
+        fleet.disconnect(copy, fleet.host(0));
+        fleet.disconnect(copy, fleet.host(2));
         copy.start();
 
         fleet.site.await(fleet.via(copy).rebuildFleetOutOfReach(copy));
-        fleet.pass(10);
+        fleet.passSeconds(10);
 
         assertThat(follower.fleet().flatMap(Fleet::id)).isEqualTo(before);
     }
 
     @Test
     void adoptionOverrulesWhatHostsLearnedBeforeTheMetadataWentBack() {
-        ScriptedFleet fleet = new ScriptedFleet(3, 3);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 3);
         OperatedHost survivor = fleet.host(0);
         List<OperatedHost> others = List.of(fleet.host(1), fleet.host(2));
         ClusterId old = fleet.write(survivor, 2);
@@ -83,51 +85,53 @@ final class OperatorMistakesTest {
         ClusterId recovered = StoredReplica.current(survivor.machine.disk(), GROUP)
                 .orElseThrow()
                 .cluster();
-        fleet.run(fleet.via(survivor).adopt(GROUP, recovered));
-        for (int i = 0; i < 40; i++) { // raises the metadata's index
-            fleet.run(fleet.via(survivor).undrain(survivor.address()));
+        fleet.assertSucceeds(fleet.via(survivor).adopt(GROUP, recovered));
+        // Raise the survivor's metadata index far above the index in the images.
+        int fillerCommands = 40;
+        for (int i = 0; i < fillerCommands; i++) {
+            fleet.assertSucceeds(fleet.via(survivor).undrain(survivor.address()));
         }
 
         images.forEach(image -> fleet.disks.install(image, image.source()));
-        fleet.pass(3);
+        fleet.passSeconds(3);
         others.forEach(OperatedHost::start);
-        fleet.site.pass(Site.SECOND / 5);
+        fleet.site.pass(Site.SECOND / 5); // a brief contact, in which the others can learn of the adoption
         survivor.stop();
-        fleet.pass(10);
-        fleet.run(fleet.via(fleet.host(1)).adopt(GROUP, old));
+        fleet.passSeconds(10);
+        fleet.assertSucceeds(fleet.via(fleet.host(1)).adopt(GROUP, old));
 
         assertThat(fleet.read(fleet.host(1))).isEqualTo("{1, 2}");
     }
 
     @Test
     void hostRejoinsMetadataThatWentBackToBeforeItsMemberJoined() {
-        ScriptedFleet fleet = new ScriptedFleet(1, 1);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 1, /* replicas= */ 1);
         fleet.addHosts(1);
         OperatedHost voter = fleet.host(0);
         Disks.Image before = fleet.disks.snapshot(voter);
         fleet.disks.wipe(fleet.host(1));
         fleet.host(1).start();
-        fleet.pass(8);
+        fleet.passSeconds(8);
 
         fleet.disks.install(before, voter);
         voter.start();
-        fleet.pass(25);
+        fleet.passSeconds(25);
 
-        fleet.run(fleet.via(fleet.host(1)).ensure(List.of(GROUP), 2));
+        fleet.assertSucceeds(fleet.via(fleet.host(1)).ensure(List.of(GROUP), /* replicas= */ 2));
     }
 
     @Test
     void copyThatHasEnrolledItselfStillLooksForItsOriginalAfterARestart() {
-        ScriptedFleet fleet = new ScriptedFleet(1, 1);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 1, /* replicas= */ 1);
         OperatedHost copy = fleet.copyOf(fleet.host(0));
         fleet.host(0).stop();
         copy.start();
         fleet.write(copy, 2);
-        fleet.pass(3);
+        fleet.passSeconds(3);
         copy.stop();
         fleet.host(0).start();
-        fleet.pass(3);
+        fleet.passSeconds(3);
 
-        fleet.startWithoutServing(copy);
+        fleet.startAndAssertNotServing(copy);
     }
 }

@@ -12,31 +12,38 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Disks return at other addresses, or from before a change of their group's members. */
+/**
+ * An operator may restore a host's disk from a snapshot that predates a change of a group's members. The restored
+ * replicas may then form a quorum of their outdated configuration, and these tests check that they do not keep serving.
+ * The last test restores all disks at new addresses.
+ *
+ * <p>A {@link ScriptedFleet} begins with one group, a set of numbers that contains 1. {@code write(host, 2)} adds 2
+ * through that host. {@code read(host)} returns the set, such as "{1, 2}", or "an error".
+ */
 @Tag("slow")
 final class RestoredDisksTest {
     @Test
     void onlyReplicaFromBeforeAMoveNeverServes() {
-        ScriptedFleet fleet = new ScriptedFleet(3, 1);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 1);
         OperatedHost former = fleet.holder();
         Disks.Image earlier = fleet.disks.snapshot(former);
-        fleet.run(fleet.via(former).drain(former.address()));
+        fleet.assertSucceeds(fleet.via(former).drain(former.address()));
         fleet.write(fleet.holder(), 2);
 
         fleet.disks.install(earlier, former);
-        fleet.startWithoutServing(former);
+        fleet.startAndAssertNotServing(former);
 
         assertThat(fleet.read(former)).isEqualTo("{1, 2}");
     }
 
     @Test
     void onlyVoterFromBeforeItsGroupGrewStopsWhenItsHostReachesTheFleet() {
-        ScriptedFleet fleet = new ScriptedFleet(3, 1);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 1);
         OperatedHost first = fleet.holder();
         Disks.Image earlier = fleet.disks.snapshot(first);
-        fleet.run(fleet.via(first).ensure(List.of(GROUP), 2));
+        fleet.assertSucceeds(fleet.via(first).ensure(List.of(GROUP), /* replicas= */ 2));
         fleet.write(first, 2);
-        fleet.pass(3);
+        fleet.passSeconds(3);
         fleet.disks.install(earlier, first);
         fleet.holder().member(GROUP).orElseThrow().stopAsync(null);
         fleet.site.cutOff(List.of(first));
@@ -52,16 +59,17 @@ final class RestoredDisksTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void quorumFromBeforeAMoveStopsWithoutTheMetadataGroup(boolean startsCutOff) {
-        ScriptedFleet fleet = new ScriptedFleet(5, 2);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 5, /* replicas= */ 2);
         List<OperatedHost> former = fleet.site.hosts(host -> host.member(GROUP).isPresent());
         List<Disks.Image> images = former.stream().map(fleet.disks::snapshot).toList();
-        former.forEach(host -> fleet.run(fleet.via(host).drain(host.address())));
+        former.forEach(host -> fleet.assertSucceeds(fleet.via(host).drain(host.address())));
         fleet.write(fleet.holder(), 2);
-        fleet.pass(3);
-        OperatedHost witness = fleet.site
+        fleet.passSeconds(3);
+        // Only a host without a replica keeps running. It knows of the move, but has no metadata quorum.
+        OperatedHost bystander = fleet.site
                 .hosts(host -> !former.contains(host) && host.member(GROUP).isEmpty())
                 .get(0);
-        fleet.site.hosts(host -> host != witness).forEach(OperatedHost::stop);
+        fleet.site.hosts(host -> host != bystander).forEach(OperatedHost::stop);
         images.forEach(image -> fleet.disks.install(image, image.source()));
         BooleanSupplier hasLeader = () ->
                 former.stream().flatMap(host -> host.member(GROUP).stream()).anyMatch(Member::isLeader);
@@ -71,36 +79,33 @@ final class RestoredDisksTest {
             former.forEach(OperatedHost::start);
             fleet.passUntil(hasLeader);
             fleet.site.reconnect(former);
-            fleet.pass(10);
+            fleet.passSeconds(10);
         }
         former.forEach(OperatedHost::start);
 
-        for (int step = 0; step < 1_000; step++) {
-            fleet.site.pass(Site.SECOND / 100);
-            assertThat(hasLeader.getAsBoolean()).isFalse();
-        }
+        fleet.assertThroughout(() -> assertThat(hasLeader.getAsBoolean()).isFalse());
         assertThat(fleet.read(former.get(0))).isEqualTo("an error");
     }
 
     @Test
     void diskFromBeforeTheSecondHostJoinedNeverServes() {
-        ScriptedFleet fleet = new ScriptedFleet(1, 1);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 1, /* replicas= */ 1);
         OperatedHost first = fleet.host(0);
         Disks.Image earlier = fleet.disks.snapshot(first);
         fleet.addHosts(2);
-        fleet.run(fleet.via(first).ensure(List.of(GROUP), 3));
+        fleet.assertSucceeds(fleet.via(first).ensure(List.of(GROUP), /* replicas= */ 3));
         fleet.write(first, 2);
 
         fleet.disks.install(earlier, first);
 
-        fleet.startWithoutServing(first);
+        fleet.startAndAssertNotServing(first);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void standaloneDiskFromBeforeItsGroupGrewNeverServes(boolean movesInAFleet) {
-        ScriptedFleet fleet = new ScriptedFleet(1, 1);
-        OperatedHost first = fleet.site.addHost();
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 1, /* replicas= */ 1);
+        OperatedHost first = fleet.site.addHost(); // standalone: it does not join the scripted fleet
         first.start();
         fleet.site.await(first.runtime().start(GROUP));
         Disks.Image earlier = fleet.disks.snapshot(first);
@@ -109,21 +114,21 @@ final class RestoredDisksTest {
             fleet.site.await(other.runtime().join(GROUP, List.of(first.address())));
         }
         if (movesInAFleet) {
-            fleet.run(fleet.via(first).ensure(List.of("other"), 3));
-            fleet.pass(8);
+            fleet.assertSucceeds(fleet.via(first).ensure(List.of("other"), /* replicas= */ 3));
+            fleet.passSeconds(8);
             fleet.site.await(first.member(GROUP).orElseThrow().leaveAsync().thenApply(done -> true));
         }
-        fleet.pass(3);
+        fleet.passSeconds(3);
 
         fleet.disks.install(earlier, first);
-        fleet.pass(120); // until the group is idle
+        fleet.passSeconds(120); // until the group is idle
 
-        fleet.startWithoutServing(first);
+        fleet.startAndAssertNotServing(first);
     }
 
     @Test
     void hostsThatAllHaveNewAddressesFindEachOtherThroughTheirPeers() {
-        ScriptedFleet fleet = new ScriptedFleet(3, 3);
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 3);
         fleet.site.hosts().forEach(OperatedHost::stop);
         List<OperatedHost> moved = List.of(fleet.site.addHost(), fleet.site.addHost(), fleet.site.addHost());
         for (int i = 0; i < moved.size(); i++) {

@@ -6,23 +6,29 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two of three disks go back together, and their hosts elect a leader while the third host is down. */
+/**
+ * Two of three disks are rolled back together, and their hosts elect a leader while the third host is down. The log
+ * then has two histories: the third host has the write 2, and the others have the writes 3 and 4 instead.
+ *
+ * <p>A {@link ScriptedFleet} begins with one group, a set of numbers that contains 1. {@code write(host, 2)} adds 2
+ * through that host. {@code read(host)} returns the set, such as "{1, 2}", or "an error".
+ */
 @Tag("slow")
 final class RolledBackMajorityTest {
-    private final ScriptedFleet fleet = new ScriptedFleet(3, 3);
+    private final ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 3);
     private final List<OperatedHost> all = List.of(fleet.host(0), fleet.host(1), fleet.host(2));
     private final List<OperatedHost> majority = all.subList(0, 2);
 
     @Test
     void thirdHostNeverServesAMixOfBothHistories() {
-        fleet.pass(3);
-        fleet.oracle.sample(); // tells the hosts which logs the rollback may fork
+        fleet.passSeconds(3);
+        fleet.oracle.sample(); // lets the simulator accept that a member stops at a forked log
         all.forEach(OperatedHost::stop);
         Disks.Image first = fleet.disks.snapshot(fleet.host(0));
         Disks.Image second = fleet.disks.snapshot(fleet.host(1));
         start(all);
         fleet.write(fleet.host(0), 2);
-        fleet.pass(3);
+        fleet.passSeconds(3);
         all.forEach(OperatedHost::stop);
 
         fleet.disks.install(first, fleet.host(0));
@@ -38,6 +44,6 @@ final class RolledBackMajorityTest {
 
     private void start(List<OperatedHost> hosts) {
         hosts.forEach(OperatedHost::start);
-        fleet.pass(6);
+        fleet.passSeconds(6);
     }
 }

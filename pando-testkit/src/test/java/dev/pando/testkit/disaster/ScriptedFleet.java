@@ -19,22 +19,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** Simulated hosts with an operator whom a test directs. Each write adds a number to the group {@link #GROUP}. */
+/**
+ * A fleet of simulated hosts on virtual time, for tests that play the operator step by step. The fleet begins with one
+ * group, {@link #GROUP}, whose state is a set of numbers (see {@link WriteSet}). The package comment defines the terms.
+ */
 final class ScriptedFleet {
     static final String GROUP = "g0";
 
     private static final long TIMEOUT_NANOS = 90 * Site.SECOND;
+    private static final long CALL_TIMEOUT_NANOS = 10 * Site.SECOND;
+
+    /** With these, {@link #assertThroughout} covers ten seconds. */
+    private static final int SAMPLES = 1_000;
+
+    private static final long SAMPLE_NANOS = Site.SECOND / 100;
 
     final Site site;
     final Disks disks;
     final LastCopyCheck lastCopies;
     final Oracle oracle;
 
+    /** The trace, which a failed assertion prints. */
     private final List<String> events = new ArrayList<>();
 
     /** Starts a first host and others that join it, and writes the number 1 to a new group. */
     ScriptedFleet(int hosts, int replicas) {
-        site = new Site(new World(1), 1, new SituationCounter(situation -> {}), new FleetSimulation.Listener() {
+        FleetSimulation.Listener recorder = new FleetSimulation.Listener() {
             @Override
             public void machineAdded(SimulatedMachine machine) {}
 
@@ -42,13 +52,14 @@ final class ScriptedFleet {
             public void happened(SimulatedMachine machine, String event) {
                 events.add(machine + " " + event);
             }
-        });
+        };
+        site = new Site(new World(/* seed= */ 1), /* groupCount= */ 1, new SituationCounter(situation -> {}), recorder);
         oracle = new Oracle(site);
         lastCopies = new LastCopyCheck(site, oracle);
         disks = new Disks(site, oracle, lastCopies);
         site.addHost().start();
         addHosts(hosts - 1);
-        run(via(host(0)).ensure(List.of(GROUP), replicas));
+        assertSucceeds(via(host(0)).ensure(List.of(GROUP), replicas));
         write(host(0), 1);
     }
 
@@ -67,7 +78,7 @@ final class ScriptedFleet {
             added.setJoin(host(0));
             added.start();
         }
-        pass(8);
+        passSeconds(8);
     }
 
     /** Returns a new machine with a copy of the host's disk, without starting it. */
@@ -77,17 +88,24 @@ final class ScriptedFleet {
         return copy;
     }
 
+    /** Cuts the link between two hosts in both directions. */
+    void disconnect(OperatedHost one, OperatedHost other) {
+        site.world.network().cutBoth(one.machine.host(), other.machine.host());
+    }
+
     /** Throws unless the remedies end in a healthy fleet. */
     void followRemedies(OperatedHost entry) {
         Tools tools = new Tools(site, via(entry), disks, new Backups(), List.of());
         new WayOut(tools, new Traffic(site, new ResponseChecks(site, oracle)), entry).follow();
     }
 
+    /** Returns the operator's commands, sent through the host. */
     Commands via(OperatedHost host) {
         return new Commands(site, oracle, List.of(host.address()));
     }
 
-    void run(CompletableFuture<Boolean> command) {
+    /** Lets time pass until the command ends, and asserts that it has succeeded. */
+    void assertSucceeds(CompletableFuture<Boolean> command) {
         assertThat(site.await(command)).as(() -> String.join("\n", events)).isTrue();
     }
 
@@ -95,18 +113,22 @@ final class ScriptedFleet {
         return site.await(via(host).list()).orElseThrow();
     }
 
+    /** Returns the kinds of problems that a listing through the host reports. */
     List<Trouble.Kind> troubles(OperatedHost host) {
         return list(host).troubles().stream().map(Trouble::kind).toList();
     }
 
     /** Runs {@code recover --lost} on a host, and starts it. */
     void recover(OperatedHost survivor, OperatedHost... lost) {
-        disks.recover(survivor, new HostRecovery.Request(Site.addresses(List.of(lost)), Set.of(), false));
+        disks.recover(
+                survivor,
+                new HostRecovery.Request(
+                        Site.addresses(List.of(lost)), /* except= */ Set.of(), /* includesShared= */ false));
         survivor.start();
-        pass(5);
+        passSeconds(5);
     }
 
-    /** Returns the cluster that has taken the write. */
+    /** Adds a number through a new client of the host. Returns the cluster that has served the write. */
     ClusterId write(OperatedHost host, long number) {
         return call(host, client -> client.submit(WriteSet.TYPE, number))
                 .orElseThrow()
@@ -115,7 +137,7 @@ final class ScriptedFleet {
 
     /** Returns the numbers that a new client reads, such as "{1, 2}", or "an error". */
     String read(OperatedHost host) {
-        return call(host, client -> client.read(WriteSet.TYPE, 0L, Consistency.LINEARIZABLE))
+        return call(host, client -> client.read(WriteSet.TYPE, WriteSet.QUERY, Consistency.LINEARIZABLE))
                 .map(response -> response.writes().toString())
                 .orElse("an error");
     }
@@ -125,13 +147,13 @@ final class ScriptedFleet {
         ClientProcess process = new ClientProcess(site, List.of(host.address()));
         CompletableFuture<Optional<WriteSet.Response>> outcome =
                 request.apply(process.group(GROUP)).handle((response, failure) -> Optional.ofNullable(response));
-        site.schedule(10 * Site.SECOND, () -> outcome.complete(Optional.empty()));
+        site.schedule(CALL_TIMEOUT_NANOS, () -> outcome.complete(Optional.empty()));
         Optional<WriteSet.Response> response = site.await(outcome);
         process.exit();
         return response;
     }
 
-    void pass(int seconds) {
+    void passSeconds(int seconds) {
         site.pass(seconds * Site.SECOND);
     }
 
@@ -144,11 +166,17 @@ final class ScriptedFleet {
     }
 
     /** Starts hosts, and checks that none of them runs a member of the group at any time in the next seconds. */
-    void startWithoutServing(OperatedHost... hosts) {
+    void startAndAssertNotServing(OperatedHost... hosts) {
         List.of(hosts).forEach(OperatedHost::start);
-        for (int step = 0; step < 1_000; step++) {
-            site.pass(Site.SECOND / 100);
-            assertThat(hosts).noneMatch(host -> host.member(GROUP).isPresent());
+        assertThroughout(
+                () -> assertThat(hosts).noneMatch(host -> host.member(GROUP).isPresent()));
+    }
+
+    /** Lets time pass in short steps, and runs the assertion after each step. */
+    void assertThroughout(Runnable assertion) {
+        for (int sample = 0; sample < SAMPLES; sample++) {
+            site.pass(SAMPLE_NANOS);
+            assertion.run();
         }
     }
 }
