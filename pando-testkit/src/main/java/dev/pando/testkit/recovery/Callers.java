@@ -19,13 +19,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes and reads through members, through one client that stays open, and through clients that are opened often. */
+/**
+ * The workload of a run with a {@link ClusterOperator}. It writes unique ids to an {@link IdSet} and reads the set
+ * back, and the {@link RecoveryOracle} checks each result.
+ *
+ * <p>After a recovery, the old and the new cluster may both run, and callers differ in how they choose between them.
+ * Each call therefore takes one of three routes: directly through a member, through the <i>lasting</i> client, which
+ * stays open until its cluster is replaced, or through the <i>brief</i> client, which is often reopened with other
+ * addresses.
+ */
 public final class Callers {
     /** A low rate is enough, because each read checks all writes. */
     private static final int MAX_PER_SECOND = 8;
 
     private static final int REOPEN_PER_MILLE = 300;
     private static final int MAX_PENDING = 4;
+    private static final int ROUTES = 3;
+    private static final long SESSION_TTL_MS = 900_000;
 
     private final Site site;
     private final SeededRandom random;
@@ -61,7 +71,8 @@ public final class Callers {
             return;
         }
         remaining--;
-        switch (random.nextInt(3)) {
+        int route = random.nextInt(ROUTES);
+        switch (route) {
             case 0 -> callMember();
             case 1 -> callLastingClient();
             default -> callBriefClient();
@@ -82,8 +93,9 @@ public final class Callers {
     private void callMember() {
         List<Node> nodes = site.nodes(node -> node.canCommit() && !node.machine.isWitness());
         if (!nodes.isEmpty()) {
-            CompletableFuture<?> unused =
-                    call(new Local(Objects.requireNonNull(random.oneOf(nodes).serving())));
+            Node node = random.oneOf(nodes);
+            LocalMember member = Objects.requireNonNull(node.serving());
+            CompletableFuture<?> unused = call(new Local(member));
         }
     }
 
@@ -95,17 +107,36 @@ public final class Callers {
     }
 
     private void callBriefClient() {
-        if (brief == null || random.happens(REOPEN_PER_MILLE)) {
-            List<String> via = new ArrayList<>(site.addresses());
-            Collections.rotate(via, random.nextInt(via.size()));
-            int count = random.nextBoolean() ? via.size() : 1 + random.nextInt(via.size());
-            brief = new Remote(briefMachine, via.subList(0, count));
+        if (brief == null) {
+            brief = openBriefClient();
+        } else {
+            boolean reopens = random.happens(REOPEN_PER_MILLE);
+            if (reopens) {
+                brief = openBriefClient();
+            }
         }
         brief.callUnlessBusy();
     }
 
+    /** Opens a client with all or some of the addresses, beginning at a random one. */
+    private Remote openBriefClient() {
+        List<String> via = new ArrayList<>(site.addresses());
+        int rotation = random.nextInt(via.size());
+        Collections.rotate(via, rotation);
+        int count = via.size();
+        boolean usesAll = random.nextBoolean();
+        if (!usesAll) {
+            count = 1 + random.nextInt(via.size());
+        }
+        return new Remote(briefMachine, via.subList(0, count));
+    }
+
     private CompletableFuture<?> call(Route route) {
-        return random.nextBoolean() ? write(route) : read(route);
+        boolean isWrite = random.nextBoolean();
+        if (isWrite) {
+            return write(route);
+        }
+        return read(route);
     }
 
     private CompletableFuture<Void> write(Route route) {
@@ -114,15 +145,17 @@ public final class Callers {
         return route.submit(id).thenAccept(index -> {
             count(index);
             acknowledged.set(id);
-            route.servedBy().acknowledged(id, Codec.longs().decode(index));
+            Generation server = route.identifyServer();
+            server.acknowledged(id, Codec.longs().decode(index));
         });
     }
 
     private CompletableFuture<Void> read(Route route) {
-        BitSet before = (BitSet) acknowledged.clone();
+        BitSet acknowledgedBefore = (BitSet) acknowledged.clone();
         return route.query().thenAccept(ids -> {
             count(ids);
-            site.oracle.checkRead(route.servedBy(), before, BitSet.valueOf(ids));
+            Generation server = route.identifyServer();
+            site.oracle.checkRead(server, acknowledgedBefore, BitSet.valueOf(ids));
         });
     }
 
@@ -131,15 +164,17 @@ public final class Callers {
         onResult.accept(Arrays.hashCode(result));
     }
 
+    /** A way to reach the state machine. */
     private interface Route {
         CompletableFuture<byte[]> submit(long id);
 
         CompletableFuture<byte[]> query();
 
-        /** Returns the cluster that has just completed a call. */
-        Generation servedBy();
+        /** Returns the cluster that has just completed a call. A client also checks that it may use that cluster. */
+        Generation identifyServer();
     }
 
+    /** Calls a member in its own process. */
     private final class Local implements Route {
         private final LocalMember member;
 
@@ -154,21 +189,25 @@ public final class Callers {
 
         @Override
         public CompletableFuture<byte[]> query() {
-            return member.machine(IdSet.DATA).readAsync(0L, Consistency.LINEARIZABLE);
+            return member.machine(IdSet.DATA).readAsync(IdSet.QUERY, Consistency.LINEARIZABLE);
         }
 
         @Override
-        public Generation servedBy() {
+        public Generation identifyServer() {
             return site.oracle.generation(member.cluster());
         }
     }
 
+    /** Calls through a client. Creating one kills the previous client on the same machine. */
     private final class Remote implements Route {
         private final List<String> via;
         private final KnownAddresses addresses;
         private final long openedNanos = site.world.nowNanos();
         private @Nullable ThreadlessClient client;
-        private @Nullable Generation used;
+
+        /** The cluster that served the previous call; null before the first response. */
+        private @Nullable Generation lastServer;
+
         private int pending;
         private boolean isReplaced;
 
@@ -176,8 +215,10 @@ public final class Callers {
             this.via = via;
             this.addresses = new KnownAddresses(via);
             machine.kill();
-            machine.startClient((loop, transport) ->
-                    client = new ThreadlessClient(loop, transport, random.split(), addresses, 900_000));
+            machine.startClient((loop, transport) -> {
+                SeededRandom clientRandom = random.split();
+                client = new ThreadlessClient(loop, transport, clientRandom, addresses, SESSION_TTL_MS);
+            });
         }
 
         void callUnlessBusy() {
@@ -185,7 +226,9 @@ public final class Callers {
                 pending++;
                 CompletableFuture<?> unused = call(this).whenComplete((done, failure) -> {
                     pending--;
-                    isReplaced |= failure != null && failure.getCause() instanceof ClusterReplacedException;
+                    if (failure != null && failure.getCause() instanceof ClusterReplacedException) {
+                        isReplaced = true;
+                    }
                 });
             }
         }
@@ -197,19 +240,19 @@ public final class Callers {
 
         @Override
         public CompletableFuture<byte[]> query() {
-            return Objects.requireNonNull(client).read(IdSet.DATA, 0L, Consistency.LINEARIZABLE);
+            return Objects.requireNonNull(client).read(IdSet.DATA, IdSet.QUERY, Consistency.LINEARIZABLE);
         }
 
         @Override
-        public Generation servedBy() {
-            Generation now = site.oracle.generation(addresses.cluster());
-            if (used == null && site.isCalmSince(openedNanos)) {
-                site.oracle.checkChoice("a new client", via, openedNanos, now);
-            } else if (used != null && used != now) {
-                site.oracle.fail(OperatorCheck.NO_WAY_BACK, "a client of " + used + " was served by " + now);
+        public Generation identifyServer() {
+            Generation server = site.oracle.generation(addresses.cluster());
+            if (lastServer == null && site.isCalmSince(openedNanos)) {
+                site.oracle.checkChoice("a new client", via, openedNanos, server);
+            } else if (lastServer != null && lastServer != server) {
+                site.oracle.fail(OperatorCheck.NO_WAY_BACK, "a client of " + lastServer + " was served by " + server);
             }
-            used = now;
-            return now;
+            lastServer = server;
+            return server;
         }
     }
 }

@@ -14,10 +14,25 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
-/** Plays the operator of a cluster without hosts. It acts at the planned times, whether or not the action is wise. */
+/**
+ * Plays the operator of a plain cluster, in which each process runs one member. At the times that the run has planned,
+ * the simulator calls {@link #disaster}, which destroys a majority and recovers from that, or {@link #act}, which takes
+ * one random action. Many actions are unwise on purpose, and the {@link RecoveryOracle} checks what they lead to.
+ */
 public final class ClusterOperator implements OperatorFaults.Operator {
+    private static final int NO_SURVIVOR_PER_MILLE = 100;
+    private static final int NEW_ADDRESS_PER_MILLE = 250;
+    private static final int LOSES_RECOVERED_PER_MILLE = 300;
+    private static final int FIREWALL_PER_MILLE = 400;
+    private static final int MAX_JOINERS = 2;
+
+    /** The operator begins a recovery within this many election timeouts. */
+    private static final int MAX_REACTION_TIMEOUTS = 4;
+
+    /** How many election timeouts new members get to join before the recovered member is lost too. */
+    private static final int JOIN_TIMEOUTS = 6;
+
     private final Site site;
     final Commands commands;
 
@@ -62,7 +77,7 @@ public final class ClusterOperator implements OperatorFaults.Operator {
     /** Cancels the pending steps, and starts every machine. */
     public void end() {
         isOver = true;
-        site.nodes(node -> true).forEach(this::bringBack);
+        site.nodes().forEach(this::bringBack);
     }
 
     @Override
@@ -76,14 +91,19 @@ public final class ClusterOperator implements OperatorFaults.Operator {
         if (serving.isEmpty()) {
             return false;
         }
-        List<Node> survivors = new ArrayList<>(site.membersOf(random.oneOf(serving).generation));
-        int surviving = random.happens(100) ? 0 : survivors.size() / 2;
+        Node target = random.oneOf(serving);
+        List<Node> survivors = new ArrayList<>(site.membersOf(target.generation));
+        boolean losesAll = random.happens(NO_SURVIVOR_PER_MILLE);
+        int survivorCount = losesAll ? 0 : survivors.size() / 2;
         List<Node> lost = new ArrayList<>();
-        while (survivors.size() > surviving) {
-            lost.add(survivors.remove(random.nextInt(survivors.size())));
+        while (survivors.size() > survivorCount) {
+            int position = random.nextInt(survivors.size());
+            Node victim = survivors.remove(position);
+            lost.add(victim);
         }
         lost.forEach(this::lose);
-        later(random.nextLong(4 * site.electionTimeoutNanos), () -> {
+        long reactionNanos = random.nextLong(MAX_REACTION_TIMEOUTS * site.electionTimeoutNanos);
+        later(reactionNanos, () -> {
             recoverFrom(survivors, lost, random);
             later(lastsNanos, () -> returnAll(lost, random, lastsNanos));
         });
@@ -96,37 +116,61 @@ public final class ClusterOperator implements OperatorFaults.Operator {
         node.machine.crash();
     }
 
-    /** Follows the runbook, with ordinary mistakes: a survivor is forgotten, or is recovered too. */
+    /** Recovers the survivor with the latest log. If there is none, it recovers an earlier copy of a lost member. */
     private void recoverFrom(List<Node> survivors, List<Node> lost, SeededRandom random) {
         Node best = commands.bestOf(survivors);
         if (best == null) {
-            recoverCopy(images.get(random.oneOf(lost)));
+            Node source = random.oneOf(lost);
+            Node.Image image = images.get(source);
+            if (image != null) {
+                recoverCopy(image);
+            }
             return;
         }
-        if (random.happens(250)) {
+        boolean getsNewAddress = random.happens(NEW_ADDRESS_PER_MILLE);
+        if (getsNewAddress) {
             best.machine.move();
         }
         commands.recover(best);
         for (Node other : survivors) {
             if (other != best) {
-                switch (random.nextInt(4)) {
-                    case 0 -> other.start();
-                    case 1 -> commands.recover(other);
-                    default -> commands.rejoin(other);
-                }
+                restartOtherSurvivor(other, random);
             }
         }
-        int joiners = random.nextInt(3);
+        addJoiners(best, random);
+    }
+
+    /** Lets a survivor rejoin with an empty directory, as documented, in two of four cases. */
+    private void restartOtherSurvivor(Node survivor, SeededRandom random) {
+        int choice = random.nextInt(4);
+        switch (choice) {
+            case 0 -> survivor.start(); // a mistake: it keeps its old data
+            case 1 -> commands.recover(survivor); // a mistake: it becomes a second new cluster
+            default -> commands.rejoin(survivor);
+        }
+    }
+
+    /**
+     * Adds members. Sometimes the recovered member is then lost, so that only members that joined later know of the
+     * recovery.
+     */
+    private void addJoiners(Node recovered, SeededRandom random) {
+        int joiners = random.nextInt(MAX_JOINERS + 1);
+        if (joiners == 0) {
+            return;
+        }
         for (int i = 0; i < joiners && !site.isFull(); i++) {
             site.add().start();
         }
-        if (joiners > 0 && random.happens(300)) {
-            later(6 * site.electionTimeoutNanos, () -> lose(best)); // only later members have the record then
+        boolean losesRecovered = random.happens(LOSES_RECOVERED_PER_MILLE);
+        if (losesRecovered) {
+            later(JOIN_TIMEOUTS * site.electionTimeoutNanos, () -> lose(recovered));
         }
     }
 
     private void returnAll(List<Node> lost, SeededRandom random, long lastsNanos) {
-        if (random.happens(400)) {
+        boolean isBehindFirewall = random.happens(FIREWALL_PER_MILLE);
+        if (isBehindFirewall) {
             firewall(lost, lastsNanos);
         }
         lost.forEach(this::bringBack);
@@ -153,7 +197,7 @@ public final class ClusterOperator implements OperatorFaults.Operator {
         Generation own = node.generation;
         if (node.isAway && own != null) {
             site.note(node, "returns");
-            boolean wasGivenUp = site.oracle.generations().stream().anyMatch(each -> each.recoveredFrom(own) != null);
+            boolean wasGivenUp = site.oracle.generations().stream().anyMatch(other -> other.recoveredFrom(own) != null);
             site.reached.reachedIf(wasGivenUp, Situation.LOST_HOST_RETURNED);
         }
         node.isAway = false;
@@ -171,41 +215,52 @@ public final class ClusterOperator implements OperatorFaults.Operator {
         if (node.machine.isWitness() && (action == Action.POISON || action == Action.COMPACT)) {
             return false;
         }
-        Node any = random.oneOf(site.nodes(each -> true));
+        Node anyNode = random.oneOf(site.nodes()); // unlike node, it may be down
         LocalMember member = Objects.requireNonNull(node.serving());
         site.note(node, "is where the operator begins " + action);
         switch (action) {
             case BACK_UP -> backUp();
             case COMPACT -> ignoreOutcome(member.compactAsync());
-            case RECOVER -> commands.recover(any);
-            case RECOVER_COPY -> {
-                Node copy = recoverCopy(random.nextBoolean() ? node.image() : images.get(node));
-                if (copy != null && random.nextBoolean()) {
-                    firewall(List.of(copy), lastsNanos);
-                }
-            }
-            case RESTORE -> commands.restore(any);
+            case RECOVER -> commands.recover(anyNode);
+            case RECOVER_COPY -> rehearseRecovery(node, random, lastsNanos);
+            case RESTORE -> commands.restore(anyNode);
             case REPLACE -> {
                 lose(node);
                 site.add().join(member.self().id());
             }
-            case REMOVE ->
-                ignoreOutcome(member.removeAsync(
-                        random.oneOf(member.briefStatus().members()).id()));
-            case POISON -> poison(node, random.nextBoolean() ? IdSet.DATA : IdSet.SPARE, lastsNanos);
-            case WIPE -> commands.rejoin(any);
-            case ROLL_BACK -> rollBack(any);
+            case REMOVE -> {
+                Status.MemberStatus removed = random.oneOf(member.briefStatus().members());
+                ignoreOutcome(member.removeAsync(removed.id()));
+            }
+            case POISON -> {
+                boolean haltsData = random.nextBoolean();
+                poison(node, haltsData ? IdSet.DATA : IdSet.SPARE, lastsNanos);
+            }
+            case WIPE -> commands.rejoin(anyNode);
+            case ROLL_BACK -> rollBack(anyNode);
             case START_COPY -> startCopy(node, lastsNanos);
-            case REUSE_ADDRESS -> reuseAddress(node, any);
-            case BRING_BACK -> site.nodes(each -> each.isAway).forEach(this::bringBack);
+            case REUSE_ADDRESS -> reuseAddress(node, anyNode);
+            case BRING_BACK -> site.nodes(other -> other.isAway).forEach(this::bringBack);
         }
         return true;
     }
 
-    private @Nullable Node recoverCopy(Node.@Nullable Image image) {
+    /** Recovers a current or earlier copy of a member's directory, while that member keeps running. */
+    private void rehearseRecovery(Node original, SeededRandom random, long lastsNanos) {
+        boolean usesCurrentData = random.nextBoolean();
+        Node.Image image = usesCurrentData ? original.image() : images.get(original);
         if (image == null) {
-            return null;
+            return;
         }
+        Node copy = recoverCopy(image);
+        boolean isBehindFirewall = random.nextBoolean();
+        if (isBehindFirewall) {
+            firewall(List.of(copy), lastsNanos);
+        }
+    }
+
+    /** Recovers the image on a new machine, and returns that machine. */
+    private Node recoverCopy(Node.Image image) {
         Node copy = site.add();
         copy.load(image);
         copy.isCopy = true;
@@ -214,6 +269,7 @@ public final class ClusterOperator implements OperatorFaults.Operator {
         return copy;
     }
 
+    /** Halts a state machine with a command that throws, and ends the halt later. */
     private void poison(Node node, MachineType<Long, byte[]> type, long lastsNanos) {
         ignoreOutcome(Objects.requireNonNull(node.serving()).machine(type).submitAsync(IdSet.POISON));
         later(lastsNanos, () -> Optional.ofNullable(node.serving()).ifPresent(commands::endHalts));
@@ -225,7 +281,9 @@ public final class ClusterOperator implements OperatorFaults.Operator {
             return;
         }
         Generation generation = image.generation();
-        generation.isCompromised |= !survivesRollback(node, image);
+        if (!survivesRollback(node, image)) {
+            generation.isCompromised = true;
+        }
         generation.hasRolledBack = true;
         site.note(node, "gets an earlier copy of its directory, from " + generation);
         site.reached.reached(Situation.DISK_ROLLED_BACK);
@@ -240,14 +298,16 @@ public final class ClusterOperator implements OperatorFaults.Operator {
             return false;
         }
         Status own = member.briefStatus();
-        long current = site.membersOf(node.generation).stream()
+        long upToDateMembers = site.membersOf(node.generation).stream()
                 .filter(Node::canCommit)
-                .map(each -> Objects.requireNonNull(each.serving()).briefStatus())
+                .map(other -> Objects.requireNonNull(other.serving()).briefStatus())
                 .filter(status -> status.term() == own.term() && status.appliedIndex() >= own.lastIndex())
                 .count();
-        return own.rosterIndex() == image.status().rosterIndex()
-                && member.roster().voters().size() >= 3
-                && current == own.members().size();
+        boolean hasSameConfiguration = own.rosterIndex() == image.status().rosterIndex();
+        int otherVoters = member.roster().voters().size() - 1;
+        return hasSameConfiguration
+                && otherVoters >= 2
+                && upToDateMembers == own.members().size();
     }
 
     private void startCopy(Node original, long lastsNanos) {

@@ -30,9 +30,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The operator's commands, run through the library calls behind the CLI. The oracle learns each confirmed plan. */
+/**
+ * Runs the simulated operator's commands on a plain cluster, through the library calls behind the CLI. A recovery or a
+ * restore creates a new cluster and may give up writes, so these commands also inform the {@link RecoveryOracle} which
+ * writes the new cluster must keep.
+ */
 public final class Commands {
     private final Site site;
+
+    /** The latest backup; null before the first. */
     private @Nullable StoredBackup backup;
 
     private record StoredBackup(ByteArrayOutputStream bytes, Generation source, long lastIndex)
@@ -81,6 +87,7 @@ public final class Commands {
                     plan.givenUp());
             Recovery.Recovered done = plan.run();
             node.generation = site.oracle.recovered(done.cluster(), confirmed, plan.commitIndex());
+            // A recovery must set the old data aside, intact.
             site.oracle.checkHolds(node, done.aside(), plan.cluster(), plan.lastIndex());
             site.note(node, "is recovered as " + node.generation + ", giving up " + plan.givenUp());
         } catch (InvalidDataException e) {
@@ -111,13 +118,14 @@ public final class Commands {
         if (store.baseIndex() > 0 || lastIndex == 0) {
             return;
         }
-        node.machine.disk().recover();
+        node.machine.disk().recover(); // cancels pending disk faults
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             BackupWriter writer = new BackupWriter(bytes, member.cluster());
             while (writer.lastIndex() < lastIndex) {
-                writer.write(
-                        store.read(writer.lastIndex() + 1, Long.MAX_VALUE, 1).get(0));
+                long nextIndex = writer.lastIndex() + 1;
+                var records = store.read(nextIndex, Long.MAX_VALUE, /* maxBytes= */ 1);
+                writer.write(records.get(0));
             }
             writer.finish();
         } catch (IOException e) {
@@ -139,7 +147,7 @@ public final class Commands {
         node.isAway = false;
         ClusterId cluster = new ClusterId(site.ids.nextLong(), site.ids.nextLong());
         MemberId member = new MemberId(site.ids.nextLong(), site.ids.nextLong());
-        LogOptions options = LogOptions.defaults().withRandom(site.ids).withFirstSegmentBytes(16 << 10);
+        LogOptions options = LogOptions.defaults().withRandom(site.ids).withFirstSegmentBytes(Node.SEGMENT_BYTES);
         try (DataDirectory directory = DataDirectory.open(node.machine.disk(), Node.DATA, options, null);
                 BackupRestorer restorer = new BackupRestorer(directory, source, ProtocolLevel.HIGHEST)) {
             restorer.run(member, cluster, node.address());
@@ -158,8 +166,8 @@ public final class Commands {
     public void removeAbsent(Node node) {
         LocalMember member = Objects.requireNonNull(node.serving());
         List<MemberId> running = site.membersOf(node.generation).stream()
-                .flatMap(each -> Stream.ofNullable(each.machine.member()))
-                .map(each -> each.self().id())
+                .flatMap(peer -> Stream.ofNullable(peer.machine.member()))
+                .map(peer -> peer.self().id())
                 .toList();
         for (Status.MemberStatus listed : member.briefStatus().members()) {
             if (!running.contains(listed.id())) {
@@ -170,9 +178,11 @@ public final class Commands {
 
     /** Skips the command at which a state machine has halted, or retires the state machine if it is the spare one. */
     void endHalts(LocalMember member) {
-        for (var machine :
-                member.status().machines().map(MachinesStatus::details).orElse(List.of())) {
-            if (machine.haltedIndex() == 0) {
+        List<MachinesStatus.MachineStatus> machines =
+                member.status().machines().map(MachinesStatus::details).orElse(List.of());
+        for (MachinesStatus.MachineStatus machine : machines) {
+            boolean isHalted = machine.haltedIndex() != 0;
+            if (!isHalted) {
                 continue;
             }
             if (machine.name().equals(IdSet.SPARE.name())) {

@@ -11,7 +11,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the oracle knows about one cluster id: how the cluster was created, and which writes it must hold. */
+/**
+ * Each recovery or restore creates a cluster with a new id, so one simulated run sees several generations of its
+ * cluster. This class holds what the {@link RecoveryOracle} knows about one of them: how it was created, and which
+ * writes it must hold. Each write is identified by the id that it adds to the {@link IdSet}.
+ */
 final class Generation {
     final ClusterId cluster;
 
@@ -26,15 +30,28 @@ final class Generation {
     /** Whether a member has served since the recovery. */
     boolean hasStarted;
 
-    /** Whether the recovered member first ran at its former address, which rules out a running original. */
+    /**
+     * Whether the recovered member first ran at its former address. If so, it is not a copy of a member that still runs
+     * there.
+     */
     boolean isInPlace;
 
-    /** Whether the operator has destroyed a quorum's promises, by running an earlier or second copy of a member. */
+    /**
+     * Whether the operator has broken Raft's assumptions, by running an earlier or a second copy of a member. Such a
+     * cluster is allowed to lose writes.
+     */
     boolean isCompromised;
 
+    /** Whether the operator has replaced some member's directory by an earlier copy. */
     boolean hasRolledBack;
 
-    /** The plan of a recovery that the operator has confirmed. */
+    /**
+     * The plan of a recovery that the operator has confirmed.
+     *
+     * @param predecessor the old cluster
+     * @param recovered the member whose data becomes the new cluster, with its address in the old one
+     * @param givenUp the other members of the old cluster
+     */
     record Confirmed(Generation predecessor, Peer recovered, List<Peer> givenUp) {
         boolean names(String address) {
             return recovered.address().equals(address)
@@ -67,7 +84,11 @@ final class Generation {
         }
     }
 
-    /** Returns the ids that a read must find if it begins when {@code acknowledged} are acknowledged. */
+    /**
+     * Returns the ids that a read from this cluster must find.
+     *
+     * @param acknowledged the ids that any cluster had acknowledged when the read began
+     */
     List<Integer> required(BitSet acknowledged) {
         return isCompromised
                 ? List.of()

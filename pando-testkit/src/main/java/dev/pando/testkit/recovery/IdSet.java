@@ -19,6 +19,9 @@ final class IdSet implements StateMachine<Long, byte[]> {
     /** The command that halts the state machine. */
     static final long POISON = -1;
 
+    /** The argument of a read. Its value is ignored. */
+    static final long QUERY = 0;
+
     private BitSet ids = new BitSet();
 
     /** Returns the command's log index. */

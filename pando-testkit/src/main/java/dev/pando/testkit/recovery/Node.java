@@ -29,9 +29,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** One machine of the operator, with its data directory and the command that its supervisor repeats. */
+/**
+ * One simulated machine of a {@link Site}, which runs at most one member. The object outlives the member's processes.
+ * The operator may wipe or replace the data directory in between, and a simulated supervisor calls {@link #start} after
+ * a crash, as systemd would.
+ *
+ * <p>The fields that are not private record what is known about the data and the latest process. The operator and the
+ * {@link RecoveryOracle} read and update them.
+ */
 public final class Node implements SimulatedMachine.Owner {
     static final Path DATA = Path.of("/data");
+    static final int SEGMENT_BYTES = 16 << 10;
     static final long NEVER = Long.MAX_VALUE;
 
     public final SimulatedMachine machine;
@@ -46,22 +54,24 @@ public final class Node implements SimulatedMachine.Owner {
     /** The cluster of the data; null if there is no data, or the member has not learned its cluster. */
     @Nullable Generation generation;
 
-    /** The latest status of the member that has this data. */
+    /** The latest status of the member that has this data; null if no member has served from it. */
     @Nullable Status status;
 
     /** Why the latest process ended by itself; null if it did not. */
     public @Nullable Throwable failure;
 
-    /** The cluster in which this data has stopped because of a recovery. */
+    /** The cluster that the member was in when it stopped because of a recovery; null if that has not happened. */
     @Nullable Generation displacedIn;
 
-    /** The addresses that the latest process was given, and when it started. */
+    /** The addresses of the other machines when the latest process started. */
     List<String> via = List.of();
 
+    /** When the latest process started. */
     public long startedNanos;
+
     boolean hasStartedEmpty;
 
-    /** Since when the member has been serving without interruption. */
+    /** Since when the member has been serving without interruption, or {@link #NEVER}. */
     long servingSinceNanos = NEVER;
 
     /** The committed entries that the latest process found on its disk. */
@@ -87,7 +97,7 @@ public final class Node implements SimulatedMachine.Owner {
         return machine.address();
     }
 
-    /** Returns the member if it has joined or resumed, and has not stopped. */
+    /** Returns the member if it has joined or resumed, and has not stopped; otherwise null. */
     public @Nullable LocalMember serving() {
         LocalMember member = machine.member();
         boolean isServing =
@@ -110,7 +120,8 @@ public final class Node implements SimulatedMachine.Owner {
 
     void bootstrap() {
         prepare(List.of());
-        failed(machine.start(Intent.START, List.of()));
+        Throwable startFailure = machine.start(Intent.START, List.of());
+        recordFailureIfAny(startFailure);
     }
 
     /** Runs the usual command: {@code pando run}, or else {@code pando resume} or {@code pando join}. */
@@ -120,11 +131,13 @@ public final class Node implements SimulatedMachine.Owner {
         }
         if (site.usesPeers) {
             prepare(site.addresses());
-            machine.run(this::failed);
+            machine.run(this::recordFailureIfAny);
         } else if (status != null) {
             prepare(List.of());
-            failed(machine.start(Intent.RESUME, List.of()));
+            Throwable startFailure = machine.start(Intent.RESUME, List.of());
+            recordFailureIfAny(startFailure);
         } else {
+            // If the cluster lists another member at this address, that member has lost its data and is replaced.
             MemberId listed = site.memberListedAt(address());
             boolean isOwn = listed != null && listed.equals(startedAs);
             join(isOwn ? null : listed);
@@ -134,7 +147,9 @@ public final class Node implements SimulatedMachine.Owner {
     /** Runs {@code pando replace}, or {@code pando join} if no member is named. */
     void join(@Nullable MemberId replaced) {
         prepare(List.of());
-        failed(machine.start(Intent.JOIN, new Admission(via, false, replaced)));
+        Admission admission = new Admission(via, /* isReplica= */ false, replaced);
+        Throwable startFailure = machine.start(Intent.JOIN, admission);
+        recordFailureIfAny(startFailure);
     }
 
     void joinAsWitness() {
@@ -147,14 +162,20 @@ public final class Node implements SimulatedMachine.Owner {
         return machine.isWitness() ? options : site.application.register(this, options);
     }
 
+    /**
+     * Resets the facts about the latest process, and sets the options of the next. {@code peers} is empty except for
+     * {@code pando run}.
+     */
     private void prepare(List<String> peers) {
         failure = null;
         hasStartedEmpty = machine.disk().used() == 0;
         startedNanos = site.world.nowNanos();
-        via = site.addresses().stream().filter(each -> !each.equals(address())).toList();
+        via = site.addresses().stream()
+                .filter(other -> !other.equals(address()))
+                .toList();
         machine.tune(base -> withApplication(peers.isEmpty() ? base : base.peers(peers))
                 .dataDir(DATA)
-                .segmentBytes(16 << 10)
+                .segmentBytes(SEGMENT_BYTES)
                 .scrubBytesPerSecond(0));
     }
 
@@ -187,6 +208,7 @@ public final class Node implements SimulatedMachine.Owner {
         return new Image(files, generation, status, machine.isWitness());
     }
 
+    /** Stops the member, and replaces its data directory by the image. */
     void load(Image image) {
         wipe();
         image.files.forEach(this::write);
@@ -250,13 +272,14 @@ public final class Node implements SimulatedMachine.Owner {
         }
     }
 
+    /** Ends the process after its member has stopped, unless another process has started by then. */
     @Override
     public void stopped(SimulatedMachine stopped, @Nullable Throwable cause) {
         int process = machine.processes();
         site.world.time().schedule(0, () -> {
             if (machine.isUp() && machine.processes() == process) {
                 stop();
-                failed(cause);
+                recordFailureIfAny(cause);
             }
         });
     }
@@ -269,7 +292,7 @@ public final class Node implements SimulatedMachine.Owner {
         site.violated(new Violation("Simulation", "a task on " + this + " threw " + thrown, thrown));
     }
 
-    private void failed(@Nullable Throwable cause) {
+    private void recordFailureIfAny(@Nullable Throwable cause) {
         if (cause != null) {
             failure = cause;
             site.note(this, "has stopped: " + cause.getMessage());

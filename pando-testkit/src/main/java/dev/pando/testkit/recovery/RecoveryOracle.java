@@ -16,8 +16,13 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Checks {@code NoSilentLoss}, {@code NoWayBack} and {@code TheLastCopy}. It knows the acknowledged writes and the
- * confirmed plans, and never reads the members' own records of recoveries.
+ * A recovery turns one member of a cluster (the <i>predecessor</i>) into a new cluster (the <i>successor</i>), and the
+ * old members may return afterwards. This class checks what follows: no acknowledged write disappears without the
+ * operator's consent ({@code NoSilentLoss}), the predecessor is not used once the successor is known
+ * ({@code NoWayBack}), and the old data stays on disk ({@code TheLastCopy}).
+ *
+ * <p>It keeps one {@link Generation} for each cluster, from the reports of {@link Callers}, {@link Commands} and
+ * {@link Site#observe}. It never reads the members' own records of recoveries, because those are under test.
  */
 final class RecoveryOracle {
     /** After this many election timeouts without a fault, two members have met if one knows the other's address. */
@@ -30,6 +35,7 @@ final class RecoveryOracle {
         this.site = site;
     }
 
+    /** Returns the facts about a cluster, which are created on first use. */
     Generation generation(ClusterId cluster) {
         return generations.computeIfAbsent(cluster, id -> new Generation(id, null));
     }
@@ -39,6 +45,9 @@ final class RecoveryOracle {
         return List.copyOf(generations.values());
     }
 
+    /**
+     * Records a recovery, and returns the successor. It must keep the predecessor's writes up to {@code commitIndex}.
+     */
     Generation recovered(ClusterId cluster, Generation.Confirmed plan, long commitIndex) {
         Generation successor = new Generation(cluster, plan);
         successor.inherit(plan.predecessor(), commitIndex);
@@ -56,9 +65,13 @@ final class RecoveryOracle {
         }
     }
 
-    /** Checks the cluster that a new client or an empty member has chosen among those at its addresses. */
+    /**
+     * Checks the cluster that a new client or an empty member has chosen. Every other cluster that has been serving at
+     * the addresses {@code via} since {@code sinceNanos} must be an ancestor of the chosen one.
+     */
     void checkChoice(String who, List<String> via, long sinceNanos, Generation chosen) {
-        for (Node node : site.nodes(each -> via.contains(each.address()) && each.hasServedSince(sinceNanos))) {
+        for (Node node :
+                site.nodes(candidate -> via.contains(candidate.address()) && candidate.hasServedSince(sinceNanos))) {
             Generation other = Objects.requireNonNull(node.generation);
             if (other.recoveredFrom(chosen) != null) {
                 fail(OperatorCheck.NO_WAY_BACK, who + " uses " + chosen + ", but could see its successor at " + node);
@@ -68,15 +81,18 @@ final class RecoveryOracle {
         }
     }
 
+    /**
+     * Updates the facts about a node from its running member, and checks a member that has just joined or begun to
+     * serve.
+     */
     void observe(Node node) {
         LocalMember member = node.machine.member();
         if (member == null || member.cluster().equals(ClusterId.UNKNOWN)) {
             return;
         }
         Generation generation = generation(member.cluster());
-        if (node.generation == null
-                && node.hasStartedEmpty
-                && site.isConnectedSince(node.startedNanos - site.electionTimeoutNanos)) {
+        boolean hasJustChosenCluster = node.generation == null && node.hasStartedEmpty;
+        if (hasJustChosenCluster && site.isConnectedSince(node.startedNanos - site.electionTimeoutNanos)) {
             checkChoice("the empty member at " + node, node.via, node.startedNanos, generation);
         }
         node.generation = generation;
@@ -93,7 +109,9 @@ final class RecoveryOracle {
 
     private void beganToServe(Node node, Generation generation) {
         site.note(node, "serves in " + generation);
-        generation.isCompromised |= node.isCopy;
+        if (node.isCopy) {
+            generation.isCompromised = true;
+        }
         if (node.displacedIn == generation) {
             fail(
                     OperatorCheck.NO_WAY_BACK,
@@ -105,6 +123,11 @@ final class RecoveryOracle {
         }
         generation.hasStarted = true;
         generation.isInPlace = plan.recovered().address().equals(node.address());
+        checkPredecessorIsDown(node, plan);
+    }
+
+    /** Checks that a recovered member does not begin to serve while it can reach a working predecessor. */
+    private void checkPredecessorIsDown(Node node, Generation.Confirmed plan) {
         long sinceNanos = node.startedNanos - site.electionTimeoutNanos;
         boolean predecessorWorks = site.membersOf(plan.predecessor()).stream()
                 .filter(old -> plan.names(old.address()) && old.hasServedSince(sinceNanos))
@@ -134,6 +157,11 @@ final class RecoveryOracle {
         return site.world.nowNanos() - MEETING_TIMEOUTS * site.electionTimeoutNanos;
     }
 
+    /**
+     * Checks two members that have both kept serving, if the first descends from the cluster of the second and knows
+     * its address. Normally the old member should have stopped. But if the recovery ran on a copy, and the copied
+     * member still has a majority, the successor should have stopped.
+     */
     private void checkMeeting(Node successor, Node old, long sinceNanos) {
         Generation predecessor = Objects.requireNonNull(old.generation);
         Generation recovered = Objects.requireNonNull(successor.generation).recoveredFrom(predecessor);
@@ -145,7 +173,8 @@ final class RecoveryOracle {
             return;
         }
         MemberId original = plan.recovered().id();
-        if (recovered.isInPlace || !predecessor.hasRunSince(original, sinceNanos)) {
+        boolean isOriginalGone = recovered.isInPlace || !predecessor.hasRunSince(original, sinceNanos);
+        if (isOriginalGone) {
             fail(
                     OperatorCheck.NO_WAY_BACK,
                     old + " still serves " + predecessor + " beside its successor at " + successor);
@@ -156,6 +185,10 @@ final class RecoveryOracle {
         }
     }
 
+    /**
+     * Handles a member's failure. If the member was displaced, which means stopped because of a recovery, its data must
+     * be intact.
+     */
     void stopped(Node node, Throwable cause) {
         Generation generation = node.generation;
         if (generation == null
@@ -170,7 +203,10 @@ final class RecoveryOracle {
         }
     }
 
-    /** Checks that an operator could still recover a cluster's entries from a directory. */
+    /**
+     * Stops the node, and checks that an operator could still recover a cluster's entries up to {@code index} from a
+     * directory.
+     */
     void checkHolds(Node node, Path directory, ClusterId cluster, long index) {
         String problem = directory + " on " + node + " no longer holds cluster " + cluster + " up to entry " + index;
         node.stop();

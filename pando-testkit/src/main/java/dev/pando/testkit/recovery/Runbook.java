@@ -15,12 +15,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks {@code AWayOut}. After the faults have ended, it follows each failure's {@link MemberRemedy} and the recovery
- * page, until all machines serve one cluster. It recovers a cluster only if that has lost its majority.
+ * Checks {@code AWayOut}: whatever has happened to a plain cluster, an operator who follows the documentation gets it
+ * healthy again.
+ *
+ * <p>After the faults have ended, it works in rounds. Each round probes with a write and a read. Unless the probe
+ * succeeds and all machines are voters of one cluster, the round chooses a cluster to keep and applies the
+ * {@link MemberRemedy} that each failure suggests. It recovers that cluster only if the cluster has lost its majority
+ * or is {@linkplain Generation#isCompromised compromised}.
  */
 public final class Runbook {
     private static final int MAX_ROUNDS = 12;
+
+    /** How many election timeouts a round waits for the cluster to become healthy. */
     private static final int ROUND_TIMEOUTS = 8;
+
+    /** After this many election timeouts, a member that is still joining starts again with an empty directory. */
     private static final int JOIN_TIMEOUTS = 20;
 
     private final Site site;
@@ -38,18 +47,26 @@ public final class Runbook {
 
     public void follow() {
         for (int round = 0; round < MAX_ROUNDS; round++) {
-            CompletableFuture<@Nullable Throwable> probe = new CompletableFuture<@Nullable Throwable>();
-            CompletableFuture<?> unused = callers.probe()
-                    .whenComplete((done, failure) -> probe.complete(failure == null ? null : failure.getCause()));
+            CompletableFuture<?> probe = callers.probe();
             for (int i = 0; i < ROUND_TIMEOUTS; i++) {
                 pass.accept(site.electionTimeoutNanos);
-                if (probe.isDone() && probe.join() == null && isHealthy()) {
+                boolean hasSucceeded = probe.isDone() && !probe.isCompletedExceptionally();
+                if (hasSucceeded && isHealthy()) {
                     return;
                 }
             }
-            step(probe.getNow(null));
+            repair(failureOf(probe));
         }
         throw OperatorCheck.A_WAY_OUT.violation("the remedies did not lead to a healthy cluster: " + site.describe());
+    }
+
+    /** Returns why the probe has failed; null if it has not failed so far. */
+    private static @Nullable Throwable failureOf(CompletableFuture<?> probe) {
+        if (!probe.isCompletedExceptionally()) {
+            return null;
+        }
+        Throwable wrapper = probe.handle((result, failure) -> failure).join();
+        return wrapper.getCause();
     }
 
     private boolean isHealthy() {
@@ -64,7 +81,7 @@ public final class Runbook {
                 && site.membersOf(healthy.get(0).generation).size() == size;
     }
 
-    private void step(@Nullable Throwable clientFailure) {
+    private void repair(@Nullable Throwable clientFailure) {
         Generation kept = clusterToKeep();
         List<Node> members = kept == null ? List.of() : site.membersOf(kept);
         List<Node> working = members.stream()
@@ -79,6 +96,7 @@ public final class Runbook {
             site.nodes(node -> node.generation != null && node.generation != kept)
                     .forEach(commands::rejoin);
         }
+        // Run the commands on a member that can commit and is no witness, if there is one.
         Node best = Collections.max(
                 working, Comparator.comparing(Node::canCommit).thenComparing(node -> !node.machine.isWitness()));
         commands.endHalts(Objects.requireNonNull(best.serving()));
@@ -86,21 +104,27 @@ public final class Runbook {
         site.nodes(node -> node.serving() == null).forEach(this::remedy);
     }
 
-    /** A majority in an outdated configuration does not count: a voter with a later one rejects this member's log. */
+    /**
+     * Returns whether a majority could vote for the member. A voter with a later configuration does not count, because
+     * it rejects this member's log.
+     */
     private boolean canBeElected(Node node) {
         if (!site.hasMajority(node, site.world.nowNanos())) {
             return false;
         }
         Roster own = Objects.requireNonNull(node.serving()).roster();
         long votes = site.membersOf(node.generation).stream()
-                .flatMap(each -> Stream.ofNullable(each.serving()))
+                .flatMap(peer -> Stream.ofNullable(peer.serving()))
                 .filter(voter -> own.voters().contains(voter.self()))
                 .filter(voter -> voter.roster().index() <= own.index())
                 .count();
         return votes > own.voters().size() / 2;
     }
 
-    /** Prefers a cluster that works, then one that runs, and among equals the newest. */
+    /**
+     * Prefers a cluster that can commit, then one that runs, and among equals the newest. Returns null if no machine
+     * has data.
+     */
     private @Nullable Generation clusterToKeep() {
         List<Generation> byAge = site.oracle.generations();
         return site.nodes(node -> node.generation != null).stream()
@@ -111,8 +135,12 @@ public final class Runbook {
                 .orElse(null);
     }
 
+    /**
+     * Recovers the best survivor, or restores the backup if there is none. All other machines rejoin with empty
+     * directories.
+     */
     private void recover(List<Node> survivors) {
-        List<Node> all = site.nodes(node -> true);
+        List<Node> all = site.nodes();
         all.forEach(Node::stop);
         Node best = commands.bestOf(survivors);
         Node first = best == null ? all.get(0) : best;
@@ -128,7 +156,8 @@ public final class Runbook {
         Throwable failure = node.failure;
         boolean hasTimedOut = site.world.nowNanos() - node.startedNanos > JOIN_TIMEOUTS * site.electionTimeoutNanos;
         boolean hasFailedToJoin = node.status == null && (failure != null || hasTimedOut);
-        if (hasFailedToJoin || (failure != null && MemberRemedy.of(failure) == MemberRemedy.REJOIN)) {
+        boolean isAdvisedToRejoin = failure != null && MemberRemedy.of(failure) == MemberRemedy.REJOIN;
+        if (hasFailedToJoin || isAdvisedToRejoin) {
             commands.rejoin(node);
         } else {
             node.start();

@@ -20,13 +20,26 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The operator's machines. They may run members of several clusters at once. */
+/**
+ * The simulated machines of a run in which an operator looks after a plain cluster. Each machine is a {@link Node}.
+ * After a recovery or a restore, the machines may run members of several clusters at once.
+ *
+ * <p>Injected faults find their targets here, and report here how long they last. The site is <i>calm</i> while no such
+ * fault is in effect. Some checks of the {@link RecoveryOracle} apply only then, because a member cannot react to a
+ * cluster that it cannot reach.
+ */
 public final class Site implements FaultTargets, FaultListener {
     private static final int MAX_NODES = 12;
-    private static final long GROW_NANOS = 60_000_000_000L;
+    private static final long GROW_DEADLINE_NANOS = 60_000_000_000L;
+
+    /** The supervisor waits this many election timeouts between two starts of a member. */
+    private static final int RESTART_TIMEOUTS = 4;
 
     public final World world;
+
+    /** Counts the rare situations that the run has reached, as a measure of coverage. */
     public final SituationCounter reached;
+
     final RecoveryOracle oracle = new RecoveryOracle(this);
     public final long electionTimeoutNanos;
 
@@ -108,10 +121,10 @@ public final class Site implements FaultTargets, FaultListener {
             } else if (plan.witnesses().contains(i)) {
                 add().joinAsWitness();
             } else {
-                add().join(null);
+                add().join(/* replaced= */ null);
             }
             while (!nodes.stream().allMatch(Node::canCommit)) {
-                if (world.nowNanos() > GROW_NANOS) {
+                if (world.nowNanos() > GROW_DEADLINE_NANOS) {
                     throw new Violation("Liveness", "the cluster did not reach its planned size");
                 }
                 passTime.run();
@@ -122,7 +135,7 @@ public final class Site implements FaultTargets, FaultListener {
     /** Returns the machines that are down, and that their supervisor would restart. */
     public List<SimulatedMachine> restartable() {
         return nodes(node -> !node.isAway && !node.machine.isUp()).stream()
-                .filter(node -> world.nowNanos() - node.startedNanos > 4 * electionTimeoutNanos)
+                .filter(node -> world.nowNanos() - node.startedNanos > RESTART_TIMEOUTS * electionTimeoutNanos)
                 .map(node -> node.machine)
                 .toList();
     }
@@ -170,9 +183,9 @@ public final class Site implements FaultTargets, FaultListener {
         }
         List<Peer> voters = member.roster().voters();
         long present = membersOf(node.generation).stream()
-                .filter(each -> each.hasServedSince(sinceNanos))
-                .filter(each ->
-                        voters.contains(Objects.requireNonNull(each.serving()).self()))
+                .filter(peer -> peer.hasServedSince(sinceNanos))
+                .filter(peer ->
+                        voters.contains(Objects.requireNonNull(peer.serving()).self()))
                 .count();
         return present > voters.size() / 2;
     }
@@ -197,6 +210,7 @@ public final class Site implements FaultTargets, FaultListener {
         oracle.checkMeetings();
     }
 
+    /** Records that a fault is in effect now, and for {@code nanos} longer. */
     private void disturbFor(long nanos) {
         calmFromNanos = Math.max(calmFromNanos, world.nowNanos() + nanos);
     }

@@ -1,4 +1,11 @@
-/** The simulated operator of a cluster without hosts, and the checks of what its recoveries and mistakes lead to. */
+/**
+ * Simulates the operator of a plain cluster, in which each process runs one member, and checks what the operator's
+ * recoveries and mistakes lead to. Everything runs on the simulator's one thread.
+ *
+ * <p>A <i>recovery</i> turns one surviving member into a cluster with a new id. The new cluster is the <i>successor</i>
+ * of the old one, its <i>predecessor</i>. If members of both meet, one side must stop, and is then called
+ * <i>displaced</i>. The <i>oracle</i> is the simulator's own record of these events.
+ */
 @NullMarked
 package dev.pando.testkit.recovery;
 

@@ -25,19 +25,31 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What happens when a recovered cluster and its predecessor both run, on virtual time. */
+/**
+ * A recovery turns one member into a new cluster, the successor. These tests check, on virtual time, what happens when
+ * members of the old cluster, the predecessor, run too. A member that stops for that reason is <i>displaced</i>.
+ *
+ * <p>Each test begins with a cluster of the members a, b and c. A <i>copy</i> is a new machine with a copy of a
+ * member's directory, and that member is its <i>original</i>.
+ */
 @Tag("slow")
 final class ReturningMembersTest {
-    private final World world = new World(1);
-    private final Site site =
-            new Site(world, 1_000, new NoTrace(), machine -> {}, new SituationCounter(first -> {}), found -> {
+    private static final int ELECTION_TIMEOUT_MS = 1_000;
+    private static final long SESSION_TTL_MS = 60_000;
+    private static final int SLICES_PER_SECOND = 10;
+    private static final long SLICE_NANOS = 1_000_000_000L / SLICES_PER_SECOND;
+    private static final int WRITTEN_ID = 7;
+
+    private final World world = new World(/* seed= */ 1);
+    private final Site site = new Site(
+            world, ELECTION_TIMEOUT_MS, new NoTrace(), machine -> {}, new SituationCounter(first -> {}), found -> {
                 throw found;
             });
     private final ClusterOperator operator = new ClusterOperator(site);
     private final Node a = addMember();
     private final Node b = addMember();
     private final Node c = addMember();
-    private final ClusterId old = a.generation.cluster;
+    private final ClusterId oldCluster = a.generation.cluster;
 
     private static final class NoTrace implements FaultListener {
         @Override
@@ -52,28 +64,29 @@ final class ReturningMembersTest {
         if (site.addresses().size() == 1) {
             node.bootstrap();
         } else {
-            node.join(null);
+            node.join(/* replaced= */ null);
         }
-        pass(3);
+        passSeconds(3);
         return node;
     }
 
-    private void pass(int seconds) {
-        for (int i = 0; i < 10 * seconds; i++) {
-            world.time().runFor(100_000_000);
+    private void passSeconds(int seconds) {
+        for (int i = 0; i < SLICES_PER_SECOND * seconds; i++) {
+            world.time().runFor(SLICE_NANOS);
             site.observe();
         }
     }
 
     private void start(Node... nodes) {
         List.of(nodes).forEach(Node::start);
-        pass(5);
+        passSeconds(5);
     }
 
-    private void recover(Node node) {
+    /** Stops a, b and c, and starts the given node as a recovered cluster. */
+    private void stopAllAndRecover(Node node) {
         List.of(a, b, c).forEach(Node::stop);
         assertThat(operator.commands.recover(node)).isTrue();
-        pass(3);
+        passSeconds(3);
     }
 
     private Node copyOf(Node node) {
@@ -82,8 +95,9 @@ final class ReturningMembersTest {
         return copy;
     }
 
+    /** Cuts the links between the node and the others permanently. Clients still reach both sides. */
     private void separate(Node node, Node... others) {
-        site.firewallUntilNanos = Node.NEVER;
+        site.firewallUntilNanos = Node.NEVER; // the oracle must not expect the members to meet
         for (Node other : others) {
             world.network().cut(node.machine.host(), other.machine.host());
             world.network().cut(other.machine.host(), node.machine.host());
@@ -98,14 +112,14 @@ final class ReturningMembersTest {
         List<ThreadlessClient> started = new ArrayList<>();
         world.machine(new SimulatedMachine.Owner() {})
                 .startClient((loop, transport) ->
-                        started.add(new ThreadlessClient(loop, transport, site.ids, addresses, 60_000)));
+                        started.add(new ThreadlessClient(loop, transport, site.ids, addresses, SESSION_TTL_MS)));
         return started.get(0);
     }
 
     /** Returns the failure of a read, or null. */
-    private Throwable read(ThreadlessClient client) {
-        CompletableFuture<byte[]> read = client.read(IdSet.DATA, 0L, Consistency.LINEARIZABLE);
-        pass(5);
+    private Throwable failureOfRead(ThreadlessClient client) {
+        CompletableFuture<byte[]> read = client.read(IdSet.DATA, IdSet.QUERY, Consistency.LINEARIZABLE);
+        passSeconds(5);
         assertThat(read).isDone();
         return read.handle((ids, failure) -> failure).join();
     }
@@ -120,7 +134,7 @@ final class ReturningMembersTest {
 
     @Test
     void returnedMajorityStopsAndStaysStoppedWithoutTheSuccessor() {
-        recover(a);
+        stopAllAndRecover(a);
         start(b, c);
         a.stop();
         start(b, c);
@@ -131,8 +145,8 @@ final class ReturningMembersTest {
     @Test
     void memberThatJoinedLaterStopsAMajorityThatDoesNotKnowItsAddress() {
         a.stop();
-        a.machine.move();
-        recover(a);
+        a.machine.move(); // to a new address
+        stopAllAndRecover(a);
         Node later = addMember();
         a.stop();
         later.stop();
@@ -143,14 +157,14 @@ final class ReturningMembersTest {
 
     @Test
     void displacedDataCanBeRecovered() {
-        recover(a);
+        stopAllAndRecover(a);
         start(b);
         try (Recovery plan = b.openRecovery(Node.DATA)) {
             assertThat(plan.displacedBy()).contains(a.generation.cluster);
             assertThat(plan.givenUp()).extracting(Peer::address).containsExactlyInAnyOrder(a.address(), c.address());
         }
 
-        recover(b);
+        stopAllAndRecover(b);
 
         assertThat(b.canCommit()).isTrue();
     }
@@ -158,34 +172,34 @@ final class ReturningMembersTest {
     @Test
     void recoveryBesideARunningMajorityStopsAtItsFirstStart() {
         operator.commands.recover(a);
-        pass(5);
+        passSeconds(5);
 
-        assertDisplaced(old + ", which is still running", a);
+        assertDisplaced(oldCluster + ", which is still running", a);
         assertThat(site.nodes(Node::canCommit)).containsExactly(b, c);
     }
 
     @Test
     void copyThatStartedAloneStopsOnceItsOriginalHasAQuorum() {
         Node copy = copyOf(a);
-        recover(copy);
+        stopAllAndRecover(copy);
         copy.stop();
         start(copy);
         start(a);
-        pass(20);
+        passSeconds(20);
         assertThat(site.serving()).containsExactly(a, copy);
         assertThat(copy.canCommit()).isTrue();
 
         start(b, c);
         start(copy);
 
-        assertDisplaced(old + ", which is still running", copy);
+        assertDisplaced(oldCluster + ", which is still running", copy);
         assertThat(site.nodes(Node::canCommit)).containsExactly(a, b, c);
     }
 
     @Test
     void earlierCopyOfAMemberThatWasRecoveredInPlaceIsNoOriginal() {
         Node.Image before = a.image();
-        recover(a);
+        stopAllAndRecover(a);
         Node second = addMember();
         Node third = addMember();
         a.load(before);
@@ -197,37 +211,38 @@ final class ReturningMembersTest {
 
     @Test
     void newClientAndEmptyMemberChooseTheSuccessorOfAMajorityThatCannotKnowOfIt() {
-        recover(c);
+        stopAllAndRecover(c);
         separate(c, a, b);
         start(a, b);
         KnownAddresses addresses = via(a, b, c);
 
-        assertThat(read(client(addresses))).isNull();
+        assertThat(failureOfRead(client(addresses))).isNull();
         assertThat(addresses.cluster()).isEqualTo(c.generation.cluster);
         assertThat(a.canCommit()).isTrue();
-        assertThat(addMember().generation).isSameAs(c.generation);
+        Node joined = addMember();
+        assertThat(joined.generation).isSameAs(c.generation);
     }
 
     @Test
     void clientThatHasMetTheSuccessorNeverGoesBack() {
         ThreadlessClient client = client(via(a, b, c));
-        assertThat(read(client)).isNull();
-        recover(a);
-        assertThat(read(client)).isInstanceOf(ClusterReplacedException.class);
+        assertThat(failureOfRead(client)).isNull();
+        stopAllAndRecover(a);
+        assertThat(failureOfRead(client)).isInstanceOf(ClusterReplacedException.class);
         a.stop();
         start(b, c);
 
         assertThat(b.canCommit()).isTrue();
-        assertThat(read(client)).isInstanceOf(ClusterReplacedException.class);
+        assertThat(failureOfRead(client)).isInstanceOf(ClusterReplacedException.class);
     }
 
     @Test
     void clientOfTwoRecoveriesFailsAndNamesBoth() {
-        recover(a);
-        recover(b);
+        stopAllAndRecover(a);
+        stopAllAndRecover(b);
         start(a);
 
-        assertThat(read(client(via(a, b))))
+        assertThat(failureOfRead(client(via(a, b))))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContainingAll(a.generation.cluster + " at " + a, b.generation.cluster + " at " + b);
     }
@@ -235,32 +250,32 @@ final class ReturningMembersTest {
     @Test
     void clientDoesNotChooseAnUnrelatedClusterWhileAKnownSuccessorIsDown() {
         operator.backUp();
-        recover(a);
+        stopAllAndRecover(a);
         separate(a, b, c);
         Node unrelated = site.add();
         operator.commands.restore(unrelated);
         start(b, c);
         ThreadlessClient client = client(via(unrelated, a, b));
-        assertThat(read(client)).isInstanceOf(NotDoneException.class);
+        assertThat(failureOfRead(client)).isInstanceOf(NotDoneException.class);
 
         a.stop();
-        pass(5);
+        passSeconds(5);
 
-        assertThat(read(client)).hasMessageContainingAll(old + " at " + b, "at " + unrelated);
+        assertThat(failureOfRead(client)).hasMessageContainingAll(oldCluster + " at " + b, "at " + unrelated);
     }
 
     @Test
     void removedMemberStopsAlthoughNewMembersHaveAllAddressesThatItKnows() {
         a.stop();
-        pass(5);
+        passSeconds(5);
         site.add().join(a.status.self());
-        pass(10);
+        passSeconds(10);
         for (Node node : List.of(b, c)) {
             MemberId replaced = node.status.self();
             node.wipe();
-            pass(5);
+            passSeconds(5);
             node.join(replaced);
-            pass(10);
+            passSeconds(10);
         }
 
         start(a);
@@ -272,52 +287,52 @@ final class ReturningMembersTest {
     void copyStopsAtItsFirstStartIfItReachesOneMemberThatCanCommit() {
         Node copy = copyOf(a);
         a.stop();
-        pass(5);
+        passSeconds(5);
         separate(copy, c);
 
         operator.commands.recover(copy);
-        pass(5);
+        passSeconds(5);
 
-        assertDisplaced(old + ", which is still running", copy);
+        assertDisplaced(oldCluster + ", which is still running", copy);
         assertThat(site.nodes(Node::canCommit)).containsExactly(b, c);
     }
 
     @Test
     void clientDoesNotTrustAPossibleCopyWhileItsPredecessorRunsWithoutTheOriginal() {
         Node copy = copyOf(a);
-        recover(copy);
+        stopAllAndRecover(copy);
         separate(copy, b, c);
         start(b, c);
 
-        assertThat(read(client(via(b, copy)))).hasMessageContainingAll(old + " at " + b, "at " + copy);
+        assertThat(failureOfRead(client(via(b, copy)))).hasMessageContainingAll(oldCluster + " at " + b, "at " + copy);
     }
 
     @Test
     void membersThatACopyHasDisplacedNameTheRemedyThatKeepsTheirWrites() {
         Node copy = copyOf(a);
-        CompletableFuture<byte[]> write = client(via(b)).submit(IdSet.DATA, 7L);
-        pass(3);
+        CompletableFuture<byte[]> write = client(via(b)).submit(IdSet.DATA, (long) WRITTEN_ID);
+        passSeconds(3);
         assertThat(write).isCompleted();
-        recover(copy);
+        stopAllAndRecover(copy);
         start(b, c);
         assertDisplaced("`pando recover`", b, c);
 
         copy.stop();
-        recover(b);
-        CompletableFuture<byte[]> read = client(via(b)).read(IdSet.DATA, 0L, Consistency.LINEARIZABLE);
-        pass(3);
+        stopAllAndRecover(b);
+        CompletableFuture<byte[]> read = client(via(b)).read(IdSet.DATA, IdSet.QUERY, Consistency.LINEARIZABLE);
+        passSeconds(3);
 
-        assertThat(read).isCompletedWithValueMatching(ids -> BitSet.valueOf(ids).get(7));
+        assertThat(read).isCompletedWithValueMatching(ids -> BitSet.valueOf(ids).get(WRITTEN_ID));
     }
 
     @Test
     void clientDoesNotTrustACopyWhoseOriginalRunsAtAnAddressThatItWasNotGiven() {
         Node copy = copyOf(a);
-        recover(copy);
+        stopAllAndRecover(copy);
         separate(copy, a, b, c);
         start(a, b, c);
 
-        assertThat(read(client(via(copy, b))))
-                .hasMessageContainingAll(old.toString(), copy.generation.cluster.toString());
+        assertThat(failureOfRead(client(via(copy, b))))
+                .hasMessageContainingAll(oldCluster.toString(), copy.generation.cluster.toString());
     }
 }
