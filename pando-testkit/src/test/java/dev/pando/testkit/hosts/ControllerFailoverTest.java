@@ -15,6 +15,7 @@ import dev.pando.host.fleet.metadata.Goal;
 import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.metadata.MetadataMachine;
 import dev.pando.host.fleet.protocol.Request;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.transport.HostPacket;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -30,9 +31,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Operations on simulated hosts outlive their controller, their founder and their caller. */
+/**
+ * A fleet's operation must complete although its controller, its caller or a founder is lost. A founder is the host
+ * that bootstraps a new group.
+ *
+ * <p>{@link FleetScenario} explains fleets, their controller and their metadata group.
+ */
 @Tag("slow")
 final class ControllerFailoverTest {
+
+    private static final long UPLOAD_ID = 7;
 
     enum Loss {
         CRASH,
@@ -43,50 +51,57 @@ final class ControllerFailoverTest {
     @ParameterizedTest
     @EnumSource
     void creationCompletesIfTheControllerIsLostAfterAnyStep(Loss loss) {
-        afterEachStep(loss, 4, fleet -> creation("a"), (fleet, goal) -> {
-            fleet.writeName("a");
-            fleet.assertIntact("a");
-        });
+        afterEachStep(
+                loss,
+                /* minSteps= */ 4,
+                fleet -> creation("a"),
+                (fleet, goal) -> {
+                    fleet.writeName("a");
+                    fleet.assertIntact("a");
+                });
     }
 
     @ParameterizedTest
     @EnumSource
     void drainCompletesIfTheControllerIsLostAfterAnyStep(Loss loss) {
-        afterEachStep(
-                loss,
-                6,
-                fleet -> {
-                    fleet.create("a");
-                    return drain(fleet.awaitLeader("a"));
-                },
-                (fleet, goal) -> {
-                    fleet.assertIntact("a");
-                    assertThat(fleet.voters("a"))
-                            .doesNotContain(fleet.at(goal.hosts().get(0)));
-                });
+        afterEachStep(loss, /* minSteps= */ 6, this::prepareDrain, this::checkDrain);
+    }
+
+    private Goal prepareDrain(FleetScenario fleet) {
+        fleet.create("a");
+        return drain(fleet.awaitLeader("a"));
+    }
+
+    private void checkDrain(FleetScenario fleet, Goal goal) {
+        fleet.assertIntact("a");
+        SimulatedHost drained = fleet.at(goal.hosts().get(0));
+        assertThat(fleet.voters("a")).doesNotContain(drained);
     }
 
     @ParameterizedTest
     @EnumSource
     void deletionCompletesIfTheControllerIsLostAfterAnyStep(Loss loss) {
-        afterEachStep(
-                loss,
-                1,
-                fleet -> {
-                    fleet.create("a", "b");
-                    return Goal.deletion(List.of("a"));
-                },
-                (fleet, goal) -> {
-                    fleet.eventually(() -> fleet.holders("a").isEmpty(), "the replicas to be deleted");
-                    fleet.assertIntact("b");
-                });
+        afterEachStep(loss, /* minSteps= */ 1, this::prepareDeletion, (fleet, goal) -> checkDeletion(fleet));
     }
 
-    /** Repeats a run, and loses the controller one step later each time. A step is a commit in any group. */
+    private Goal prepareDeletion(FleetScenario fleet) {
+        fleet.create("a", "b");
+        return Goal.deletion(List.of("a"));
+    }
+
+    private void checkDeletion(FleetScenario fleet) {
+        fleet.eventually(() -> fleet.holders("a").isEmpty(), "the replicas to be deleted");
+        fleet.assertIntact("b");
+    }
+
+    /**
+     * Repeats a run, and loses the controller one step later each time. A step is a commit in any group. The runs end
+     * when the operation finishes before the loss, which must take at least {@code minSteps} steps.
+     */
     private static void afterEachStep(
             Loss loss, int minSteps, Function<FleetScenario, Goal> prepare, BiConsumer<FleetScenario, Goal> check) {
         for (int steps = 0; ; steps++) {
-            FleetScenario fleet = FleetScenario.formed(4, 1);
+            FleetScenario fleet = FleetScenario.formed(4, /* seed= */ 1);
             Goal goal = prepare.apply(fleet);
             fleet.caller().submit(goal);
             fleet.runUntil(() -> fleet.state().running().findAny().isPresent(), 10_000, "the operation to be recorded");
@@ -126,7 +141,7 @@ final class ControllerFailoverTest {
 
     @Test
     void lateCommandsAndStepsOfADeposedControllerAreRejected() {
-        FleetScenario fleet = FleetScenario.formed(3, 1);
+        FleetScenario fleet = FleetScenario.formed(3, /* seed= */ 1);
         fleet.create("a");
         Metadata old = fleet.state();
         ClusterId cluster = old.active("a").get(0).cluster();
@@ -134,36 +149,30 @@ final class ControllerFailoverTest {
         SimulatedHost host = fleet.controller();
         HostPacket.Operate leave = new HostPacket.Operate(0, HostPacket.Operation.LEAVE, "a", cluster, null, List.of());
 
-        assertThat(fleet.failureOf(fleet.requests()
-                        .call(host.address(), new Request.Step(old.lineage().id(), old.term(), leave))))
-                .hasMessageContaining("was deposed");
-        assertThat(fleet.await(host.runtime()
-                                .metadataMember()
-                                .orElseThrow()
-                                .machine(MetadataMachine.TYPE)
-                                .submitAsync(new Command.Fenced(old.term(), new Command.TakeOver())))
-                        .message())
-                .contains("was deposed");
+        Request.Step lateStep = new Request.Step(old.lineage().id(), old.term(), leave);
+        Throwable rejection = fleet.failureOf(fleet.requests().call(host.address(), lateStep));
+        assertThat(rejection).hasMessageContaining("was deposed");
+
+        Command lateCommand = new Command.Fenced(old.term(), new Command.TakeOver());
+        LocalMember leader = host.runtime().metadataMember().orElseThrow();
+        MetadataMachine.Result result =
+                fleet.await(leader.machine(MetadataMachine.TYPE).submitAsync(lateCommand));
+        assertThat(result.message()).contains("was deposed");
         fleet.assertIntact("a");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void founderThatDiedBeforeReportingLosesItsReplicaToTheClusterCreatedElsewhere(boolean isDirectStart) {
-        FleetScenario fleet = FleetScenario.formed(4, 2);
+        FleetScenario fleet = FleetScenario.formed(4, /* seed= */ 2);
         if (isDirectStart) {
             fleet.host(1).runtime().start("a");
         } else {
             fleet.caller().submit(creation("a"));
         }
-        fleet.runUntil(
-                () -> fleet.hosts.latest("a") != null
-                        && (!isDirectStart || fleet.hosts.latest("a").history().committedIndex() > 0),
-                10_000,
-                "the first replica");
+        fleet.runUntil(() -> hasFirstReplica(fleet, /* needsCommit= */ isDirectStart), 10_000, "the first replica");
         GroupHistory abandoned = fleet.hosts.latest("a");
-        SimulatedHost founder =
-                fleet.at(fleet.state().bindings().values().iterator().next().founder());
+        SimulatedHost founder = founder(fleet);
         founder.crash();
         if (isDirectStart) {
             fleet.run(creation("a"));
@@ -171,6 +180,7 @@ final class ControllerFailoverTest {
         fleet.eventually(() -> fleet.group("a") != null, "another cluster");
         fleet.writeName("a");
 
+        // The founder returns, but must not run its replica while it cannot reach the fleet.
         fleet.cutOff(founder);
         fleet.restart(founder);
         fleet.runFor(3_000);
@@ -185,11 +195,10 @@ final class ControllerFailoverTest {
     @Test
     void founderThatCrashesAtAnyTimeDuringTheBootstrapNeverBootstrapsAgain() {
         for (int delayMs = 0; delayMs < 40; delayMs += 2) {
-            FleetScenario fleet = FleetScenario.formed(3, delayMs);
+            FleetScenario fleet = FleetScenario.formed(3, /* seed= */ delayMs);
             fleet.caller().submit(creation("a"));
             fleet.runUntil(() -> fleet.hosts.latest("a") != null, 10_000, "the bootstrap");
-            SimulatedHost founder =
-                    fleet.at(fleet.state().bindings().values().iterator().next().founder());
+            SimulatedHost founder = founder(fleet);
             fleet.runFor(delayMs);
             founder.crash();
             fleet.restart(founder);
@@ -197,16 +206,14 @@ final class ControllerFailoverTest {
             fleet.eventually(() -> fleet.group("a") != null, "the group");
             fleet.writeName("a");
             fleet.assertIntact("a");
-            assertThat(Configuration.decode(
-                                    fleet.history("a").committed().get(0).payload())
-                            .voters())
-                    .hasSize(3);
+            LogEntry firstEntry = fleet.history("a").committed().get(0);
+            assertThat(Configuration.decode(firstEntry.payload()).voters()).hasSize(3);
         }
     }
 
     @Test
     void restoreOutlivesItsCallerAndTheController() throws IOException {
-        FleetScenario fleet = FleetScenario.formed(4, 3);
+        FleetScenario fleet = FleetScenario.formed(4, /* seed= */ 3);
         fleet.create("a");
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
         BackupWriter writer =
@@ -215,15 +222,19 @@ final class ControllerFailoverTest {
             writer.write(entry);
         }
         writer.finish();
+
+        // Two hosts store the backup. Both will crash, and only the keeper returns.
         SimulatedHost controller = fleet.controller();
         SimulatedHost keeper = fleet.othersThan(controller).get(0);
         List<String> copies = List.of(controller.address(), keeper.address());
         HostRequests requests = fleet.requests();
         for (String host : copies) {
-            fleet.await(requests.upload(host, new HostPacket.Upload(7, 0, ByteBuffer.wrap(backup.toByteArray()))));
-            fleet.await(requests.call(host, new Request.Keep(7)));
+            fleet.await(
+                    requests.upload(host, new HostPacket.Upload(UPLOAD_ID, 0, ByteBuffer.wrap(backup.toByteArray()))));
+            fleet.await(requests.call(host, new Request.Keep(UPLOAD_ID)));
         }
-        long token = fleet.submit(Goal.restore(Map.of("copy", new Goal.Upload(7, copies, 0)), 3));
+        Goal.Upload upload = new Goal.Upload(UPLOAD_ID, copies, /* advanceIndexBy= */ 0);
+        long token = fleet.submit(Goal.restore(Map.of("copy", upload), /* replicas= */ 3));
         fleet.caller().machine().kill();
         fleet.runUntil(() -> !fleet.state().bindings().isEmpty(), 10_000, "the restore to begin");
 
@@ -239,17 +250,31 @@ final class ControllerFailoverTest {
 
     @Test
     void cancelledDrainStopsMovingAndKeepsEveryVoter() {
-        FleetScenario fleet = FleetScenario.formed(4, 4);
+        FleetScenario fleet = FleetScenario.formed(4, /* seed= */ 4);
         fleet.create("a", "b", "c", "d", "e", "f");
         long token = fleet.submit(drain(fleet.host(0)));
         fleet.runUntil(() -> !fleet.state().operation(token).progress().steps().isEmpty(), 30_000, "the first move");
 
-        assertThat(fleet.await(fleet.caller().commit(new Command.Cancel(token))))
-                .isTrue();
+        boolean isCancelled = fleet.await(fleet.caller().commit(new Command.Cancel(token)));
+        assertThat(isCancelled).isTrue();
         fleet.runFor(5_000);
 
         assertThat(fleet.awaitEnd(token).state()).isEqualTo(Fleet.Operation.State.CANCELLED);
         assertThat(fleet.host(0).runtime().groups()).isNotEmpty();
         fleet.assertIntact("a", "b", "c", "d", "e", "f");
+    }
+
+    /** Returns the founder of the only group that is being created. */
+    private static SimulatedHost founder(FleetScenario fleet) {
+        String address = fleet.state().bindings().values().iterator().next().founder();
+        return fleet.at(address);
+    }
+
+    private static boolean hasFirstReplica(FleetScenario fleet, boolean needsCommit) {
+        GroupHistory group = fleet.hosts.latest("a");
+        if (group == null) {
+            return false;
+        }
+        return !needsCommit || group.history().committedIndex() > 0;
     }
 }

@@ -14,40 +14,44 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Hosts whose disks are far smaller than the logs that the compaction policy allows. */
+/**
+ * A host's disk may be far smaller than the logs that the compaction policy allows. The host must then compact early,
+ * before the disk is full.
+ */
 final class DiskPressureTest {
     private static final int MIB = 1 << 20;
     private static final byte[] VALUE = new byte[16 << 10];
 
-    private HostScenario s;
+    private HostScenario scenario;
 
+    /** Starts each group on all hosts. A group named "never" has a policy that forbids compaction. */
     private void start(int hosts, List<String> groups) {
-        s = HostScenario.of(
+        scenario = HostScenario.of(
                 hosts,
-                1,
+                /* seed= */ 1,
                 Raft.options(),
                 group -> group.equals("never")
                         ? LastValue.OPTIONS.compaction(CompactionPolicy.never())
                         : LastValue.OPTIONS);
-        groups.forEach(group -> s.grow(group));
+        groups.forEach(group -> scenario.grow(group));
     }
 
     private static void leaveFree(SimulatedHost host, long bytes) {
         host.disk().setCapacity(host.disk().used() + bytes);
     }
 
-    /** Submits all commands at once. */
+    /** Writes this many bytes to each group. Submits all commands at once, and then waits for them. */
     private void write(List<String> groups, int bytesEach) {
         List<CompletableFuture<?>> writes = new ArrayList<>();
         for (int i = 0; i < bytesEach / VALUE.length; i++) {
-            groups.forEach(group -> writes.add(HostScenario.member(s.host(0), group)
+            groups.forEach(group -> writes.add(HostScenario.member(scenario.host(0), group)
                     .machine(LastValue.TYPE)
                     .submitAsync(VALUE)));
         }
-        writes.forEach(s::await);
+        writes.forEach(scenario::await);
     }
 
-    private static long events(SimulatedHost host, String group, MemberEvent.Kind kind) {
+    private static long countEvents(SimulatedHost host, String group, MemberEvent.Kind kind) {
         return HostScenario.member(host, group).status().events().stream()
                 .filter(event -> event.kind() == kind)
                 .count();
@@ -58,64 +62,72 @@ final class DiskPressureTest {
     void manySmallLogsNeverFillTheDisk() {
         List<String> groups = IntStream.range(0, 40).mapToObj(i -> "g" + i).toList();
         start(1, groups);
-        leaveFree(s.host(0), 16 * MIB);
+        leaveFree(scenario.host(0), 16 * MIB);
 
         for (int round = 0; round < 40; round++) {
             write(groups, VALUE.length);
         }
 
-        assertThat(groups).allMatch(group -> events(s.host(0), group, MemberEvent.Kind.FULL_DISK) == 0);
+        assertThat(groups).allMatch(group -> countEvents(scenario.host(0), group, MemberEvent.Kind.FULL_DISK) == 0);
     }
 
     @Test
     void aFollowerWithASmallDiskCompactsAlone() {
         start(2, List.of("a"));
-        leaveFree(s.host(1), 4 * MIB);
+        leaveFree(scenario.host(1), 4 * MIB);
 
         for (int round = 0; round < 48; round++) {
             write(List.of("a"), MIB / 8);
         }
 
-        assertThat(events(s.host(1), "a", MemberEvent.Kind.FULL_DISK)).isZero();
-        assertThat(events(s.host(1), "a", MemberEvent.Kind.SNAPSHOT_TAKEN)).isBetween(2L, 16L);
-        assertThat(events(s.host(0), "a", MemberEvent.Kind.SNAPSHOT_TAKEN)).isZero();
+        assertThat(countEvents(scenario.host(1), "a", MemberEvent.Kind.FULL_DISK))
+                .isZero();
+        assertThat(countEvents(scenario.host(1), "a", MemberEvent.Kind.SNAPSHOT_TAKEN))
+                .isBetween(2L, 16L);
+        assertThat(countEvents(scenario.host(0), "a", MemberEvent.Kind.SNAPSHOT_TAKEN))
+                .isZero();
     }
 
     @Test
     void theLargestIdleLogIsCompactedOnceWhenOtherFilesFillTheDisk() {
         List<String> groups = List.of("small", "large", "never");
         start(1, groups);
-        SimulatedHost host = s.host(0);
+        SimulatedHost host = scenario.host(0);
         write(List.of("small"), MIB / 8);
         write(List.of("large", "never"), MIB);
-        s.awaitSilence();
+        scenario.awaitSilence();
         long used = host.disk().used();
 
         leaveFree(host, 2 * MIB);
-        s.runFor(15_000);
-        long steps = s.steps("large");
+        scenario.runFor(15_000);
+
+        // Nothing more may happen now: the Raft core takes no step, and no file is added or deleted.
+        long steps = scenario.steps("large");
         Set<Path> files = host.disk().files().keySet();
-        s.runFor(120_000);
+        scenario.runFor(120_000);
 
         assertThat(host.disk().used()).isLessThan(used - MIB * 3 / 4);
-        assertThat(groups.stream().map(group -> events(host, group, MemberEvent.Kind.SNAPSHOT_TAKEN)))
+        assertThat(groups.stream().map(group -> countEvents(host, group, MemberEvent.Kind.SNAPSHOT_TAKEN)))
                 .containsExactly(0L, 1L, 0L);
-        assertThat(s.steps("large")).isEqualTo(steps);
+        assertThat(scenario.steps("large")).isEqualTo(steps);
         assertThat(host.disk().files().keySet()).isEqualTo(files);
     }
 
+    /** The spare voters are the number of voters that a group can lose and still commit. */
     @Test
     void aQuietGroupCountsNoVoterWithAFullDiskAsSpare() {
         start(3, List.of("a"));
-        s.awaitSilence();
+        scenario.awaitSilence();
 
-        leaveFree(s.host(2), 0);
-        s.runFor(3_000);
-        assertThat(HostScenario.member(s.host(0), "a").status().spareVoters()).isZero();
+        leaveFree(scenario.host(2), 0);
+        scenario.runFor(3_000);
+        assertThat(HostScenario.member(scenario.host(0), "a").status().spareVoters())
+                .isZero();
 
-        s.awaitSilence();
-        leaveFree(s.host(2), 8 * MIB);
-        s.runFor(3_000);
-        assertThat(HostScenario.member(s.host(0), "a").status().spareVoters()).isOne();
+        scenario.awaitSilence();
+        leaveFree(scenario.host(2), 8 * MIB);
+        scenario.runFor(3_000);
+        assertThat(HostScenario.member(scenario.host(0), "a").status().spareVoters())
+                .isOne();
     }
 }

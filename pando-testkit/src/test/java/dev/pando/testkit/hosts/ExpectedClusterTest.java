@@ -10,54 +10,61 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Hosts a and b share a group, and host c has another cluster with the same name. */
+/**
+ * Replacing a replica discards its files and joins the group again. It must join the same cluster, and may delete only
+ * files that are known to belong to it. Other files go to the host's trash.
+ *
+ * <p>The hosts a and b and a third host share the group "g". Host c runs an unrelated cluster with the same name.
+ */
 final class ExpectedClusterTest {
-    private final HostScenario s = HostScenario.of(4, 1);
-    private final SimulatedHost a = s.host(0);
-    private final SimulatedHost b = s.host(1);
-    private final SimulatedHost c = s.host(2);
+    private final HostScenario scenario = HostScenario.of(4, /* seed= */ 1);
+    private final SimulatedHost a = scenario.host(0);
+    private final SimulatedHost b = scenario.host(1);
+    private final SimulatedHost c = scenario.host(2);
     private GroupHistory shared;
 
     @BeforeEach
     void stopTheReplicaOnB() {
-        s.grow("g", a, b, s.host(3));
-        s.append(a, "g", "kept");
-        shared = s.group("g");
-        s.start(c, "g");
-        s.await(b.runtime().stop("g"));
+        scenario.grow("g", a, b, scenario.host(3));
+        scenario.append(a, "g", "kept");
+        shared = scenario.group("g");
+        scenario.start(c, "g");
+        scenario.await(b.runtime().stop("g"));
     }
 
     @Test
     void aReplacementNeverJoinsAnotherCluster() {
         ClusterId own = HostScenario.member(a, "g").cluster();
 
-        assertThat(s.failureOf(b.runtime().replace("g", List.of(c.address()))))
+        assertThat(scenario.failureOf(b.runtime().replace("g", List.of(c.address()))))
                 .isInstanceOf(JoinException.class)
                 .hasMessageContaining(own.toString())
                 .hasMessageNotContaining("was not admitted");
 
-        s.await(b.runtime().resume("g"));
-        s.append(b, "g", "after");
-        assertThat(s.read(b, "g")).containsExactly("kept", "after");
+        scenario.await(b.runtime().resume("g"));
+        scenario.append(b, "g", "after");
+        assertThat(scenario.read(b, "g")).containsExactly("kept", "after");
     }
 
     @Test
     void replacedFilesOfAnUnknownClusterGoToTheTrash() throws IOException {
+        // With a corrupt identity file, the host cannot tell which cluster the files belong to.
         shared.history().damaged(b.machine());
-        b.disk().flip(b.replicaDir("g").resolve("identity"), 30, 1);
-        s.restart(b);
+        b.disk().flip(b.replicaDir("g").resolve("identity"), /* offset= */ 30, /* mask= */ 1);
+        scenario.restart(b);
 
-        s.await(b.runtime().replace("g", List.of(a.address())));
+        scenario.await(b.runtime().replace("g", List.of(a.address())));
         assertThat(b.runtime().trashEntries()).extracting(TrashEntry::group).containsExactly("g");
 
+        // The host empties its trash when disk space runs low.
         b.disk().setCapacity(b.disk().used() + (8 << 20));
-        s.runUntil(() -> b.runtime().trashEntries().isEmpty(), 2_000, "the trash to give way");
+        scenario.runUntil(() -> b.runtime().trashEntries().isEmpty(), 2_000, "the trash to give way");
     }
 
     @Test
     void replacedFilesOfTheSameClusterAreDeleted() {
         shared.history().damaged(b.machine());
-        s.await(b.runtime().replace("g", List.of(a.address())));
+        scenario.await(b.runtime().replace("g", List.of(a.address())));
 
         assertThat(b.runtime().trashEntries()).isEmpty();
     }

@@ -4,16 +4,18 @@ import static dev.pando.testkit.hosts.FleetScenario.METADATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Fleet;
-import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.Goal;
-import dev.pando.host.fleet.protocol.Request;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How long a fleet's controller waits before it gives up on a host. The election timeout is one second. */
+/**
+ * How long a fleet's controller waits before it gives up on a host. The election timeout is one second.
+ *
+ * <p>{@link FleetScenario} explains fleets, their controller and their metadata group.
+ */
 @Tag("slow")
 final class FleetDelaysTest {
     private static final long REPLACE_AFTER_MS = 20_000;
@@ -80,7 +82,7 @@ final class FleetDelaysTest {
 
     @Test
     void metadataVoterKeepsItsVoteForTenElectionTimeoutsOfEachFailure() {
-        FleetScenario fleet = FleetScenario.formed(4, 1);
+        FleetScenario fleet = FleetScenario.formed(4, /* seed= */ 1);
         SimulatedHost voter = voterBesideTheController(fleet, METADATA);
         voter.crash();
         fleet.runFor(5_000);
@@ -96,11 +98,13 @@ final class FleetDelaysTest {
 
     @Test
     void rebalanceWaitsTwentyElectionTimeoutsForAHostThatFailsMeanwhile() {
-        FleetScenario fleet = FleetScenario.formed(4, 1);
+        FleetScenario fleet = FleetScenario.formed(4, /* seed= */ 1);
         SimulatedHost target = fleet.othersThan(fleet.controller()).get(0);
         fleet.run(FleetScenario.drain(target));
+
+        // The target is drained while the groups are created, so it starts without replicas.
         fleet.create("a", "b", "c", "d");
-        fleet.await(fleet.requests().call(target.address(), new Request.Commit(new Command.Undrain(target.address()))));
+        fleet.undrain(target);
         CompletableFuture<Long> submitted = fleet.caller().submit(FleetScenario.rebalance());
         fleet.runUntil(() -> !target.runtime().groups().isEmpty(), REACTION_MS, "the first move to begin");
 
@@ -114,12 +118,12 @@ final class FleetDelaysTest {
 
     @Test
     void drainWaitsSixHundredElectionTimeoutsForItsOnlyTarget() {
-        FleetScenario fleet = FleetScenario.formed(4, 1);
+        FleetScenario fleet = FleetScenario.formed(4, /* seed= */ 1);
         SimulatedHost target = fleet.othersThan(fleet.controller()).get(0);
         SimulatedHost source = fleet.othersThan(fleet.controller(), target).get(0);
         fleet.run(FleetScenario.drain(target));
         fleet.create("a", "b");
-        fleet.await(fleet.requests().call(target.address(), new Request.Commit(new Command.Undrain(target.address()))));
+        fleet.undrain(target);
         CompletableFuture<Long> submitted = fleet.caller().submit(FleetScenario.drain(source));
         fleet.runUntil(() -> !target.runtime().groups().isEmpty(), REACTION_MS, "the first move to begin");
 
@@ -131,9 +135,10 @@ final class FleetDelaysTest {
         assertThat(fleet.awaitEnd(token).state()).isEqualTo(Fleet.Operation.State.FAILED);
     }
 
+    /** Returns a fleet that moves the replicas of a failed host elsewhere by itself. */
     private static FleetScenario selfHealing(int hosts) {
         FleetScenario fleet = FleetScenario.formed(
-                hosts, 4, (number, options) -> options.replaceAfter(Duration.ofMillis(REPLACE_AFTER_MS)));
+                hosts, /* seed= */ 4, (number, options) -> options.replaceAfter(Duration.ofMillis(REPLACE_AFTER_MS)));
         fleet.create("a");
         return fleet;
     }

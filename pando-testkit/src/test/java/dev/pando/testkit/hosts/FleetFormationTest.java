@@ -22,13 +22,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How simulated hosts form, merge and rebuild a fleet. */
+/**
+ * How simulated hosts form, merge and rebuild a fleet.
+ *
+ * <p>{@link FleetScenario} explains fleets, their controller and their metadata group.
+ */
 @Tag("slow")
 final class FleetFormationTest {
 
     @Test
     void peersFormNoFleetUntilAllAreUpAndAJoinerGetsReplicas() {
-        FleetScenario fleet = new FleetScenario(4, 1);
+        FleetScenario fleet = new FleetScenario(4, /* seed= */ 1);
         List<SimulatedHost> peers = fleet.hosts().subList(0, 3);
         peers.forEach(host -> host.setPeers(HostScenario.addresses(peers)));
         fleet.host(3).configure(options -> options.join(fleet.host(1).address()));
@@ -44,14 +48,18 @@ final class FleetFormationTest {
                 .allSatisfy(host -> assertThat(host.runtime().groups()).hasSize(3));
     }
 
-    /** Each caller knows three hosts, of which the other knows all, two or one. */
+    /**
+     * Two callers create the same group on hosts that have no fleet yet. Each caller knows three consecutive hosts. The
+     * second caller's hosts begin at {@code offset}, so the callers share three, two or one.
+     */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void firstCallersWithACommonHostCreateOneCluster(int offset) {
         for (int seed = 0; seed < 8; seed++) {
             FleetScenario fleet = FleetScenario.standalone(3 + offset, seed);
-            CompletableFuture<Progress> first = ensure(fleet, 0, "a");
-            fleet.runFor(seed % 3 * fleet.random().nextLong(40));
+            CompletableFuture<Progress> first = ensure(fleet, /* firstHost= */ 0, "a");
+            long headStartMs = (seed % 3) * fleet.random().nextLong(40); // 0 for every third seed
+            fleet.runFor(headStartMs);
             CompletableFuture<Progress> second = ensure(fleet, offset, "a");
 
             assertDone(fleet.await(first));
@@ -64,19 +72,19 @@ final class FleetFormationTest {
 
     @Test
     void fleetsThatBothHaveGroupsMergeOnlyOnRequest() {
-        FleetScenario fleet = FleetScenario.standalone(6, 1);
-        List.of(ensure(fleet, 0, "a"), ensure(fleet, 3, "b")).forEach(call -> assertDone(fleet.await(call)));
+        FleetScenario fleet = FleetScenario.standalone(6, /* seed= */ 1);
+        formTwoFleets(fleet, "a", "b");
         fleet.writeName("a");
         fleet.writeName("b");
 
-        assertThat(fleet.failureOf(ensure(fleet, 2, "c")))
+        assertThat(fleet.failureOf(ensure(fleet, /* firstHost= */ 2, "c")))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("pando groups merge");
         fleet.await(fleet.callerOf(List.of(fleet.host(0)))
                 .client()
                 .repairs()
                 .merge(fleet.host(3).address()));
-        assertDone(fleet.await(ensure(fleet, 2, "c")));
+        assertDone(fleet.await(ensure(fleet, /* firstHost= */ 2, "c")));
 
         fleet.awaitEnrolled(fleet.hosts());
         assertThat(fleet.state().groups()).containsOnlyKeys("a", "b", "c");
@@ -85,48 +93,49 @@ final class FleetFormationTest {
 
     @Test
     void fleetsThatShareANameDoNotMerge() {
-        FleetScenario fleet = FleetScenario.standalone(6, 2);
-        List.of(ensure(fleet, 0, "a"), ensure(fleet, 3, "a")).forEach(call -> assertDone(fleet.await(call)));
+        FleetScenario fleet = FleetScenario.standalone(6, /* seed= */ 2);
+        formTwoFleets(fleet, "a", "a");
 
-        assertThat(fleet.failureOf(ensure(fleet, 2, "b")))
+        assertThat(fleet.failureOf(ensure(fleet, /* firstHost= */ 2, "b")))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("both have a group 'a'");
         fleet.runFor(3_000);
         assertThat(fleet.holders("a")).hasSize(6);
     }
 
+    /** Creates a group unless it exists, through a caller that knows three consecutive hosts. */
     private static CompletableFuture<Progress> ensure(FleetScenario fleet, int firstHost, String name) {
         return fleet.callerOf(fleet.hosts().subList(firstHost, firstHost + 3))
-                .run(Goal.creation(Goal.Kind.ENSURE, List.of(name), 3));
+                .run(Goal.creation(Goal.Kind.ENSURE, List.of(name), /* replicas= */ 3));
     }
 
     @Test
     void ofDirectStartsAndAnOlderClientsStartOnlyOneSucceeds() {
-        FleetScenario fleet = FleetScenario.formed(3, 3);
+        FleetScenario fleet = FleetScenario.formed(3, /* seed= */ 3);
+        HostPacket.Operate olderClientsStart = new HostPacket.Operate(
+                /* id= */ 1, HostPacket.Operation.START, "a", ClusterId.UNKNOWN, /* member= */ null, List.of());
         List<CompletableFuture<?>> starts = List.of(
                 fleet.host(0).runtime().start("a"),
                 fleet.host(1).runtime().start("a"),
-                fleet.requests()
-                        .operate(
-                                fleet.host(2).address(),
-                                new HostPacket.Operate(
-                                        1, HostPacket.Operation.START, "a", ClusterId.UNKNOWN, null, List.of())));
+                fleet.requests().operate(fleet.host(2).address(), olderClientsStart));
 
         assertThat(starts.stream().map(start -> fleet.await(Async.succeeds(start))))
                 .containsExactlyInAnyOrder(true, false, false);
         assertThat(fleet.holders("a")).hasSize(1);
     }
 
+    /** Group "a" names host 2 as a member. While that host is down, the fleet cannot know which other groups it has. */
     @Test
     void noNameIsCreatedUntilEveryHostThatGroupsNameIsImported() {
-        FleetScenario fleet = FleetScenario.standalone(3, 4);
+        FleetScenario fleet = FleetScenario.standalone(3, /* seed= */ 4);
         fleet.grow("a");
         fleet.append(fleet.host(0), "a", "a");
         fleet.start(fleet.host(2), "b");
         fleet.host(2).kill();
         fleet.await(fleet.caller().client().enrol(List.of(), /* excusesDead= */ true));
 
-        assertThat(fleet.failureOf(fleet.caller().submit(Goal.creation(Goal.Kind.CREATE, List.of("b"), 1))))
+        assertThat(fleet.failureOf(
+                        fleet.caller().submit(Goal.creation(Goal.Kind.CREATE, List.of("b"), /* replicas= */ 1))))
                 .hasMessageContaining(
                         "has not imported the groups of " + fleet.host(2).address());
 
@@ -138,7 +147,7 @@ final class FleetFormationTest {
 
     @Test
     void groupsRestartServeAndAreFoundWithoutAMetadataQuorum() {
-        FleetScenario fleet = FleetScenario.formed(6, 5);
+        FleetScenario fleet = FleetScenario.formed(6, /* seed= */ 5);
         fleet.run(creation("a"));
         List<SimulatedHost> lost = loseMetadataQuorum(fleet, "a");
         List<SimulatedHost> survivors = fleet.othersThan(lost.toArray(SimulatedHost[]::new));
@@ -155,7 +164,7 @@ final class FleetFormationTest {
 
     @Test
     void rebuildKeepsEveryGroupAndTheOldMajorityJoinsWhenItReturns() {
-        FleetScenario fleet = FleetScenario.formed(6, 6);
+        FleetScenario fleet = FleetScenario.formed(6, /* seed= */ 6);
         fleet.create("a", "b");
         GroupHistory old = fleet.group(METADATA);
         assertThat(fleet.failureOf(fleet.caller().client().rebuild())).hasMessageContaining("needs no rebuild");
@@ -177,38 +186,40 @@ final class FleetFormationTest {
     private static List<SimulatedHost> loseMetadataQuorum(FleetScenario fleet, String group) {
         Map<Boolean, List<SimulatedHost>> voters =
                 fleet.voters(METADATA).stream().collect(Collectors.partitioningBy(fleet.voters(group)::contains));
-        List<SimulatedHost> lost = List.of(
-                voters.get(true).get(0),
-                voters.get(false).get(0),
-                voters.get(false).get(1));
+        List<SimulatedHost> withReplica = voters.get(true);
+        List<SimulatedHost> withoutReplica = voters.get(false);
+        List<SimulatedHost> lost = List.of(withReplica.get(0), withoutReplica.get(0), withoutReplica.get(1));
         lost.forEach(SimulatedHost::crash);
         return lost;
     }
 
     @Test
     void hostThatWasRemovedDuringItsInterruptedJoinEntersTheFleetAsANewMember() {
-        FleetScenario fleet = FleetScenario.formed(3, 1);
+        FleetScenario fleet = FleetScenario.formed(3, /* seed= */ 1);
         SimulatedHost late = fleet.hosts.add();
         late.configure(options -> options.join(fleet.host(0).address()));
         late.start();
-        fleet.runUntil(
-                () -> fleet.history(FleetScenario.METADATA).members().stream()
-                        .anyMatch(member -> member.machine() == late.machine()
-                                && !member.durable().isEmpty()),
-                30_000,
-                "the join to begin");
+        fleet.runUntil(() -> hasStoredMetadata(fleet, late), 30_000, "the join to begin");
         late.crash();
-        fleet.eventually(
-                () -> fleet.group(FleetScenario.METADATA)
-                                .configuration()
-                                .servers()
-                                .size()
-                        == 3,
-                "the removal");
+        fleet.eventually(() -> fleet.group(METADATA).configuration().servers().size() == 3, "the removal");
         fleet.runFor(5_000);
 
         fleet.restart(late);
 
         fleet.awaitEnrolled(List.of(late));
+    }
+
+    /** Makes hosts 0 to 2 one fleet and hosts 3 to 5 another, with one group each. */
+    private static void formTwoFleets(FleetScenario fleet, String firstGroup, String secondGroup) {
+        CompletableFuture<Progress> first = ensure(fleet, /* firstHost= */ 0, firstGroup);
+        CompletableFuture<Progress> second = ensure(fleet, /* firstHost= */ 3, secondGroup);
+        assertDone(fleet.await(first));
+        assertDone(fleet.await(second));
+    }
+
+    private static boolean hasStoredMetadata(FleetScenario fleet, SimulatedHost host) {
+        return fleet.history(METADATA).members().stream()
+                .filter(member -> member.machine() == host.machine())
+                .anyMatch(member -> !member.durable().isEmpty());
     }
 }

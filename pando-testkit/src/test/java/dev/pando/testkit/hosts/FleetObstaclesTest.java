@@ -18,11 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fleets whose hosts change their addresses, run out of disk space or lose their metadata. */
+/**
+ * Fleets whose hosts change their addresses, run out of disk space or lose their metadata.
+ *
+ * <p>{@link FleetScenario} explains fleets, their controller and their metadata group.
+ */
 @Tag("slow")
 final class FleetObstaclesTest {
-    private static Goal single(String name) {
-        return Goal.creation(Goal.Kind.ENSURE, List.of(name), 1);
+    private static Goal ensureWithOneReplica(String name) {
+        return Goal.creation(Goal.Kind.ENSURE, List.of(name), /* replicas= */ 1);
     }
 
     private static Progress run(FleetScenario fleet, List<SimulatedHost> via, Goal goal) {
@@ -32,21 +36,19 @@ final class FleetObstaclesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void unrelatedHostAtTheAddressOfALostOneKeepsItsGroups(boolean hasFleet) {
-        FleetScenario fleet = FleetScenario.formed(4, 1);
+        FleetScenario fleet = FleetScenario.formed(4, /* seed= */ 1);
         fleet.create("a", "b");
         SimulatedHost lost = fleet.othersThan(fleet.controller()).get(0);
         List<SimulatedHost> rest = fleet.othersThan(lost);
         SimulatedHost unrelated = fleet.addHost();
         fleet.start(unrelated, "other");
         if (hasFleet) {
-            assertDone(run(fleet, List.of(unrelated), single("other")));
+            assertDone(run(fleet, List.of(unrelated), ensureWithOneReplica("other")));
         }
-        lost.kill();
-        unrelated.kill();
-        unrelated.machine().swapAddresses(lost.machine());
-        fleet.restart(unrelated);
+        takeOverAddress(fleet, lost, unrelated);
         fleet.runFor(5_000);
 
+        // A drain names an address, and for this fleet the address still means the lost host.
         Progress end = run(fleet, rest, drain(unrelated));
 
         assertThat(fleet.holders("other")).containsExactly(unrelated);
@@ -58,7 +60,7 @@ final class FleetObstaclesTest {
 
     @Test
     void hostsThatSwapAddressesStayEnrolledAndTheDrainedOneStaysDrained() {
-        FleetScenario fleet = FleetScenario.formed(5, 1);
+        FleetScenario fleet = FleetScenario.formed(5, /* seed= */ 1);
         SimulatedHost drained = fleet.host(0);
         SimulatedHost other = fleet.host(1);
         fleet.run(drain(drained));
@@ -71,7 +73,7 @@ final class FleetObstaclesTest {
         fleet.runFor(20_000);
 
         fleet.start(other, "direct");
-        assertDone(run(fleet, fleet.hosts(), Goal.creation(Goal.Kind.CREATE, List.of("g"), 4)));
+        assertDone(run(fleet, fleet.hosts(), Goal.creation(Goal.Kind.CREATE, List.of("g"), /* replicas= */ 4)));
 
         assertThat(fleet.holders("g")).isEqualTo(fleet.othersThan(drained));
         assertThat(fleet.state().isDrained(drained.address())).isTrue();
@@ -80,7 +82,7 @@ final class FleetObstaclesTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void fleetFollowsHostsThatMoveOneAtATime(int count) {
-        FleetScenario fleet = FleetScenario.standalone(count, 1);
+        FleetScenario fleet = FleetScenario.standalone(count, /* seed= */ 1);
         fleet.run(Goal.creation(Goal.Kind.CREATE, List.of("a"), count));
         for (SimulatedHost host : fleet.hosts()) {
             host.kill();
@@ -95,8 +97,8 @@ final class FleetObstaclesTest {
 
     @Test
     void rebuildReunitesHostsThatHaveAllMoved() {
-        FleetScenario fleet = FleetScenario.standalone(3, 1);
-        fleet.run(Goal.creation(Goal.Kind.CREATE, List.of("a", "b", "c"), 1));
+        FleetScenario fleet = FleetScenario.standalone(3, /* seed= */ 1);
+        fleet.run(Goal.creation(Goal.Kind.CREATE, List.of("a", "b", "c"), /* replicas= */ 1));
         fleet.hosts().forEach(SimulatedHost::kill);
         fleet.hosts().forEach(host -> host.machine().move());
         fleet.hosts().forEach(fleet::restart);
@@ -111,15 +113,15 @@ final class FleetObstaclesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void groupsAreDeletedWhileAllDisksAreFull(boolean restarts) {
-        FleetScenario fleet = FleetScenario.formed(3, 1);
+        FleetScenario fleet = FleetScenario.formed(3, /* seed= */ 1);
         fleet.create("a", "b");
         fleet.hosts().forEach(host -> host.disk().setCapacity(host.disk().used()));
         if (restarts) {
             fleet.hosts().forEach(fleet::restart);
         }
-        // More than fits into the first segment of an ordinary group.
+        // Each operation grows the metadata log. Together they exceed the first segment of an ordinary group.
         for (int i = 0; i < 150; i++) {
-            assertDone(fleet.await(fleet.caller().run(single("a"))));
+            assertDone(fleet.await(fleet.caller().run(ensureWithOneReplica("a"))));
         }
 
         assertDone(run(fleet, fleet.hosts(), Goal.deletion(List.of("a"))));
@@ -127,10 +129,11 @@ final class FleetObstaclesTest {
         assertThat(fleet.holders("a")).isEmpty();
     }
 
+    /** Deletes the files whose names end with the suffix. The empty suffix deletes all files of the replica. */
     @ParameterizedTest
     @ValueSource(strings = {"identity", ".log", "vote", ""})
     void lostFilesOfTheMetadataGroupAreReplaced(String suffix) throws IOException {
-        FleetScenario fleet = FleetScenario.formed(3, 1);
+        FleetScenario fleet = FleetScenario.formed(3, /* seed= */ 1);
         fleet.create("a");
         SimulatedHost host = fleet.controller();
         fleet.await(host.runtime().close());
@@ -152,7 +155,7 @@ final class FleetObstaclesTest {
 
     @Test
     void joinNeedsNoMetadataQuorum() {
-        FleetScenario fleet = FleetScenario.formed(5, 1);
+        FleetScenario fleet = FleetScenario.formed(5, /* seed= */ 1);
         SimulatedHost joiner = fleet.othersThan(fleet.controller()).get(0);
         SimulatedHost founder = fleet.controller();
         joiner.kill();
@@ -168,16 +171,13 @@ final class FleetObstaclesTest {
 
     @Test
     void clientIgnoresANamesakeInAnotherFleetAtTheAddressOfALostHost() {
-        FleetScenario fleet = FleetScenario.formed(3, 1);
+        FleetScenario fleet = FleetScenario.formed(3, /* seed= */ 1);
         SimulatedHost lost = fleet.othersThan(fleet.controller()).get(0);
         List<SimulatedHost> via = List.of(fleet.controller());
         fleet.start(lost, "g");
         SimulatedHost unrelated = fleet.addHost();
-        assertDone(run(fleet, List.of(unrelated), single("g")));
-        lost.kill();
-        unrelated.kill();
-        unrelated.machine().swapAddresses(lost.machine());
-        fleet.restart(unrelated);
+        assertDone(run(fleet, List.of(unrelated), ensureWithOneReplica("g")));
+        takeOverAddress(fleet, lost, unrelated);
 
         CompletableFuture<?> write = fleet.write(via, "g", "entry");
         fleet.runFor(5_000);
@@ -190,19 +190,19 @@ final class FleetObstaclesTest {
 
     @Test
     void ensureRejectsAGroupThatHasLostAllItsReplicas() {
-        FleetScenario fleet = FleetScenario.formed(3, 1);
+        FleetScenario fleet = FleetScenario.formed(3, /* seed= */ 1);
         fleet.start(fleet.host(0), "g");
         fleet.wipe(fleet.host(0));
         fleet.restart(fleet.host(0));
         fleet.runFor(10_000);
 
-        assertThat(run(fleet, fleet.hosts(), single("g")).message())
+        assertThat(run(fleet, fleet.hosts(), ensureWithOneReplica("g")).message())
                 .contains("is missing", "Restore it from a backup, or delete it");
     }
 
     @Test
     void manualJoinsAndLeavesAreRecorded() {
-        FleetScenario fleet = FleetScenario.formed(3, 1);
+        FleetScenario fleet = FleetScenario.formed(3, /* seed= */ 1);
         fleet.grow("g");
         fleet.runFor(3_000);
         assertThat(fleet.state().active("g").get(0).hosts()).hasSize(3);
@@ -211,5 +211,13 @@ final class FleetObstaclesTest {
         fleet.runFor(3_000);
 
         assertThat(fleet.state().active("g").get(0).hosts()).hasSize(2);
+    }
+
+    /** Kills a host, and restarts an unrelated one at its address. */
+    private static void takeOverAddress(FleetScenario fleet, SimulatedHost lost, SimulatedHost unrelated) {
+        lost.kill();
+        unrelated.kill();
+        unrelated.machine().swapAddresses(lost.machine());
+        fleet.restart(unrelated);
     }
 }

@@ -6,10 +6,8 @@ import static dev.pando.testkit.hosts.FleetScenario.rebalance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.Configuration;
-import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.Goal;
 import dev.pando.host.fleet.metadata.OperationRecord;
-import dev.pando.host.fleet.protocol.Request;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -21,16 +19,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where the controller of a simulated fleet puts voters, and when it moves them by itself. */
+/**
+ * Where the controller of a simulated fleet puts voters, and when it moves them by itself.
+ *
+ * <p>{@link FleetScenario} explains fleets, their controller and their metadata group.
+ */
 @Tag("slow")
 final class FleetPlacementTest {
 
     private static final String[] NAMES = {"a", "b", "c", "d", "e", "f"};
+    private static final long REPLACE_AFTER_MS = 10_000;
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void drainedHostGivesUpItsVoteInTheMetadataGroup(boolean isController) {
-        FleetScenario fleet = FleetScenario.formed(4, 1);
+        FleetScenario fleet = FleetScenario.formed(4, /* seed= */ 1);
         fleet.create("a", "b");
         SimulatedHost controller = fleet.controller();
         SimulatedHost drained = fleet.voters(METADATA).stream()
@@ -49,11 +52,13 @@ final class FleetPlacementTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void rebalanceWaitsForAnEmptyTargetThatFailsOrNamesIt(boolean restarts) {
-        FleetScenario fleet = FleetScenario.formed(4, 1);
+        FleetScenario fleet = FleetScenario.formed(4, /* seed= */ 1);
         SimulatedHost target = fleet.othersThan(fleet.controller()).get(0);
         fleet.run(drain(target));
+
+        // The target is drained while the groups are created, so it starts without replicas.
         fleet.create("a", "b", "c", "d");
-        fleet.await(fleet.requests().call(target.address(), new Request.Commit(new Command.Undrain(target.address()))));
+        fleet.undrain(target);
         CompletableFuture<Long> submitted = fleet.caller().submit(rebalance());
         fleet.runUntil(() -> !target.runtime().groups().isEmpty(), 10_000, "the first move to begin");
 
@@ -73,10 +78,11 @@ final class FleetPlacementTest {
         }
     }
 
+    /** Hosts 0 and 1 share a zone. Hosts 2 and 3 have a zone each, so every group needs both. */
     @Test
     void votersAreSpreadOverZones() {
         FleetScenario fleet =
-                FleetScenario.formed(4, 2, (number, options) -> options.zone("zone" + Math.max(1, number)));
+                FleetScenario.formed(4, /* seed= */ 2, (number, options) -> options.zone("zone" + Math.max(1, number)));
         fleet.create("a", "b", "c");
         fleet.run(rebalance());
 
@@ -86,9 +92,9 @@ final class FleetPlacementTest {
 
     @Test
     void hostsWithoutDiskSpaceOrSlotsGetNoFurtherReplica() {
-        FleetScenario fleet =
-                FleetScenario.formed(5, 3, (number, options) -> number == 0 ? options.maxGroups(1) : options);
-        fleet.host(1).disk().setCapacity(fleet.host(1).disk().used() + (4 << 20));
+        FleetScenario fleet = FleetScenario.formed(
+                5, /* seed= */ 3, (number, options) -> number == 0 ? options.maxGroups(1) : options);
+        fleet.host(1).disk().setCapacity(fleet.host(1).disk().used() + (4 << 20)); // too little for a replica
 
         fleet.create("a", "b", "c");
         fleet.run(rebalance());
@@ -103,22 +109,20 @@ final class FleetPlacementTest {
         FleetScenario fleet = selfHealing(4);
         SimulatedHost lost = fleet.controller();
         lost.crash();
-        fleet.runFor(9_000);
+        fleet.runFor(REPLACE_AFTER_MS - 1_000);
         assertThat(replacements(fleet)).isEmpty();
 
-        Set<Long> moving = new TreeSet<>();
+        // Sample the number of moving groups throughout the replacement.
+        Set<Long> concurrentMoves = new TreeSet<>();
         fleet.runUntil(
                 () -> {
-                    moving.add(Stream.of(NAMES)
-                            .filter(name ->
-                                    fleet.group(name).configuration().servers().size() > 3)
-                            .count());
+                    concurrentMoves.add(countMovingGroups(fleet));
                     return replacements(fleet).stream().anyMatch(operation -> !operation.isRunning());
                 },
                 30_000,
                 "the replacement");
 
-        assertThat(moving).containsExactly(0L, 1L, 2L);
+        assertThat(concurrentMoves).containsExactly(0L, 1L, 2L);
         fleet.assertIntact(NAMES);
     }
 
@@ -151,9 +155,10 @@ final class FleetPlacementTest {
         assertThat(fleet.steps(METADATA)).isEqualTo(steps);
     }
 
+    /** Returns a fleet that moves the replicas of a failed host elsewhere by itself. */
     private static FleetScenario selfHealing(int hosts) {
-        FleetScenario fleet =
-                FleetScenario.formed(hosts, 4, (number, options) -> options.replaceAfter(Duration.ofSeconds(10)));
+        FleetScenario fleet = FleetScenario.formed(
+                hosts, /* seed= */ 4, (number, options) -> options.replaceAfter(Duration.ofMillis(REPLACE_AFTER_MS)));
         fleet.create(NAMES);
         return fleet;
     }
@@ -166,5 +171,12 @@ final class FleetPlacementTest {
 
     private static List<Configuration> configurations(FleetScenario fleet) {
         return Stream.of(NAMES).map(name -> fleet.group(name).configuration()).toList();
+    }
+
+    /** A group has a fourth member while one of its three replicas moves. */
+    private static long countMovingGroups(FleetScenario fleet) {
+        return configurations(fleet).stream()
+                .filter(configuration -> configuration.servers().size() > 3)
+                .count();
     }
 }

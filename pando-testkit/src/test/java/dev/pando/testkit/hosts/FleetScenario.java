@@ -10,15 +10,18 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.client.hosts.HostRequests;
+import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.Goal;
 import dev.pando.host.fleet.metadata.HostRecord;
 import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.metadata.Progress;
+import dev.pando.host.fleet.protocol.Request;
 import dev.pando.host.mux.Multiplexer;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.Disk;
 import dev.pando.testkit.world.HostObserver;
 import dev.pando.testkit.world.World;
@@ -38,9 +41,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Simulated hosts that are administered as a fleet. Each group that it creates holds one entry: its own name. */
+/**
+ * Simulated hosts that a test administers as a fleet. Everything runs on the test's thread, in virtual time.
+ *
+ * <p>A fleet is a set of hosts that record their groups in a Raft group of their own, the metadata group. Its leader is
+ * the controller. A caller submits a {@link Goal}, such as creating a group or draining a host (moving all replicas off
+ * it), and gets a token that identifies the operation. The controller then performs the operation.
+ *
+ * <p>{@link #create} writes one entry to each new group: the group's name. {@link #assertIntact} checks that entry.
+ */
 final class FleetScenario extends HostScenario {
     static final String METADATA = GroupNames.METADATA;
+    private static final int REPLICAS = 3;
+    private static final long SESSION_TTL_MS = 900_000;
 
     private FleetCaller caller;
 
@@ -57,6 +70,7 @@ final class FleetScenario extends HostScenario {
         IntStream.range(0, count).forEach(number -> hosts.add());
     }
 
+    /** Starts hosts that know nothing of each other, and so form no fleet yet. */
     static FleetScenario standalone(int count, long seed) {
         FleetScenario fleet = new FleetScenario(count, seed);
         fleet.hosts().forEach(fleet::restart);
@@ -76,7 +90,8 @@ final class FleetScenario extends HostScenario {
             fleet.restart(host);
         }
         fleet.awaitEnrolled(fleet.hosts());
-        fleet.eventually(() -> fleet.voters(METADATA).size() == (count < 5 ? 3 : 5), "the metadata group's voters");
+        int metadataVoters = count < 5 ? 3 : 5;
+        fleet.eventually(() -> fleet.voters(METADATA).size() == metadataVoters, "the metadata group's voters");
         fleet.runFor(100);
         return fleet;
     }
@@ -85,23 +100,24 @@ final class FleetScenario extends HostScenario {
         hosts.poll(condition, Duration.ofMinutes(2).toNanos(), what);
     }
 
-    void awaitEnrolled(List<SimulatedHost> some) {
-        eventually(
-                () -> some.stream().allMatch(host -> {
-                    HostRecord record = state().hosts().get(host.address());
-                    return record != null
-                            && record.isEnrolled()
-                            && host.runtime()
-                                    .fleet()
-                                    .filter(view -> view.id()
-                                                    .equals(Optional.of(
-                                                            state().lineage().id()))
-                                            && view.controller().isPresent())
-                                    .isPresent();
-                }),
-                some + " to be enrolled");
+    void awaitEnrolled(List<SimulatedHost> expected) {
+        eventually(() -> expected.stream().allMatch(this::isEnrolled), expected + " to be enrolled");
     }
 
+    /** Whether the fleet has recorded the host, and the host knows this fleet and its controller. */
+    private boolean isEnrolled(SimulatedHost host) {
+        HostRecord record = state().hosts().get(host.address());
+        if (record == null || !record.isEnrolled()) {
+            return false;
+        }
+        return host.runtime()
+                .fleet()
+                .filter(view -> view.id().equals(Optional.of(state().lineage().id())))
+                .filter(view -> view.controller().isPresent())
+                .isPresent();
+    }
+
+    /** Returns the state of the metadata group. */
     Metadata state() {
         return hosts.fleets().state();
     }
@@ -150,7 +166,7 @@ final class FleetScenario extends HostScenario {
         return new FleetCaller(hosts, via);
     }
 
-    /** Returns a new process's access to single hosts. */
+    /** Starts a client process that sends requests directly to individual hosts. */
     HostRequests requests() {
         Environment process = hosts.newClientMachine().startHost(LIMITS, new HostObserver() {});
         Supplier<EventLoop> loops = () -> process.loop(LoopKind.RAFT, "requests", failure -> {});
@@ -159,17 +175,24 @@ final class FleetScenario extends HostScenario {
     }
 
     static Goal creation(String... names) {
-        return Goal.creation(Goal.Kind.CREATE, List.of(names), 3);
+        return Goal.creation(Goal.Kind.CREATE, List.of(names), REPLICAS);
     }
 
     static Goal drain(SimulatedHost host) {
-        return Goal.moves(Goal.Kind.DRAIN, List.of(host.address()), 1);
+        return Goal.moves(Goal.Kind.DRAIN, List.of(host.address()), /* parallelism= */ 1);
     }
 
     static Goal rebalance() {
-        return Goal.moves(Goal.Kind.REBALANCE, List.of(), 1);
+        return Goal.moves(Goal.Kind.REBALANCE, List.of(), /* parallelism= */ 1);
     }
 
+    /** Lets a drained host receive replicas again. */
+    void undrain(SimulatedHost host) {
+        Request.Commit request = new Request.Commit(new Command.Undrain(host.address()));
+        await(requests().call(host.address(), request));
+    }
+
+    /** Starts an operation, and returns its token. */
     long submit(Goal goal) {
         return await(caller().submit(goal));
     }
@@ -206,29 +229,35 @@ final class FleetScenario extends HostScenario {
     CompletableFuture<Appended> write(List<SimulatedHost> via, String name, String text) {
         FleetCaller process = callerOf(via);
         ThreadlessClient client =
-                process.connections().threadlessClient(name, process.newLoop(), random().split(), 900_000);
+                process.connections().threadlessClient(name, process.newLoop(), random().split(), SESSION_TTL_MS);
         return client.append(text.getBytes(UTF_8)).whenComplete((done, failure) -> client.close());
     }
 
     /** Waits until only the three voters of each group have a replica, and checks their data. */
     void assertIntact(String... names) {
         for (String name : names) {
-            eventually(
-                    () -> group(name).configuration().servers().size() == 3
-                            && Set.copyOf(holders(name)).equals(Set.copyOf(voters(name)))
-                            && voters(name).stream()
-                                    .map(host -> host.member(name))
-                                    .allMatch(member -> member != null
-                                            && group(name)
-                                                    .configuration()
-                                                    .isVoter(member.self().id())
-                                            && member.status().appliedIndex()
-                                                    == history(name).committedIndex()),
-                    name + " to have three replicas with the whole log");
-            assertThat(voters(name)).hasSize(3).allSatisfy(host -> assertThat(read(host, name))
+            eventually(() -> isSettled(name), name + " to have three replicas with the whole log");
+            assertThat(voters(name)).hasSize(REPLICAS).allSatisfy(host -> assertThat(read(host, name))
                     .containsExactly(name));
         }
         hosts.scan();
+    }
+
+    private boolean isSettled(String name) {
+        if (group(name).configuration().servers().size() != REPLICAS) {
+            return false;
+        }
+        boolean onlyVotersHaveReplicas = Set.copyOf(holders(name)).equals(Set.copyOf(voters(name)));
+        return onlyVotersHaveReplicas && voters(name).stream().allMatch(host -> runsCaughtUpVoter(host, name));
+    }
+
+    private boolean runsCaughtUpVoter(SimulatedHost host, String name) {
+        LocalMember member = host.member(name);
+        if (member == null) {
+            return false;
+        }
+        boolean isVoter = group(name).configuration().isVoter(member.self().id());
+        return isVoter && member.status().appliedIndex() == history(name).committedIndex();
     }
 
     // Disks
@@ -241,19 +270,21 @@ final class FleetScenario extends HostScenario {
         return files;
     }
 
+    /** Kills a host and empties its disk. The invariant checks are told to expect the loss. */
     void wipe(SimulatedHost host) {
         host.kill();
         hosts.histories().forEach(group -> group.history().damaged(host.machine()));
         host.disk().wipe();
     }
 
+    /** Restarts a host whose disk holds only these files from {@link #copyDisk}. */
     void restartWith(SimulatedHost host, Map<Path, byte[]> files) throws IOException {
         wipe(host);
-        for (Map.Entry<Path, byte[]> each : files.entrySet()) {
-            Path path = host.dataDir().resolve(each.getKey());
+        for (Map.Entry<Path, byte[]> copied : files.entrySet()) {
+            Path path = host.dataDir().resolve(copied.getKey());
             host.disk().createDirectories(path.getParent());
             try (Disk.File file = host.disk().create(path)) {
-                file.write(ByteBuffer.wrap(each.getValue()), 0);
+                file.write(ByteBuffer.wrap(copied.getValue()), 0);
             }
         }
         host.noteCopiedDisk();

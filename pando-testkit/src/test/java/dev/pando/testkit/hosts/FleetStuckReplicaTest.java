@@ -18,7 +18,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A fleet's operations give no leadership to a replica whose store stalls its writes. */
+/**
+ * A fleet's operations give no leadership to a replica whose store stalls its writes.
+ *
+ * <p>{@link FleetScenario} explains fleets, their controller and their metadata group.
+ */
 @Tag("slow")
 final class FleetStuckReplicaTest {
     private static final MachineType<byte[], byte[]> TYPE = new MachineType<>("store", Codec.bytes(), Codec.bytes());
@@ -27,7 +31,7 @@ final class FleetStuckReplicaTest {
     private static final byte[] RECOVER = {0};
 
     private final FleetScenario fleet = new FleetScenario(
-            3, 1, group -> Raft.options().segmentBytes(16 << 10).machine(TYPE, Store::new));
+            3, /* seed= */ 1, group -> Raft.options().segmentBytes(16 << 10).machine(TYPE, Store::new));
 
     /** A query starts or ends the stall, because a query reaches only one replica. */
     private static final class Store implements StateMachine<byte[], byte[]> {
@@ -65,6 +69,7 @@ final class FleetStuckReplicaTest {
         fleet.run(FleetScenario.creation(NAMES.toArray(String[]::new)));
     }
 
+    /** Sends {@link #STALL} or {@link #RECOVER} to each replica on the host, and then a command for it to apply. */
     private void setStores(byte[] state, SimulatedHost host) {
         for (String name : NAMES) {
             Machine<byte[], byte[]> store = HostScenario.member(host, name).machine(TYPE);
@@ -85,12 +90,12 @@ final class FleetStuckReplicaTest {
         List<SimulatedHost> stuck = fleet.hosts().subList(0, stuckHosts);
         stuck.forEach(host -> setStores(STALL, host));
         fleet.runFor(10_000);
-        List<Long> terms = terms();
+        List<Long> termsBefore = terms();
 
         fleet.run(FleetScenario.rebalance());
         fleet.runFor(10_000);
 
-        assertThat(terms()).isEqualTo(terms);
+        assertThat(terms()).isEqualTo(termsBefore);
         assertThat(NAMES).map(fleet::awaitLeader).doesNotContainAnyElementsOf(stuck);
 
         stuck.forEach(host -> setStores(RECOVER, host));

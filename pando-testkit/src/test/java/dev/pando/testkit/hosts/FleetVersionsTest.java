@@ -4,19 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.core.feature.FeatureLevel;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How the groups of a fleet activate the version of their state machine. */
+/**
+ * An application declares a version for its state machine, and a group activates that version once all its members
+ * support it. In a fleet, every host must also support the protocol level that has versions.
+ *
+ * <p>{@link FleetScenario} explains fleets, their controller and their metadata group.
+ */
 @Tag("slow")
 final class FleetVersionsTest {
-    private final FleetScenario fleet = new FleetScenario(4, 1, group -> code());
+    private final FleetScenario fleet = new FleetScenario(4, /* seed= */ 1, group -> deployedOptions());
 
     /** The version with which replicas start from now on. */
     private int version;
 
-    private RaftOptions code() {
+    private RaftOptions deployedOptions() {
         return Raft.options().segmentBytes(16 << 10).machine(LastValue.TYPE.withVersion(version), LastValue::new);
     }
 
@@ -39,7 +45,7 @@ final class FleetVersionsTest {
 
     @Test
     void idleGroupActivatesAVersionWithItsLastHostAndThenRejectsOlderCode() {
-        start(4);
+        start(FeatureLevel.MACHINE_VERSIONS);
         version = 1;
         for (SimulatedHost host : fleet.voters("a")) {
             assertThat(activeVersion()).isZero();
@@ -58,11 +64,13 @@ final class FleetVersionsTest {
     @Test
     void groupKeepsItsLevelUntilEveryHostOfTheFleetSupportsVersions() {
         version = 1;
-        start(3);
+        start(FeatureLevel.MACHINE_VERSIONS - 1);
         assertThat(fleet.group("a").configuration().level()).isEqualTo(2);
 
-        fleet.host(3).machine().setHighestLevel(4);
+        fleet.host(3).machine().setHighestLevel(FeatureLevel.MACHINE_VERSIONS);
         fleet.restart(fleet.host(3));
+
+        // The metadata has a ledger only from the new protocol level on.
         fleet.eventually(() -> fleet.state().ledger().isPresent(), "the metadata group's upgrade");
         fleet.runFor(5_000);
         fleet.await(

@@ -11,10 +11,15 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A running fleet receives a command after the situation that caused it has passed. */
+/**
+ * A command for a fleet's metadata group may be delayed until the situation that caused it has passed. Such a command
+ * must change nothing.
+ *
+ * <p>{@link FleetScenario} explains fleets, their controller and their metadata group.
+ */
 @Tag("slow")
 final class LateCommandsTest {
-    private final FleetScenario fleet = FleetScenario.formed(4, 1);
+    private final FleetScenario fleet = FleetScenario.formed(4, /* seed= */ 1);
 
     @Test
     void lateReportDoesNotListAHostThatHasLeftTheGroup() {
@@ -24,7 +29,8 @@ final class LateCommandsTest {
         fleet.run(FleetScenario.drain(drained));
         fleet.assertIntact("a");
 
-        commit(new Command.Report(drained.address(), List.of(new Command.Sighting(before, null))));
+        Command.Sighting outdated = new Command.Sighting(before, /* replica= */ null);
+        commit(new Command.Report(drained.address(), List.of(outdated)));
 
         assertThat(fleet.state().active("a").get(0).hosts())
                 .containsExactlyInAnyOrderElementsOf(FleetScenario.addresses(fleet.othersThan(drained)));
@@ -53,6 +59,7 @@ final class LateCommandsTest {
         assertThat(fleet.state().operation(token).summary().state()).isEqualTo(Fleet.Operation.State.DONE);
     }
 
+    /** Submits a command directly to the metadata group, and checks that it reports no error. */
     private void commit(Command command) {
         LocalMember leader = fleet.controller().runtime().metadataMember().orElseThrow();
         MetadataMachine.Result result =

@@ -18,11 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Hosts that return to a simulated fleet with outdated, lost or foreign data. */
+/**
+ * Hosts that return to a simulated fleet with outdated, lost or foreign data.
+ *
+ * <p>{@link FleetScenario} explains fleets, their controller and their metadata group.
+ */
 @Tag("slow")
 final class ReturningHostTest {
 
-    private final FleetScenario fleet = FleetScenario.formed(4, 1);
+    private final FleetScenario fleet = FleetScenario.formed(4, /* seed= */ 1);
 
     @Test
     void hostThatMissedADeletionDeletesItsReplicaAndLeadsClientsToTheNewCluster() {
@@ -66,6 +70,8 @@ final class ReturningHostTest {
 
         fleet.assertIntact("a", "b");
         assertThat(fleet.state().lineage().id()).isEqualTo(id);
+
+        // Each of the four hosts has one member in the metadata group, and three of them vote.
         fleet.eventually(
                 () -> fleet.group(METADATA).configuration().servers().size() == 4
                         && fleet.group(METADATA).configuration().voters().size() == 3,
@@ -93,20 +99,20 @@ final class ReturningHostTest {
         SimulatedHost original = isOfController
                 ? fleet.controller()
                 : fleet.othersThan(fleet.controller()).get(0);
-        SimulatedHost copy = fleet.othersThan(original).get(2);
+        SimulatedHost impostor = fleet.othersThan(original).get(2);
         HostRecord recorded = fleet.state().hosts().get(original.address());
         Map<Path, byte[]> files = fleet.copyDisk(original);
         fleet.restart(original);
         fleet.runFor(5_000);
 
-        fleet.restartWith(copy, files);
+        fleet.restartWith(impostor, files);
         fleet.runFor(15_000);
         fleet.create("c");
 
         assertThat(fleet.state().hosts()).containsEntry(original.address(), recorded);
-        assertThat(fleet.voters("c")).containsExactlyInAnyOrderElementsOf(fleet.othersThan(copy));
-        copy.kill();
-        fleet.run(drain(copy));
+        assertThat(fleet.voters("c")).containsExactlyInAnyOrderElementsOf(fleet.othersThan(impostor));
+        impostor.kill();
+        fleet.run(drain(impostor));
         fleet.assertIntact("a", "b", "c");
     }
 
@@ -133,9 +139,11 @@ final class ReturningHostTest {
 
     @Test
     void replicaThatKnowsNoneOfItsIdleGroupsOtherVotersCatchesUp() {
-        FleetScenario fleet = FleetScenario.formed(5, 1);
+        FleetScenario fleet = FleetScenario.formed(5, /* seed= */ 1);
         fleet.create("a");
         List<SimulatedHost> voters = fleet.voters("a");
+
+        // While one voter is down, the replicas of both others move to new hosts.
         voters.get(0).kill();
         fleet.runFor(15_000);
         fleet.run(FleetScenario.drain(voters.get(1)));
