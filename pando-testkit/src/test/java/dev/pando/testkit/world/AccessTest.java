@@ -13,6 +13,7 @@ import dev.pando.MachineType;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.client.ThreadlessClient;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
@@ -32,7 +33,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Clients of members whose policies change, and differ from each other. Every caller is anonymous. */
+/**
+ * Tests access control while the members' policies change and differ from each other. An anonymous client connects to a
+ * follower in a cluster of three.
+ *
+ * <p>The state machines A and B, named "a" and "b", concatenate their commands and return the text so far. A grant is
+ * the name of a state machine, or "*" for the whole group. At first every member grants only "a". No member ever grants
+ * the role admin.
+ */
 final class AccessTest {
     /** A request that starts with "#" needs the role admin, and "?" makes the codec fail. */
     private static final MachineType<String, String> A =
@@ -40,6 +48,9 @@ final class AccessTest {
 
     /** Longer than the payload of any entry that Pando appends by itself. */
     private static final int MIN_PAYLOAD_BYTES = 500;
+
+    /** How random commands begin: "a" is always permitted, "b" only at times, and "#" never. */
+    private static final List<String> COMMAND_PREFIXES = List.of("a", "a", "b", "b", "#");
 
     private final List<SimulatedMachine> members = new ArrayList<>();
 
@@ -57,14 +68,21 @@ final class AccessTest {
         return request.startsWith("#") ? AccessRole.ADMIN : usual;
     }
 
+    /** A request that names no state machine is permitted to a caller with any grant. */
+    private static boolean permits(Set<String> granted, AccessRole role, String name) {
+        if (role == AccessRole.ADMIN) {
+            return false;
+        }
+        return name.isEmpty() ? !granted.isEmpty() : granted.contains(name);
+    }
+
     private void start(long seed, int level, List<MachineType<String, String>> types) {
         cluster = new SimulatedCluster(seed);
         members.clear();
         grants.clear();
         for (int i = 0; i < 3; i++) {
             Set<String> granted = new HashSet<>(Set.of("a"));
-            Authorizer authorizer = (principal, role, group, name) ->
-                    role != AccessRole.ADMIN && (name.isEmpty() ? !granted.isEmpty() : granted.contains(name));
+            Authorizer authorizer = (principal, role, group, name) -> permits(granted, role, name);
             SimulatedMachine machine = cluster.machine();
             machine.setHighestLevel(level);
             machine.tune(options -> JournalMachine.registering(types).apply(options.authorizer(authorizer)));
@@ -80,7 +98,7 @@ final class AccessTest {
     }
 
     private void start() {
-        start(1, ProtocolLevel.HIGHEST, List.of(A, B));
+        start(/* seed= */ 1, ProtocolLevel.HIGHEST, List.of(A, B));
     }
 
     private void grantOnly(String... names) {
@@ -109,17 +127,14 @@ final class AccessTest {
     @Test
     @Tag("slow")
     void deniedCommandsNeverApplyAndPermittedOnesApplyOnceUnderFaults() {
-        for (int seed : Sweep.seeds(40, 4)) {
+        for (int seed : Sweep.seeds(/* fullCount= */ 40, /* sampledCount= */ 4)) {
             start(seed, ProtocolLevel.HIGHEST, List.of(A, B));
             Map<String, CompletableFuture<String>> calls = new LinkedHashMap<>();
             for (int round = 0; round < 40; round++) {
                 for (int i = cluster.random().nextInt(8); i > 0; i--) {
-                    String kind = List.of("a", "a", "b", "b", "#")
-                            .get(cluster.random().nextInt(5));
-                    String command = kind + calls.size() + ";";
-                    calls.put(command, client.submit(kind.equals("b") ? B : A, command));
+                    submitRandomCommand(calls);
                 }
-                cluster.runFor(1L << cluster.random().nextInt(10));
+                runForARandomTime();
                 disturb("b");
             }
             checkOutcomes(seed, calls);
@@ -129,7 +144,7 @@ final class AccessTest {
     @Test
     @Tag("slow")
     void deniedRawAppendsNeverEnterTheLogAndAcknowledgedOnesDoOnceUnderFaults() {
-        for (int seed : Sweep.seeds(40, 4)) {
+        for (int seed : Sweep.seeds(/* fullCount= */ 40, /* sampledCount= */ 4)) {
             start(seed, ProtocolLevel.HIGHEST, List.of());
             grantOnly("a", "*");
             List<CompletableFuture<Appended>> calls = new ArrayList<>();
@@ -137,34 +152,59 @@ final class AccessTest {
                 for (int i = cluster.random().nextInt(6); i > 0; i--) {
                     calls.add(client.append(new byte[MIN_PAYLOAD_BYTES + calls.size()]));
                 }
-                cluster.runFor(1L << cluster.random().nextInt(10));
+                runForARandomTime();
                 disturb("*");
             }
             checkLog(seed, calls);
         }
     }
 
-    /** A payload's length identifies its call. */
+    private void submitRandomCommand(Map<String, CompletableFuture<String>> calls) {
+        int choice = cluster.random().nextInt(COMMAND_PREFIXES.size());
+        String prefix = COMMAND_PREFIXES.get(choice);
+        String command = prefix + calls.size() + ";";
+        MachineType<String, String> target = prefix.equals("b") ? B : A;
+        calls.put(command, client.submit(target, command));
+    }
+
+    /** Lets 1 to 512 ms pass. */
+    private void runForARandomTime() {
+        int exponent = cluster.random().nextInt(10);
+        cluster.runFor(1L << exponent);
+    }
+
+    /** Waits for a call, and returns its exception, or null if it has succeeded. */
+    private Throwable awaitFailureOrNull(CompletableFuture<?> call) {
+        return cluster.await(call.handle((result, thrown) -> thrown));
+    }
+
+    /**
+     * Checks that the log holds each acknowledged append and no denied one. The payload of call number i has
+     * {@code MIN_PAYLOAD_BYTES + i} bytes, which identifies its entry.
+     */
     private void checkLog(int seed, List<CompletableFuture<Appended>> calls) {
         List<Throwable> failures = new ArrayList<>();
-        calls.forEach(call -> failures.add(cluster.await(call.handle((result, thrown) -> thrown))));
+        for (CompletableFuture<Appended> call : calls) {
+            failures.add(awaitFailureOrNull(call));
+        }
         cluster.runFor(10_000);
-        Map<Integer, Long> indexes = cluster.readAll(members.get(0)).stream()
+        Map<Integer, Long> indexByCall = cluster.readAll(members.get(0)).stream()
                 .filter(entry -> entry.payload().length >= MIN_PAYLOAD_BYTES)
                 .collect(Collectors.toMap(entry -> entry.payload().length - MIN_PAYLOAD_BYTES, entry -> entry.index()));
         for (int i = 0; i < calls.size(); i++) {
             Throwable failure = failures.get(i);
             if (failure == null) {
-                assertThat(indexes)
+                assertThat(indexByCall)
                         .as("seed %d", seed)
                         .containsEntry(i, calls.get(i).join().index());
             } else if (!(failure instanceof OutcomeUnknownException)) {
                 assertThat(failure).as("seed %d", seed).isInstanceOf(AccessDeniedException.class);
-                assertThat(indexes).as("seed %d", seed).doesNotContainKey(i);
+                assertThat(indexByCall).as("seed %d", seed).doesNotContainKey(i);
             }
         }
     }
 
+    /** Picks a random member, and changes this grant on it, crashes it, pauses it or disconnects the client. */
     private void disturb(String grant) {
         int chosen = cluster.random().nextInt(members.size());
         SimulatedMachine member = members.get(chosen);
@@ -185,7 +225,7 @@ final class AccessTest {
         StringBuilder ofA = new StringBuilder();
         StringBuilder ofB = new StringBuilder();
         calls.forEach((command, call) -> {
-            Throwable failure = cluster.await(call.handle((result, thrown) -> thrown));
+            Throwable failure = awaitFailureOrNull(call);
             if (failure == null) {
                 StringBuilder journal = command.startsWith("b") ? ofB : ofA;
                 journal.append(command);
@@ -202,7 +242,7 @@ final class AccessTest {
     @Test
     void deniedCommandsInABatchFailAloneAtEveryProtocolLevel() {
         for (int level = 1; level <= ProtocolLevel.HIGHEST; level++) {
-            start(1, level, List.of(A, B));
+            start(/* seed= */ 1, level, List.of(A, B));
             CompletableFuture<String> first = client.submit(A, "1");
             List<CompletableFuture<String>> denied =
                     List.of(client.submit(A, "#"), client.submit(A, "?"), client.submit(B, "x"), client.submit(A, "#"));
@@ -212,7 +252,10 @@ final class AccessTest {
             assertThat(cluster.await(last)).isEqualTo("12");
             for (CompletableFuture<String> call : denied) {
                 assertThat(cluster.failureOf(call))
-                        .isExactlyInstanceOf(level < 4 ? NotDoneException.class : AccessDeniedException.class)
+                        .isExactlyInstanceOf(
+                                level < FeatureLevel.ACCESS_DENIALS
+                                        ? NotDoneException.class
+                                        : AccessDeniedException.class)
                         .hasMessageContaining("Access denied");
             }
             assertThat(textOf(B)).isEmpty();
@@ -222,6 +265,8 @@ final class AccessTest {
     @Test
     void thousandsOfDeniedCommandsDelayAPermittedOneOnlyBriefly() {
         start();
+
+        // One command in 100 goes to A and is permitted. The other 1,980 are denied.
         List<CompletableFuture<String>> calls = IntStream.range(0, 2_000)
                 .mapToObj(i -> client.submit(i % 100 == 0 ? A : B, "x"))
                 .toList();
@@ -261,7 +306,7 @@ final class AccessTest {
 
     @Test
     void rawAppendNeedsTheWholeGroup() {
-        start(1, ProtocolLevel.HIGHEST, List.of());
+        start(/* seed= */ 1, ProtocolLevel.HIGHEST, List.of());
         assertDenied(client.append(new byte[1]), "'write' on */*");
 
         grantOnly("*");
@@ -278,17 +323,24 @@ final class AccessTest {
         assertDenied(client.read(B, "", Consistency.LOCAL), "'read' on */b");
     }
 
+    /** A request has both the id and the name of its state machine. A permitted name must not unlock another id. */
     @Test
     void theIdSelectsTheStateMachineThatIsAuthorized() {
         start();
-        Packet.MachineRef own = new Packet.MachineRef("a", "");
+        Packet.MachineRef permittedName = new Packet.MachineRef("a", "");
+        long session = 7;
+        long opened = 1;
+        long sequence = 1;
+        boolean forwarded = false;
+        int rawLogId = 0;
         List<byte[]> payloads = List.of(new byte[Long.BYTES]);
 
         Requester requester = send(
-                new Packet.Append(7, 1, 1, false, B.id(), payloads, own),
-                new Packet.Append(7, 1, 1, false, B.id(), payloads),
-                new Packet.Append(7, 1, 1, false, 0, payloads, own),
-                new Packet.Append(7, 1, 1, false, OperatorEntries.MACHINE, payloads, own));
+                new Packet.Append(session, opened, sequence, forwarded, B.id(), payloads, permittedName),
+                new Packet.Append(session, opened, sequence, forwarded, B.id(), payloads),
+                new Packet.Append(session, opened, sequence, forwarded, rawLogId, payloads, permittedName),
+                new Packet.Append(
+                        session, opened, sequence, forwarded, OperatorEntries.MACHINE, payloads, permittedName));
 
         assertThat(requester.responses())
                 .extracting(
@@ -310,7 +362,11 @@ final class AccessTest {
     void withdrawalEndsTailsAndExportsWithoutAQuorum() {
         start();
         grantOnly("*", "a");
-        Requester requester = send(new Packet.Tail(5, 1, true, 1 << 20), new Packet.ExportOpen(6, true));
+        long tailId = 5;
+        long exportId = 6;
+        Requester requester = send(
+                new Packet.Tail(tailId, /* fromIndex= */ 1, /* follow= */ true, /* creditBytes= */ 1 << 20),
+                new Packet.ExportOpen(exportId, /* forBackup= */ true));
         requester.responses().clear();
         cluster.cutOff(members.get(1), List.of(members.get(0), members.get(2)));
 
@@ -318,7 +374,7 @@ final class AccessTest {
         cluster.runFor(2_000);
         assertThat(requester.responses())
                 .extracting(response -> ((Packet.Refused) response).requestId())
-                .containsExactly(5L, 6L);
+                .containsExactly(tailId, exportId);
 
         cluster.network().healAll();
         cluster.await(client.submit(A, "1"));

@@ -7,20 +7,25 @@ import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.StorageFailedException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Disk failures while a member records a halt, or its end. */
+/**
+ * A state machine halts when it throws: it applies no further command, although its member still replicates the log.
+ * The member records the halt, and later its end, in a file beside the log. These tests make the disk fail at those
+ * writes.
+ */
 final class AppliedFileFailureTest extends BuildsScenario {
 
     @Test
     void failedFsyncStopsTheMember() {
         CompletableFuture<?> closed = member(third).closed();
         cluster.runFor(1_000);
-        third.stallLogFor(5_000_000_000L); // so that the next fsync is not the log's
+        third.stallLogFor(Duration.ofSeconds(5).toNanos()); // so that the next fsync is not the log's
         third.disk().failSync(1);
 
-        CompletableFuture<?> unused = submit(first, A, "!");
+        CompletableFuture<?> unused = submit(first, A, Build.POISON);
 
         assertThat(cluster.failureOf(closed)).isInstanceOf(StorageFailedException.class);
     }
@@ -28,7 +33,7 @@ final class AppliedFileFailureTest extends BuildsScenario {
     @Test
     void skipEndsAHaltThatAFullDiskCouldNotRecord() {
         third.disk().setCapacity(third.disk().used());
-        poison();
+        haltWithPoison();
 
         cluster.await(member(first).skipAsync(status(first).haltedIndex()));
         cluster.await(submit(first, A, "x"));

@@ -14,14 +14,27 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.function.UnaryOperator;
 
-/** A build of an application whose state machines A and B sum the lengths of their commands. Only A has defects. */
+/**
+ * A build of a test application, as a function that configures a member. Tests restart a member with another build to
+ * deploy a defect or a fix.
+ *
+ * <p>The application has the state machines A and B. Each adds up the lengths of its commands, and returns the total as
+ * text: after the commands "7" and "x", the result is "2". The builds differ only in A.
+ */
 enum Build implements UnaryOperator<RaftOptions> {
-    /** Throws on the command {@code "!"}. */
+    /** Throws on the command {@link #POISON}. */
     USUAL,
+    /** Applies {@link #POISON} like any other command. */
     CORRECTED,
+    /** Throws on every command. */
     THROWS,
+    /** Adds 1 too much for each command, so its results differ from those of the other builds. */
     DIVERGES,
+    /** Throws when it restores a snapshot. */
     CANNOT_RESTORE;
+
+    /** The command on which state machine A of the usual build throws. Its length is 1. */
+    static final String POISON = "!";
 
     /** A command on which both state machines of every build throw. */
     static final String FATAL = "fatal";
@@ -46,8 +59,12 @@ enum Build implements UnaryOperator<RaftOptions> {
 
         @Override
         public String apply(CommandContext context, String command) {
-            sum += command.length() + (build == DIVERGES ? 1 : 0);
-            if (build == THROWS || command.equals(FATAL) || (build == USUAL && command.equals("!"))) {
+            sum += command.length();
+            if (build == DIVERGES) {
+                sum++;
+            }
+            boolean isPoisoned = build == USUAL && command.equals(POISON);
+            if (build == THROWS || command.equals(FATAL) || isPoisoned) {
                 throw new IllegalStateException("a bug");
             }
             return query("");

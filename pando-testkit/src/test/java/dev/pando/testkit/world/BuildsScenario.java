@@ -14,13 +14,22 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** Three voters that run the usual {@link Build}, of which the first leads. */
+/**
+ * The base of tests that deploy defective and corrected builds of an application. It starts three simulated voters, by
+ * default with {@link Build#USUAL}, and {@code first} leads. Time is virtual.
+ *
+ * <p>A state machine halts when it throws: it applies no further command, although its member still replicates the log.
+ * A skip is an operator's request, stored in the log, that every member leave out the failing command.
+ */
 abstract class BuildsScenario {
-    final SimulatedCluster cluster = new SimulatedCluster(1);
+
+    private static final int COMMANDS_PER_SNAPSHOT = 4;
+    final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
     final List<SimulatedMachine> all;
     final SimulatedMachine first;
     final SimulatedMachine second;
     final SimulatedMachine third;
+    /** Completes with the cause if a join from {@link #startJoining} fails. */
     final CompletableFuture<Throwable> joinFailure = new CompletableFuture<>();
 
     BuildsScenario() {
@@ -28,7 +37,7 @@ abstract class BuildsScenario {
     }
 
     BuildsScenario(UnaryOperator<RaftOptions> options) {
-        all = cluster.grow(3, 2, options);
+        all = cluster.grow(3, /* level= */ 2, options);
         first = all.get(0);
         second = all.get(1);
         third = all.get(2);
@@ -52,21 +61,22 @@ abstract class BuildsScenario {
         return joiner;
     }
 
-    /** Halts state machine A on the usual build, and returns the index. */
-    long poison() {
-        long index = ((MachineHaltedException) cluster.failureOf(submit(first, A, "!"))).index();
+    /** Submits the command that halts state machine A on the usual build, and returns the command's index. */
+    long haltWithPoison() {
+        MachineHaltedException halt = (MachineHaltedException) cluster.failureOf(submit(first, A, Build.POISON));
         cluster.runFor(1_000);
-        return index;
+        return halt.index();
     }
 
     /** Writes to state machine B until this many snapshots have fallen due, one per second. */
-    void write(int snapshots) {
-        for (int i = 0; i < 4 * snapshots; i++) {
-            cluster.await(submit(first, B, "x".repeat(Build.SNAPSHOT_AFTER_BYTES / 4)));
-            cluster.runFor(250);
+    void writeUntilSnapshotsAreDue(int snapshots) {
+        for (int i = 0; i < COMMANDS_PER_SNAPSHOT * snapshots; i++) {
+            cluster.await(submit(first, B, "x".repeat(Build.SNAPSHOT_AFTER_BYTES / COMMANDS_PER_SNAPSHOT)));
+            cluster.runFor(1_000 / COMMANDS_PER_SNAPSHOT);
         }
     }
 
+    /** Waits for a call, and returns its result as text, or "failed". */
     String outcome(CompletableFuture<?> call) {
         return cluster.await(call.handle((value, failure) -> failure == null ? String.valueOf(value) : "failed"));
     }

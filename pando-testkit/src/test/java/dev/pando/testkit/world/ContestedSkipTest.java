@@ -16,17 +16,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Skips of a command that some members have applied. */
+/**
+ * A state machine halts when it throws: it applies no further command, although its member still replicates the log. A
+ * skip is an operator's request, stored in the log, that every member leave out the failing command.
+ *
+ * <p>In these tests, a member with a corrected build has already applied that command. The skip must be rejected, or
+ * else leave all members with the same state.
+ *
+ * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
+ */
 final class ContestedSkipTest extends BuildsScenario {
 
     @Test
     void skipAfterCopyingASnapshotWithTheCommandLeavesOneState() {
-        long index = poison();
+        long index = haltWithPoison();
         cluster.restart(third, Build.CORRECTED);
         cluster.runFor(3_000);
         cluster.await(member(third).transferLeadershipAsync(id(third)));
-        second.stallSnapshotsFor(4_000_000_000L);
-        write(1);
+
+        // The halted members begin to copy the new leader's snapshot, which includes the command.
+        second.stallSnapshotsFor(Duration.ofSeconds(4).toNanos());
+        writeUntilSnapshotsAreDue(1);
         cluster.runFor(2_000);
         third.kill();
         cluster.runFor(5_000);
@@ -34,6 +44,7 @@ final class ContestedSkipTest extends BuildsScenario {
         String skip = outcome(member(second).skipAsync(index));
         cluster.runFor(10_000);
 
+        // Either both members are still halted, or both have the state without the command.
         assertThat(List.of(outcome(read(first, A)), outcome(read(second, A))))
                 .containsOnly(skip.equals("failed") ? "failed" : "0");
     }
@@ -44,8 +55,10 @@ final class ContestedSkipTest extends BuildsScenario {
         if (hasEarlierCommand) {
             cluster.await(submit(first, A, "0"));
         }
-        long index = poison();
+        long index = haltWithPoison();
         cluster.failureOf(submit(first, A, "1"));
+
+        // Two members get the fix, apply the command, and are rolled back.
         for (Build build : List.of(Build.CORRECTED, Build.USUAL)) {
             cluster.restart(second, build);
             cluster.restart(third, build);
@@ -65,7 +78,7 @@ final class ContestedSkipTest extends BuildsScenario {
         cluster.restart(second, Build.CORRECTED);
         cluster.restart(third, Build.CORRECTED);
         cluster.runFor(3_000);
-        assertThat(cluster.await(submit(second, A, "!"))).isEqualTo("1");
+        assertThat(cluster.await(submit(second, A, Build.POISON))).isEqualTo("1");
         cluster.runUntil(() -> status(first).haltedIndex() != 0, 1_000, "the halt");
         cluster.runFor(delayMs);
 
@@ -77,11 +90,13 @@ final class ContestedSkipTest extends BuildsScenario {
 
     @Test
     void retryAfterALateSkipGetsTheSameResultOnEachMember() {
-        SimulatedMachine replica = join(Build.CORRECTED, true);
+        SimulatedMachine replica = join(Build.CORRECTED, /* isReplica= */ true);
         ClientSession session = cluster.await(member(first).openClientSession(Duration.ofMinutes(10)));
-        long index = poison();
-        cluster.failureOf(session.machine(A, 1).submitAsync("1"));
-        write(2);
+        long index = haltWithPoison();
+        cluster.failureOf(session.machine(A, /* firstNumber= */ 1).submitAsync("1"));
+        writeUntilSnapshotsAreDue(2);
+
+        // The skip is accepted, because the leader cannot reach the replica that has applied the command.
         cluster.cutOff(replica, all);
         cluster.runFor(3_000);
         cluster.await(member(first).skipAsync(index));
@@ -92,34 +107,38 @@ final class ContestedSkipTest extends BuildsScenario {
         assertThat(List.of(first, replica))
                 .extracting(machine -> outcome(member(machine)
                         .clientSession(session.id())
-                        .machine(A, 1)
+                        .machine(A, /* firstNumber= */ 1)
                         .submitAsync("1")))
                 .containsOnly("1");
     }
 
-    private void assertSkipIsRejected(long index, SimulatedMachine because, String reason) {
+    private void assertSkipIsRejected(long index, SimulatedMachine objector, String reason) {
         assertThat(cluster.failureOf(member(first).skipAsync(index)))
                 .isInstanceOf(NotDoneException.class)
-                .hasMessageContaining(id(because).brief() + " " + reason);
+                .hasMessageContaining(id(objector).brief() + " " + reason);
     }
 
     @Test
     void commandThatAReadReplicaHasAppliedIsNotSkipped() {
-        SimulatedMachine replica = join(Build.CORRECTED, true);
+        SimulatedMachine replica = join(Build.CORRECTED, /* isReplica= */ true);
 
-        assertSkipIsRejected(poison(), replica, "has passed entry");
+        long index = haltWithPoison();
+
+        assertSkipIsRejected(index, replica, "has passed entry");
     }
 
+    /** The third member applies the poison command, but is halted by another command, before or after it. */
     @ParameterizedTest
     @ValueSource(strings = {"later", "earlier in another state machine"})
     void commandThatAHaltedVoterHasAppliedIsNotSkipped(String halt) {
+        boolean haltsLater = halt.equals("later");
         cluster.restart(third, Build.CORRECTED);
         cluster.runFor(3_000);
-        if (!halt.equals("later")) {
+        if (!haltsLater) {
             cluster.failureOf(submit(first, B, Build.FATAL));
         }
-        long index = poison();
-        cluster.failureOf(submit(first, halt.equals("later") ? A : B, Build.FATAL));
+        long index = haltWithPoison();
+        cluster.failureOf(submit(first, haltsLater ? A : B, Build.FATAL));
         cluster.runFor(3_000);
         cluster.await(member(first).transferLeadershipAsync(id(first)));
 

@@ -10,6 +10,12 @@ import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A join fails if the new member's results differ from the cluster's. When the member joins again with a correct build,
+ * its wrong state must be repaired before it becomes a voter.
+ *
+ * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
+ */
 final class DivergedJoinerTest extends BuildsScenario {
 
     /** The log fits one segment, so a new member replays it. */
@@ -20,8 +26,8 @@ final class DivergedJoinerTest extends BuildsScenario {
     @Test
     void repeatedJoinWithAFixWaitsForTheRepair() {
         cluster.await(submit(first, A, "1"));
-        write(2);
-        SimulatedMachine joiner = startJoining(Build.DIVERGES, false);
+        writeUntilSnapshotsAreDue(2);
+        SimulatedMachine joiner = startJoining(Build.DIVERGES, /* isReplica= */ false);
         assertThat(cluster.await(joinFailure)).hasMessageContaining("has diverged");
         joiner.kill();
         joiner.tune(Build.USUAL);

@@ -25,13 +25,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** A deadline that fails on every member is postponed, and costs no command. */
+/**
+ * A state machine can set a deadline, at which every member calls its {@code onDeadline}. If that call throws, the
+ * state machine halts on all members. Skipping an entry would not help, because the deadline would still be due. An
+ * operator therefore postpones the deadline and deploys a fix, and no command is lost.
+ */
 final class FailingDeadlineTest {
     private static final MachineType<Long, Long> TYPE = new MachineType<>("sum", Codec.longs(), Codec.longs());
     private static final Duration DELAY = Duration.ofMinutes(1);
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1);
-    private final List<SimulatedMachine> all = cluster.grow(3, 4, build(false));
+    /** The command that sets a deadline. */
+    private static final long SET_DEADLINE = 0;
+
+    /** The sum of the commands that {@link #haltAtDeadline} submits. */
+    private static final long SUM_BEFORE_DEADLINE = 1 + 10;
+
+    private static final long REQUEST_ID = 1;
+
+    private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
+    private final List<SimulatedMachine> all = cluster.grow(3, /* level= */ 4, build(/* isFixed= */ false));
     private final SimulatedMachine first = all.get(0);
     private final SimulatedMachine third = all.get(2);
 
@@ -47,7 +59,7 @@ final class FailingDeadlineTest {
 
         @Override
         public Long apply(CommandContext context, Long number) {
-            if (number == 0) {
+            if (number == SET_DEADLINE) {
                 dueMs = context.timeMs() + 100;
             }
             sum = Math.addExact(sum, number);
@@ -95,9 +107,9 @@ final class FailingDeadlineTest {
     }
 
     /** Leaves a sum of 1, and a command for 10 that waits. Returns the index of the halt. */
-    private long halt() {
+    private long haltAtDeadline() {
         cluster.await(submit(1));
-        cluster.await(submit(0));
+        cluster.await(submit(SET_DEADLINE));
         cluster.runFor(2_000);
         cluster.failureOf(submit(10));
         return status(first).haltedIndex();
@@ -105,18 +117,18 @@ final class FailingDeadlineTest {
 
     private void assertSums(long expected) {
         assertThat(all)
-                .extracting(each -> cluster.await(member(each).machine(TYPE).readAsync(0L, Consistency.LINEARIZABLE)))
+                .extracting(host -> cluster.await(member(host).machine(TYPE).readAsync(0L, Consistency.LINEARIZABLE)))
                 .containsOnly(expected);
     }
 
     private void deployFix() {
-        all.forEach(each -> cluster.restart(each, build(true)));
+        all.forEach(host -> cluster.restart(host, build(/* isFixed= */ true)));
         cluster.runFor(5_000);
     }
 
     @Test
     void statusNamesTheCallAndItsRemedyAndASkipIsRejected() {
-        long index = halt();
+        long index = haltAtDeadline();
 
         MachinesStatus remote =
                 cluster.await(member(third).clusterStatus()).machines().orElseThrow();
@@ -128,7 +140,7 @@ final class FailingDeadlineTest {
     @Test
     void failedCommandCannotBePostponed() {
         cluster.await(submit(1));
-        cluster.failureOf(submit(Long.MAX_VALUE));
+        cluster.failureOf(submit(Long.MAX_VALUE)); // overflows in apply()
 
         assertThatThrownBy(
                         () -> member(first).postponeDeadlineAsync(status(first).haltedIndex(), DELAY))
@@ -138,30 +150,32 @@ final class FailingDeadlineTest {
     @Test
     void postponementHoldsInSnapshotsAndReplaysAndTheFixHandlesTheDeadlineOnce() {
         third.kill();
-        cluster.await(member(first).postponeDeadlineAsync(halt(), DELAY));
+        long index = haltAtDeadline();
+        cluster.await(member(first).postponeDeadlineAsync(index, DELAY));
         cluster.runFor(2_000);
 
         deployFix();
 
-        assertSums(11);
+        assertSums(SUM_BEFORE_DEADLINE);
         cluster.runFor(DELAY.toMillis());
-        assertSums(22);
+        assertSums(2 * SUM_BEFORE_DEADLINE);
     }
 
     @Test
     void clientsPostponementEndsInAnotherHaltWithoutAFix() {
-        long index = halt();
-        Requester client = Requester.sendFrom(cluster.machine(), third, new Packet.PostponeDeadline(1, index, 5_000));
+        long index = haltAtDeadline();
+        Requester client =
+                Requester.sendFrom(cluster.machine(), third, new Packet.PostponeDeadline(REQUEST_ID, index, 5_000));
         cluster.runFor(2_000);
 
-        assertThat(client.responses()).containsExactly(new Packet.Done(1));
-        assertSums(11);
+        assertThat(client.responses()).containsExactly(new Packet.Done(REQUEST_ID));
+        assertSums(SUM_BEFORE_DEADLINE);
         cluster.runFor(5_000);
         assertThat(status(first).haltedIndex()).isGreaterThan(index);
     }
 
     private List<Packet> postponeAsClient(long index, Duration delay) {
-        Packet.PostponeDeadline request = new Packet.PostponeDeadline(1, index, delay.toMillis());
+        Packet.PostponeDeadline request = new Packet.PostponeDeadline(REQUEST_ID, index, delay.toMillis());
         Requester client = Requester.sendFrom(cluster.machine(), third, request);
         cluster.runFor(2_000);
         return List.copyOf(client.responses());
@@ -169,21 +183,23 @@ final class FailingDeadlineTest {
 
     @Test
     void secondPostponementIsRejectedUnlessItIsARetry() {
-        long index = halt();
+        long index = haltAtDeadline();
         Duration hour = Duration.ofHours(1);
         postponeAsClient(index, hour);
 
-        assertThat(postponeAsClient(index, hour)).containsExactly(new Packet.Done(1));
+        assertThat(postponeAsClient(index, hour)).containsExactly(new Packet.Done(REQUEST_ID));
         assertThat(postponeAsClient(index, DELAY).toString()).contains("already postponed until");
         assertThatThrownBy(() -> member(first).postponeDeadlineAsync(index, DELAY))
                 .hasMessageContaining("already postponed until");
+
+        // This much later, the same delay no longer counts as a retry.
         cluster.runFor(65_000);
         assertThat(postponeAsClient(index, hour).toString()).contains("already postponed until");
     }
 
     @Test
     void onlyOneOfTwoConcurrentDelaysIsAccepted() {
-        long index = halt();
+        long index = haltAtDeadline();
 
         List<CompletableFuture<Void>> requests = List.of(
                 member(first).postponeDeadlineAsync(index, DELAY),
@@ -198,7 +214,8 @@ final class FailingDeadlineTest {
 
     @Test
     void statusShowsAPostponementUntilTheDeadlineIsHandled() {
-        cluster.await(member(first).postponeDeadlineAsync(halt(), DELAY));
+        long index = haltAtDeadline();
+        cluster.await(member(first).postponeDeadlineAsync(index, DELAY));
         cluster.runFor(2_000);
         deployFix();
 
@@ -209,14 +226,14 @@ final class FailingDeadlineTest {
 
     @Test
     void commandsFailureSaysThatItTakesEffectLater() {
-        halt();
+        haltAtDeadline();
 
         assertThat(cluster.failureOf(submit(1))).hasMessageContaining("takes effect when the halt ends");
     }
 
     @Test
     void skipsThatAnOlderVersionAppendedAtADeadlineStillApply() {
-        halt();
+        haltAtDeadline();
         for (int i = 0; i < 2; i++) { // the timer entry, then the command
             cluster.appendUnchecked(
                     MachineIds.of("pando/operator"),
@@ -225,6 +242,6 @@ final class FailingDeadlineTest {
 
         deployFix();
 
-        assertSums(2);
+        assertSums(2); // the 10 was skipped, and the deadline has doubled the 1
     }
 }

@@ -16,9 +16,10 @@ import org.junit.jupiter.api.Test;
 
 /** {@code Member.onLeadership} reports when a member leads and has applied the log, and when that ends. */
 final class LeadershipSignalTest {
-    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
     private final List<Optional<Leadership>> signals = new ArrayList<>();
 
+    /** Lets time pass, and checks all signals so far: true means "leads", and false means "does not lead". */
     private void assertSignals(Boolean... arePresent) {
         cluster.runFor(3_000);
         assertThat(signals).map(Optional::isPresent).containsExactly(arePresent);
@@ -34,6 +35,8 @@ final class LeadershipSignalTest {
         cluster.await(member(successor).transferLeadershipAsync());
 
         assertSignals(false, true);
+
+        // The reported index is that of the new leader's first entry.
         assertThat(signals.get(1))
                 .contains(new Leadership(member(successor).term().number(), index + 1));
     }
@@ -51,11 +54,12 @@ final class LeadershipSignalTest {
 
     @Test
     void aHaltSuspendsTheLeadershipUntilTheCommandIsSkipped() {
-        SimulatedMachine only = cluster.grow(1, 2, registering(List.of(A))).get(0);
+        SimulatedMachine only =
+                cluster.grow(1, /* level= */ 2, registering(List.of(A))).get(0);
         cluster.runFor(1_000);
         member(only).onLeadership(signals::add);
 
-        cluster.failureOf(submit(only, A, "!"));
+        cluster.failureOf(submit(only, A, "!")); // throws, and so halts the state machine
         assertSignals(true, false);
 
         cluster.await(member(only).skipAsync(status(only).haltedIndex()));

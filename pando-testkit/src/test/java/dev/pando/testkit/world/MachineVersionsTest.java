@@ -16,6 +16,7 @@ import dev.pando.NotDoneException;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
 import dev.pando.client.ThreadlessClient;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -33,7 +34,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A state machine's version and random seed change at one index, and every replay sees them as they were. */
+/**
+ * An application declares a version for its state machine. The cluster activates a new version once every member
+ * supports it. The version and the random seed change at one log index, and a replay must see them as they were.
+ *
+ * <p>{@code OLD} declares version 0. {@code NEW} declares version 2, which the command "new" requires. A result begins
+ * with the version under which its command was applied, such as "v2". A command is early if it arrives before its
+ * version is active.
+ */
 final class MachineVersionsTest {
     private static final MachineType<String, String> OLD = new MachineType<>("trail", Codec.strings(), Codec.strings());
     private static final MachineType<String, String> NEW = new MachineType<>(
@@ -44,7 +52,7 @@ final class MachineVersionsTest {
     private static final String OUTDATED =
             "version 2 of state machine 'trail', but this member supports only version 0";
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
     private final Map<SimulatedMachine, Trail> instances = new HashMap<>();
     private final List<SimulatedMachine> all = new ArrayList<>();
     private boolean isSnapshotDue;
@@ -74,7 +82,8 @@ final class MachineVersionsTest {
         }
     }
 
-    private UnaryOperator<RaftOptions> code(SimulatedMachine host, MachineType<String, String> type) {
+    /** Returns the options of a release with this type. Records the host's latest instance in {@code instances}. */
+    private UnaryOperator<RaftOptions> release(SimulatedMachine host, MachineType<String, String> type) {
         return options -> options.segmentBytes(8192)
                 .compaction(situation -> isSnapshotDue)
                 .machine(type, () -> {
@@ -88,15 +97,15 @@ final class MachineVersionsTest {
         for (int i = 0; i < members; i++) {
             SimulatedMachine host = cluster.machine();
             host.setHighestLevel(level);
-            host.tune(code(host, type));
+            host.tune(release(host, type));
             cluster.up(host, all.isEmpty() ? Intent.START : Intent.JOIN, all.toArray(SimulatedMachine[]::new));
             all.add(host);
         }
     }
 
     private void upgrade(SimulatedMachine host) {
-        host.setHighestLevel(4);
-        cluster.restart(host, code(host, NEW));
+        host.setHighestLevel(FeatureLevel.MACHINE_VERSIONS);
+        cluster.restart(host, release(host, NEW));
         cluster.runFor(5_000);
     }
 
@@ -115,7 +124,7 @@ final class MachineVersionsTest {
 
     @Test
     void newClusterStartsAtTheDeclaredVersion() {
-        grow(1, 4, NEW);
+        grow(1, FeatureLevel.MACHINE_VERSIONS, NEW);
 
         assertThat(submit(NEW, "new")).startsWith("v2");
     }
@@ -125,8 +134,8 @@ final class MachineVersionsTest {
     void newCommandRightAfterTheLastUpgradeWaitsForTheActivation(int level) {
         grow(1, level, OLD);
         submit(OLD, "");
-        all.get(0).setHighestLevel(4);
-        cluster.restart(all.get(0), code(all.get(0), NEW));
+        all.get(0).setHighestLevel(FeatureLevel.MACHINE_VERSIONS);
+        cluster.restart(all.get(0), release(all.get(0), NEW));
 
         assertThat(submit(NEW, "new")).startsWith("v2");
     }
@@ -134,29 +143,36 @@ final class MachineVersionsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void memberWhoseNewCodeHaltsHoldsTheVersionBackAndCanRollBack(int members) {
-        grow(members, 4, OLD);
+        grow(members, FeatureLevel.MACHINE_VERSIONS, OLD);
         submit(OLD, "!");
         all.subList(0, members - 1).forEach(this::upgrade);
         SimulatedMachine last = all.get(members - 1);
 
+        // This member's new code throws when it replays the command "!".
         cluster.restart(last, options -> options.machine(NEW, () -> new JournalMachine(new ArrayList<>())));
         cluster.runFor(5_000);
 
         assertThat(all)
                 .extracting(host -> statusOf(host).versions())
-                .containsOnly(new Versions(2, 0, List.of(member(last).self().id())));
-        cluster.restart(last, code(last, OLD));
+                .containsOnly(new Versions(
+                        /* supported= */ 2,
+                        /* active= */ 0,
+                        List.of(member(last).self().id())));
+        cluster.restart(last, release(last, OLD));
         upgrade(last);
         assertThat(submit(NEW, "new")).startsWith("v2");
     }
 
     @Test
     void readReplicaHoldsAVersionBackAlsoWhileItIsDown() {
-        grow(2, 4, OLD);
+        grow(2, FeatureLevel.MACHINE_VERSIONS, OLD);
         SimulatedMachine replica = cluster.machine();
-        replica.tune(options -> code(replica, OLD).apply(options).readReplica());
+        replica.tune(options -> release(replica, OLD).apply(options).readReplica());
         cluster.up(replica, Intent.JOIN, all.get(0));
-        Versions waiting = new Versions(2, 0, List.of(member(replica).self().id()));
+        Versions waiting = new Versions(
+                /* supported= */ 2,
+                /* active= */ 0,
+                List.of(member(replica).self().id()));
 
         all.forEach(this::upgrade);
         assertThat(statusOf(cluster.leader()).versions()).isEqualTo(waiting);
@@ -164,15 +180,16 @@ final class MachineVersionsTest {
         cluster.runFor(5_000);
         assertThat(statusOf(cluster.leader()).versions()).isEqualTo(waiting);
 
-        replica.tune(code(replica, NEW));
+        replica.tune(release(replica, NEW));
         cluster.up(replica, Intent.RESUME);
         cluster.runFor(5_000);
-        assertThat(statusOf(replica).versions()).isEqualTo(new Versions(2, 2, List.of()));
+        assertThat(statusOf(replica).versions())
+                .isEqualTo(new Versions(/* supported= */ 2, /* active= */ 2, List.of()));
     }
 
     @Test
     void oldLeaderNamesTheAwaitedMembers() {
-        grow(3, 4, OLD);
+        grow(3, FeatureLevel.MACHINE_VERSIONS, OLD);
         upgrade(all.get(2));
 
         assertThat(statusOf(all.get(0)).versions().awaited())
@@ -183,7 +200,7 @@ final class MachineVersionsTest {
 
     @Test
     void activationEventNamesTheVersion() {
-        grow(2, 4, OLD);
+        grow(2, FeatureLevel.MACHINE_VERSIONS, OLD);
         all.forEach(this::upgrade);
 
         assertThat(member(all.get(0)).status().events())
@@ -193,7 +210,7 @@ final class MachineVersionsTest {
 
     @Test
     void guardedReleaseReplaysAnEarlyCommandThatTheOldReleaseAccepted() {
-        grow(1, 4, OLD);
+        grow(1, FeatureLevel.MACHINE_VERSIONS, OLD);
         String trail = submit(OLD, "new");
         upgrade(all.get(0));
 
@@ -202,10 +219,10 @@ final class MachineVersionsTest {
 
     @Test
     void cappedMemberKeepsTheLevelAndTheVersion() {
-        grow(2, 3, OLD);
+        grow(2, FeatureLevel.MACHINE_VERSIONS - 1, OLD);
         SimulatedMachine capped = all.get(1);
-        capped.setHighestLevel(4);
-        cluster.restart(capped, options -> code(capped, NEW).apply(options).maxProtocolLevel(3));
+        capped.setHighestLevel(FeatureLevel.MACHINE_VERSIONS);
+        cluster.restart(capped, options -> release(capped, NEW).apply(options).maxProtocolLevel(3));
         upgrade(all.get(0));
 
         assertThat(submit(NEW, "")).startsWith("v0");
@@ -217,7 +234,7 @@ final class MachineVersionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void earlyCommandFailsAloneAlthoughTheOldLeaderCanDecodeIt(boolean isThroughClient) {
-        grow(3, 4, OLD);
+        grow(3, FeatureLevel.MACHINE_VERSIONS, OLD);
         upgrade(all.get(2));
         ThreadlessClient client = AwaitTest.clientOf(cluster, all.get(0));
         Function<String, CompletableFuture<String>> submit =
@@ -236,7 +253,7 @@ final class MachineVersionsTest {
 
     @Test
     void upgradedLeaderRejectsAnEarlyCommandThatItsSenderDidNotCheck() {
-        grow(2, 4, OLD);
+        grow(2, FeatureLevel.MACHINE_VERSIONS, OLD);
         upgrade(all.get(1));
         cluster.await(member(all.get(1))
                 .transferLeadershipAsync(member(all.get(1)).self().id()));
@@ -247,7 +264,7 @@ final class MachineVersionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void restartJoinAndRebuildReplayEachEntryAsItWasApplied(boolean hasSnapshot) {
-        grow(3, 3, OLD);
+        grow(3, FeatureLevel.MACHINE_VERSIONS - 1, OLD);
         String trail = submit(OLD, "");
         all.forEach(this::upgrade);
         isSnapshotDue = hasSnapshot;
@@ -257,10 +274,12 @@ final class MachineVersionsTest {
         trail += submit(NEW, "");
         assertThat(trail).matches("v0 .*;v2 .*;v2 .*;");
 
+        // A member that restarts and one that joins must both reach the same state.
         upgrade(all.get(1));
-        grow(1, 4, NEW);
+        grow(1, FeatureLevel.MACHINE_VERSIONS, NEW);
         assertThat(instances.values()).extracting(instance -> instance.trail).containsOnly(trail);
 
+        // After a command throws, each member rebuilds its state in a new instance.
         List<Trail> before = List.copyOf(instances.values());
         assertThat(cluster.failureOf(submitAsync(all.get(0), NEW, "throw"))).isInstanceOf(MachineHaltedException.class);
         cluster.runFor(3_000);
@@ -273,11 +292,13 @@ final class MachineVersionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void memberThatRollsBackDuringTheActivationHalts(boolean getsSnapshot) {
-        grow(3, 4, OLD);
+        grow(3, FeatureLevel.MACHINE_VERSIONS, OLD);
         upgrade(all.get(0));
         upgrade(all.get(1));
         cluster.await(member(all.get(0))
                 .transferLeadershipAsync(member(all.get(0)).self().id()));
+
+        // The victim stops just before it would receive the entry that activates the version.
         SimulatedMachine victim = all.get(1);
         cluster.whenConfigurationIsAppended(all.get(0), victim::kill);
         upgrade(all.get(2));
@@ -287,10 +308,11 @@ final class MachineVersionsTest {
         }
         cluster.runFor(3_000);
 
-        victim.tune(code(victim, OLD));
+        victim.tune(release(victim, OLD));
         assertThat(victim.start(Intent.RESUME, List.of())).isNull();
         cluster.runFor(5_000);
-        assertThat(cluster.sources(victim).isEmpty()).isNotEqualTo(getsSnapshot);
+        boolean hasFetchedSnapshot = !cluster.sources(victim).isEmpty();
+        assertThat(hasFetchedSnapshot).isEqualTo(getsSnapshot);
         assertThat(statusOf(victim).trouble()).contains(OUTDATED);
         assertThat(instances.get(victim).trail).isEmpty();
 
@@ -300,10 +322,10 @@ final class MachineVersionsTest {
 
     @Test
     void olderCodeCanNeitherResumeNorJoin() {
-        grow(3, 4, NEW);
+        grow(3, FeatureLevel.MACHINE_VERSIONS, NEW);
         SimulatedMachine host = all.get(2);
         host.kill();
-        host.tune(code(host, OLD));
+        host.tune(release(host, OLD));
         assertThat(host.start(Intent.RESUME, List.of()))
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining(OUTDATED);
@@ -315,16 +337,16 @@ final class MachineVersionsTest {
                 rejection.complete(cause);
             }
         });
-        joiner.tune(code(joiner, OLD));
+        joiner.tune(release(joiner, OLD));
         assertThat(joiner.start(Intent.JOIN, List.of(all.get(1).address()))).isNull();
         assertThat(cluster.await(rejection)).isInstanceOf(JoinException.class).hasMessageContaining(OUTDATED);
     }
 
     @Test
     void versionActivatesWithoutTheWitness() {
-        grow(2, 4, OLD);
+        grow(2, FeatureLevel.MACHINE_VERSIONS, OLD);
         SimulatedMachine witness = cluster.machine();
-        witness.setHighestLevel(4);
+        witness.setHighestLevel(FeatureLevel.MACHINE_VERSIONS);
         witness.tune(RaftOptions::witness);
         cluster.up(witness, Intent.JOIN, all.get(0));
         cluster.await(submitAsync(all.get(0), OLD, "old"));

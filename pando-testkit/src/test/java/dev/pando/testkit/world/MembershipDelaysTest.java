@@ -10,7 +10,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How long members wait before they remove a member, give up a join, move leadership or bootstrap a cluster. */
+/**
+ * How long members wait before they remove a member, give up a join, move leadership or bootstrap a cluster.
+ *
+ * <p>Most tests run until just before a delay ends, check that nothing has happened, and then wait for the event. Peers
+ * are members that start with the same list of addresses. Empty peers, which have no data, wait before they bootstrap,
+ * because an existing cluster may still connect to them.
+ */
 final class MembershipDelaysTest {
     private static final long ELECTION_TIMEOUT_MS = 1_000;
 
@@ -23,7 +29,8 @@ final class MembershipDelaysTest {
 
     @Test
     void unresponsiveMemberIsKeptForTenElectionTimeoutsWhateverTheSetting() {
-        SimulatedCluster cluster = SimulatedCluster.of(3, 1, OPTIONS.removeSilentAfter(Duration.ofMillis(1)));
+        SimulatedCluster cluster =
+                SimulatedCluster.of(3, /* seed= */ 1, OPTIONS.removeSilentAfter(Duration.ofMillis(1)));
         SimulatedMachine leader = cluster.leader();
 
         cluster.othersThan(leader).get(0).crash();
@@ -35,7 +42,7 @@ final class MembershipDelaysTest {
     void newLeaderGivesAnUnresponsiveMemberTheWholeTimeAgain() {
         long removeAfterMs = 20_000;
         SimulatedCluster cluster =
-                SimulatedCluster.of(3, 1, OPTIONS.removeSilentAfter(Duration.ofMillis(removeAfterMs)));
+                SimulatedCluster.of(3, /* seed= */ 1, OPTIONS.removeSilentAfter(Duration.ofMillis(removeAfterMs)));
         SimulatedMachine leader = cluster.leader();
         SimulatedMachine successor = cluster.othersThan(leader).get(0);
         cluster.othersThan(leader, successor).get(0).crash();
@@ -55,7 +62,7 @@ final class MembershipDelaysTest {
 
     @Test
     void learnerThatAbandonsItsJoinWaitsTwoElectionTimeoutsForAPromotionInFlight() {
-        SimulatedCluster cluster = SimulatedCluster.of(3, 1, OPTIONS);
+        SimulatedCluster cluster = SimulatedCluster.of(3, /* seed= */ 1, OPTIONS);
         SimulatedMachine joiner = cluster.machine();
         List<SimulatedMachine> voters = cluster.othersThan(joiner);
         joiner.start(Intent.JOIN, List.of(cluster.leader().address()));
@@ -75,7 +82,7 @@ final class MembershipDelaysTest {
 
     @Test
     void newLeaderLeadsForFiveElectionTimeoutsBeforeItYieldsToAPreferredMember() {
-        SimulatedCluster cluster = SimulatedCluster.of(3, 1, OPTIONS);
+        SimulatedCluster cluster = SimulatedCluster.of(3, /* seed= */ 1, OPTIONS);
         SimulatedMachine ordinary = cluster.leader();
         SimulatedMachine preferred = cluster.othersThan(ordinary).get(0);
         cluster.restart(preferred, options -> options.priority(1));
@@ -92,7 +99,7 @@ final class MembershipDelaysTest {
 
     @Test
     void emptyPeersBootstrapOnlyAfterTheLastOneHasListenedForTwoAndAHalfElectionTimeouts() {
-        SupervisedPeers peers = new SupervisedPeers(2, 1);
+        SupervisedPeers peers = new SupervisedPeers(2, /* seed= */ 1);
         SimulatedMachine first = peers.machines.get(0);
         peers.run(first);
         peers.cluster.runFor(10_000);
@@ -106,7 +113,7 @@ final class MembershipDelaysTest {
 
     @Test
     void emptyPeerBootstrapsOnlyTenElectionTimeoutsAfterItsFormerClusterLastDialledIt() {
-        SupervisedPeers peers = new SupervisedPeers(1, 1);
+        SupervisedPeers peers = new SupervisedPeers(1, /* seed= */ 1);
         SimulatedCluster cluster = peers.cluster;
         SimulatedMachine peer = peers.machines.get(0);
         peers.runAllUntilFormed();

@@ -8,6 +8,7 @@ import dev.pando.CommandContext;
 import dev.pando.MachineType;
 import dev.pando.MemberEvent;
 import dev.pando.StateMachine;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,13 +21,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Results that cannot be compared show in the status, and only delay the detection of a divergence. */
+/**
+ * Members compare checksums of their results to detect a state machine that has diverged. During an upgrade, two
+ * releases may encode the same result differently, so the results can be compared only in part. The status must show
+ * this, and a real divergence must be detected after the upgrade.
+ *
+ * <p>A template describes a release's encoding: its "#" is replaced by the current sum.
+ */
 @Tag("slow")
 final class PartialComparisonTest {
     private static final MachineType<Long, String> TYPE = new MachineType<>("m", Codec.longs(), Codec.strings());
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
     private final List<SimulatedMachine> all = new ArrayList<>();
+    /** The instance that was created last, on any member. */
     private Sum newest;
 
     private static final class Sum implements StateMachine<Long, String> {
@@ -64,7 +72,7 @@ final class PartialComparisonTest {
     private void start(String template) {
         for (int i = 0; i < 3; i++) {
             SimulatedMachine host = cluster.machine();
-            host.setHighestLevel(4);
+            host.setHighestLevel(FeatureLevel.MACHINE_VERSIONS);
             install(host, 0, template);
             cluster.up(host, all.isEmpty() ? Intent.START : Intent.JOIN, all.toArray(SimulatedMachine[]::new));
             all.add(host);
@@ -90,12 +98,15 @@ final class PartialComparisonTest {
         return member(host).status().vitals().partlyComparedMachines();
     }
 
+    /** Returns, for each member, whether one of its events contains the text. */
     private List<Boolean> haveReported(String text) {
-        return all.stream()
-                .map(host -> member(host).status().events().stream()
-                        .map(MemberEvent::detail)
-                        .anyMatch(detail -> detail.contains(text)))
-                .toList();
+        return all.stream().map(host -> hasReported(host, text)).toList();
+    }
+
+    private static boolean hasReported(SimulatedMachine host, String text) {
+        return member(host).status().events().stream()
+                .map(MemberEvent::detail)
+                .anyMatch(detail -> detail.contains(text));
     }
 
     @ParameterizedTest
@@ -107,8 +118,8 @@ final class PartialComparisonTest {
     void divergenceDuringAnUpgradeIsDetectedByTheFirstResultAfterIt(int version, String before, String after) {
         start(before);
         submit();
-        upgrade(2, version, after);
-        newest.sum += 100;
+        upgrade(/* position= */ 2, version, after);
+        newest.sum += 100; // the upgraded member diverges
         for (int position = 1; position >= 0; position--) {
             submit();
             assertThat(all).map(PartialComparisonTest::partlyCompared).containsOnly(1L);
@@ -127,7 +138,7 @@ final class PartialComparisonTest {
     @Test
     void otherFieldsFromTheSameBuildAndVersionAreAnErrorWithoutAHalt() {
         start("{\"old\":#}");
-        upgrade(2, 0, "{\"new\":#}");
+        upgrade(/* position= */ 2, /* version= */ 0, "{\"new\":#}");
 
         submit();
 
@@ -138,7 +149,7 @@ final class PartialComparisonTest {
     @Test
     void otherEncodingBecomesAnErrorAfterAnHour() {
         start("old #");
-        upgrade(2, 1, "new #");
+        upgrade(/* position= */ 2, /* version= */ 1, "new #");
         submit();
 
         cluster.runFor(Duration.ofMinutes(59).toMillis());

@@ -16,7 +16,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member with a corrected state machine reaches the state of those that skipped the command. */
+/**
+ * A state machine halts when it throws: it applies no further command, although its member still replicates the log. A
+ * skip is an operator's request, stored in the log, that every member leave out the failing command.
+ *
+ * <p>A member that replays the log with a corrected build could apply that command. It must leave it out too, or its
+ * state would differ from that of the others.
+ *
+ * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
+ */
 final class PermanentSkipTest extends BuildsScenario {
 
     /** The log fits one segment, so other members replay it although the skip causes a snapshot. */
@@ -24,6 +32,7 @@ final class PermanentSkipTest extends BuildsScenario {
         super(options -> Build.USUAL.apply(options).segmentBytes(4 << 20));
     }
 
+    /** Checks that the member has applied exactly one earlier command of length 1, and has not diverged. */
     private void assertSameAsTheOthers(SimulatedMachine machine) {
         cluster.runFor(6_000);
         assertThat(cluster.await(submit(machine, A, "2"))).isEqualTo("2");
@@ -35,10 +44,11 @@ final class PermanentSkipTest extends BuildsScenario {
         cluster.await(requestSkipAfter(snapshotsDue));
     }
 
+    /** Halts A, submits a command that takes effect after the halt, grows the log, and requests the skip. */
     private CompletableFuture<Void> requestSkipAfter(int snapshotsDue) {
-        long index = poison();
+        long index = haltWithPoison();
         cluster.failureOf(submit(first, A, "1"));
-        write(snapshotsDue);
+        writeUntilSnapshotsAreDue(snapshotsDue);
         return member(first).skipAsync(index);
     }
 
@@ -47,7 +57,7 @@ final class PermanentSkipTest extends BuildsScenario {
     void newMemberSkipsTheCommand(int snapshotsDue) {
         skipAfter(snapshotsDue);
 
-        SimulatedMachine joiner = join(Build.CORRECTED, false);
+        SimulatedMachine joiner = join(Build.CORRECTED, /* isReplica= */ false);
 
         assertSameAsTheOthers(joiner);
         assertThat(member(joiner).status().vitals().storage().snapshotsReceived())
@@ -79,10 +89,10 @@ final class PermanentSkipTest extends BuildsScenario {
 
     @Test
     void memberWhoseSnapshotHasTheCommandHaltsUntilItHasCopiedTheLeaders() {
-        SimulatedMachine replica = join(Build.CORRECTED, true);
-        long index = poison();
+        SimulatedMachine replica = join(Build.CORRECTED, /* isReplica= */ true);
+        long index = haltWithPoison();
         cluster.failureOf(submit(first, A, "1"));
-        write(2);
+        writeUntilSnapshotsAreDue(2);
         cluster.cutOff(replica, all);
         cluster.runFor(3_000);
         cluster.await(member(first).skipAsync(index));
@@ -99,13 +109,16 @@ final class PermanentSkipTest extends BuildsScenario {
     @Test
     void skippingTheRequestKeepsTheCommand() {
         cluster.await(submit(first, A, "1"));
-        long command = member(first).status().lastIndex();
+        long commandIndex = member(first).status().lastIndex();
         all.forEach(machine -> cluster.await(read(machine, A)));
         all.forEach(machine -> cluster.await(member(machine).compactAsync()));
-        cluster.appendUnchecked(MachineIds.of("pando/operator"), Codec.longs().encode(command));
+
+        // Forge a request to skip a command that all snapshots include. The members halt at that request.
+        cluster.appendUnchecked(MachineIds.of("pando/operator"), Codec.longs().encode(commandIndex));
 
         cluster.await(member(first).skipAsync(status(first).haltedIndex()));
 
-        assertSameAsTheOthers(join(Build.USUAL, false));
+        SimulatedMachine joiner = join(Build.USUAL, /* isReplica= */ false);
+        assertSameAsTheOthers(joiner);
     }
 }

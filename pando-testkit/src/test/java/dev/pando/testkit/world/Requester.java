@@ -8,8 +8,15 @@ import dev.pando.transport.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Sends raw requests to a member over one connection, and collects the responses. */
+/**
+ * A simulated client for tests that need exact packets, without a real client's retries and redirects. It sends its
+ * requests to a member as soon as the connection opens, and collects the responses while the test lets time pass.
+ */
 final class Requester implements ConnectionHandler {
+
+    /** The group number on a connection to a plain member. */
+    private static final long GROUP = 0;
+
     private final List<Packet> requests;
     private final List<Packet> responses = new ArrayList<>();
     private final List<Connection> connections = new ArrayList<>();
@@ -20,24 +27,28 @@ final class Requester implements ConnectionHandler {
         this.requests = requests;
     }
 
-    /** Connects as a client from the host {@code own}. */
-    static Requester sendFrom(SimulatedMachine own, SimulatedMachine member, Packet... requests) {
+    /** Connects as a client from the host {@code clientHost}. */
+    static Requester sendFrom(SimulatedMachine clientHost, SimulatedMachine member, Packet... requests) {
         return sendFrom(
-                own, Hello.client(SimulatedCluster.member(member).status().cluster()), member, requests);
+                clientHost,
+                Hello.client(SimulatedCluster.member(member).status().cluster()),
+                member,
+                requests);
     }
 
     /** Connects with the identity in {@code hello}. */
-    static Requester sendFrom(SimulatedMachine own, Hello hello, SimulatedMachine member, Packet... requests) {
+    static Requester sendFrom(SimulatedMachine clientHost, Hello hello, SimulatedMachine member, Packet... requests) {
         Requester requester = new Requester(List.of(requests));
-        own.startClient((loop, transport) -> transport.connect(member.address(), hello, requester));
+        clientHost.startClient((loop, transport) -> transport.connect(member.address(), hello, requester));
         return requester;
     }
 
     /** Sends a further request, once the connection is open. */
     void send(Packet request) {
-        connections.get(0).send(0, request);
+        connections.get(0).send(GROUP, request);
     }
 
+    /** Returns the live list of received packets, except for status replies. */
     List<Packet> responses() {
         return responses;
     }
@@ -54,7 +65,7 @@ final class Requester implements ConnectionHandler {
     @Override
     public void opened(Connection connection, Verdict.Welcome welcome) {
         connections.add(connection);
-        requests.forEach(request -> connection.send(0, request));
+        requests.forEach(request -> connection.send(GROUP, request));
     }
 
     @Override

@@ -26,11 +26,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A seed that is restored with a list of peers acknowledges no write until it has had a second voter. */
+/**
+ * When members start with a list of peers, one of them, the seed, bootstraps the cluster. Here the seed is restored
+ * from a backup. It must acknowledge no write until it has had a second voter, because until then its disk holds the
+ * only copy.
+ */
 final class RestoredSeedTest {
     private static final int SEGMENT_BYTES = 64 << 10;
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
     private final SimulatedMachine seed = cluster.machine();
     private final SimulatedMachine second = cluster.machine();
     private ClientSession restoredSession;
@@ -47,6 +51,16 @@ final class RestoredSeedTest {
         String session = cluster.await(member(original).openClientSession(Duration.ofMinutes(10)))
                 .id();
         Path backup = folder.resolve("backup");
+        writeBackup(original, backup);
+        original.kill();
+
+        restoreOnSeed(backup);
+        second.tune(RestoredSeedTest::withSum);
+        restartSeed();
+        restoredSession = member(seed).clientSession(session);
+    }
+
+    private void writeBackup(SimulatedMachine original, Path backup) throws IOException {
         try (OutputStream out = Files.newOutputStream(backup)) {
             BackupWriter writer =
                     new BackupWriter(out, member(original).status().cluster());
@@ -55,15 +69,15 @@ final class RestoredSeedTest {
             }
             writer.finish();
         }
-        original.kill();
+    }
+
+    /** Fills the seed's data directory from the backup, with arbitrary new ids. */
+    private void restoreOnSeed(Path backup) throws IOException {
         LogOptions log = LogOptions.defaults().withSegmentBytes(SEGMENT_BYTES);
         try (DataDirectory directory = DataDirectory.open(seed.disk(), Path.of("/" + seed), log)) {
             new BackupRestorer(directory, BackupReader.Source.of(backup), ProtocolLevel.HIGHEST)
                     .run(new MemberId(7, 8), new ClusterId(9, 10), seed.address());
         }
-        second.tune(RestoredSeedTest::withSum);
-        restartSeed();
-        restoredSession = member(seed).clientSession(session);
     }
 
     private void restartSeed() {
@@ -122,7 +136,7 @@ final class RestoredSeedTest {
 
     @Test
     void commandThatWaitsOnAHaltedSeedFailsAndDoesNotBlockTheSkip() {
-        cluster.appendUnchecked(SumMachine.TYPE.id(), new byte[1]);
+        haltSeed();
         CompletableFuture<Long> command = SumMachine.on(seed).submitAsync(1L);
         cluster.runFor(1_000);
 
@@ -136,10 +150,15 @@ final class RestoredSeedTest {
 
     @Test
     void aHaltedSeedCanSkipSoThatASecondVoterCanJoin() {
-        cluster.appendUnchecked(SumMachine.TYPE.id(), new byte[1]);
+        haltSeed();
 
         cluster.await(member(seed).skipAsync(JournalMachine.status(seed).haltedIndex()));
 
         assertWaitsForSecondVoter(SumMachine.on(seed).submitAsync(1L));
+    }
+
+    /** Halts the seed's state machine with a command that is too short to decode. */
+    private void haltSeed() {
+        cluster.appendUnchecked(SumMachine.TYPE.id(), new byte[1]);
     }
 }

@@ -10,14 +10,18 @@ import dev.pando.Snapshot;
 import dev.pando.StorageFailedException;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.io.DataOutputStream;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Known Raft pitfalls that lie outside the Raft core, in the handling of storage and snapshots. */
+/**
+ * Known Raft pitfalls that lie outside the Raft core, in the handling of storage and snapshots. The prefix of a test's
+ * name, such as s23, is the pitfall's number in docs/internals/testing.md.
+ */
 final class RuntimePitfallsTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(
-            3, 1, Raft.options().segmentBytes(256 << 10).machine(SumMachine.TYPE, SumWithView::new));
+            3, /* seed= */ 1, Raft.options().segmentBytes(256 << 10).machine(SumMachine.TYPE, SumWithView::new));
     private final SimulatedMachine leader = cluster.leader();
     private final SimulatedMachine follower = cluster.othersThan(leader).get(0);
 
@@ -38,7 +42,7 @@ final class RuntimePitfallsTest {
     void s26_commandAppliedDuringASnapshotIsReplayedAfterARestart() {
         add(1);
         long snapshotIndex = member(follower).status().appliedIndex();
-        follower.stallSnapshotsFor(5_000_000_000L);
+        follower.stallSnapshotsFor(Duration.ofSeconds(5).toNanos());
         CompletableFuture<Compaction> compaction = member(follower).compactAsync();
         cluster.runFor(100);
         add(10);

@@ -18,7 +18,16 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Skips of a command that a member may have applied in another process, or received in a snapshot. */
+/**
+ * A state machine halts when it throws: it applies no further command, although its member still replicates the log. A
+ * skip is an operator's request, stored in the log, that every member leave out the failing command. The leader accepts
+ * it only by force if a member may already have applied that command.
+ *
+ * <p>A member may have done so before a restart, with another build. It therefore keeps a ceiling on disk: an upper
+ * bound on the entries that it has applied. These tests check when that record can be trusted.
+ *
+ * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
+ */
 final class SkipAfterRestartTest extends BuildsScenario {
 
     private void crashAndRun(SimulatedMachine host, Build build) {
@@ -31,7 +40,7 @@ final class SkipAfterRestartTest extends BuildsScenario {
     @Test
     void commandThatWasAppliedBeforeACrashIsSkippedOnlyByForce() {
         crashAndRun(third, Build.CORRECTED);
-        assertThat(cluster.await(submit(third, A, "!"))).isEqualTo("1");
+        assertThat(cluster.await(submit(third, A, Build.POISON))).isEqualTo("1");
         cluster.runFor(100);
         crashAndRun(third, Build.USUAL);
         crashAndRun(third, Build.USUAL);
@@ -49,11 +58,12 @@ final class SkipAfterRestartTest extends BuildsScenario {
         long index = status(first).haltedIndex();
         assertThat(cluster.failureOf(member(first).skipAsync(index))).hasMessageContaining("may have applied");
         cluster.runFor(1_000);
-        assertThat(all).flatExtracting(host -> status(host).details()).anyMatch(each -> "restart"
-                .equals(each.remedy()));
+        assertThat(all).flatExtracting(host -> status(host).details()).anyMatch(detail -> "restart"
+                .equals(detail.remedy()));
         cluster.await(member(first).forceSkipAsync(index));
     }
 
+    /** Crashes the member, replaces its disk's contents with these files, and resumes it with the usual build. */
     private void restoreAndRun(SimulatedMachine host, Map<Path, byte[]> files) {
         host.crash();
         host.disk().wipe();
@@ -66,8 +76,8 @@ final class SkipAfterRestartTest extends BuildsScenario {
     @Test
     void commandThatWasAppliedButNeverStoredNeedsForce() {
         crashAndRun(third, Build.CORRECTED);
-        third.stallLogFor(1_000_000_000L);
-        assertThat(cluster.await(submit(third, A, "!"))).isEqualTo("1");
+        third.stallLogFor(Duration.ofSeconds(1).toNanos());
+        assertThat(cluster.await(submit(third, A, Build.POISON))).isEqualTo("1");
         crashAndRun(third, Build.USUAL);
 
         assertSkipNeedsForce();
@@ -75,7 +85,7 @@ final class SkipAfterRestartTest extends BuildsScenario {
 
     @Test
     void ceilingOnADiskThatWentBackProvesNothingEvenAfterAllHaveRestarted() {
-        poison();
+        haltWithPoison();
         Map<Path, byte[]> copy = third.disk().files();
         crashAndRun(third, Build.CORRECTED);
         assertThat(cluster.await(read(third, A))).isEqualTo("1");
@@ -90,7 +100,7 @@ final class SkipAfterRestartTest extends BuildsScenario {
 
     @Test
     void ceilingProvesNothingAfterAnOlderReleaseHasStarted() {
-        poison();
+        haltWithPoison();
         Map<Path, byte[]> files = new TreeMap<>(third.disk().files());
         files.keySet().removeIf(path -> path.toString().endsWith(".new")); // as an older release does
         restoreAndRun(third, files);
@@ -102,12 +112,12 @@ final class SkipAfterRestartTest extends BuildsScenario {
     @Test
     void earlierCrashAndCloseAndLaterJoinNeedNoForce() {
         crashAndRun(second, Build.USUAL);
-        member(third).closeAsync(false);
+        member(third).closeAsync(/* isEphemeral= */ false);
         cluster.runFor(3_000);
         third.kill();
-        long index = poison();
+        long index = haltWithPoison();
         cluster.up(third, Intent.RESUME);
-        startJoining(Build.USUAL, true);
+        startJoining(Build.USUAL, /* isReplica= */ true);
         cluster.runFor(3_000);
 
         cluster.await(member(first).skipAsync(index));
@@ -116,7 +126,7 @@ final class SkipAfterRestartTest extends BuildsScenario {
     @Test
     void haltThatRecursAfterCrashesIsSkipped() {
         cluster.await(submit(first, A, "1"));
-        long index = poison();
+        long index = haltWithPoison();
         all.forEach(host -> crashAndRun(host, Build.USUAL));
         all.forEach(host -> crashAndRun(host, Build.USUAL));
 
@@ -127,7 +137,7 @@ final class SkipAfterRestartTest extends BuildsScenario {
 
     @Test
     void recordedHaltProvesNothingAfterAFixHasRun() {
-        long index = poison();
+        long index = haltWithPoison();
         crashAndRun(third, Build.CORRECTED);
         crashAndRun(third, Build.USUAL);
 
@@ -136,21 +146,25 @@ final class SkipAfterRestartTest extends BuildsScenario {
 
     @Test
     void memberThatRestartsWithAFixBeforeTheSkipCommitsGivesNoResult() {
-        SimulatedMachine replica = join(Build.USUAL, true);
+        SimulatedMachine replica = join(Build.USUAL, /* isReplica= */ true);
         ClientSession session = cluster.await(member(first).openClientSession(Duration.ofMinutes(10)));
-        cluster.failureOf(session.machine(A, 1).submitAsync("!"));
+        cluster.failureOf(session.machine(A, /* firstNumber= */ 1).submitAsync(Build.POISON));
         cluster.runFor(1_000);
         cluster.failureOf(submit(first, A, "1"));
         cluster.runFor(1_000);
+
+        // Stall the voters' logs, so that the replica restarts between the skip's append and its commit.
         long lastIndex = member(first).status().lastIndex();
-        all.forEach(host -> host.stallLogFor(1_500_000_000L));
+        all.forEach(host -> host.stallLogFor(Duration.ofMillis(1_500).toNanos()));
         CompletableFuture<Void> skip = member(first).skipAsync(status(first).haltedIndex());
         cluster.runUntil(() -> member(first).status().lastIndex() > lastIndex, 1_000, "the request's entry");
 
         cluster.restart(replica, Build.CORRECTED);
         assertThat(skip).isNotDone();
-        CompletableFuture<String> retry =
-                member(replica).clientSession(session.id()).machine(A, 1).submitAsync("!");
+        CompletableFuture<String> retry = member(replica)
+                .clientSession(session.id())
+                .machine(A, /* firstNumber= */ 1)
+                .submitAsync(Build.POISON);
 
         cluster.await(skip);
         assertThat(cluster.failureOf(retry)).hasMessageContaining("skipped by an operator");
@@ -158,7 +172,7 @@ final class SkipAfterRestartTest extends BuildsScenario {
 
     @Test
     void divergedMemberIsNotRepairedByACopyWithTheSkippedCommand() {
-        SimulatedMachine replica = join(Build.DIVERGES, true);
+        SimulatedMachine replica = join(Build.DIVERGES, /* isReplica= */ true);
         cluster.restart(replica, options -> Build.DIVERGES.apply(options).compaction(log -> true));
         crashAndRun(third, Build.CORRECTED);
         cluster.await(member(third).transferLeadershipAsync(id(third)));
@@ -166,10 +180,14 @@ final class SkipAfterRestartTest extends BuildsScenario {
         cluster.runFor(12_000);
         cluster.await(submit(first, A, "2")); // a second divergence waits 20 s for its repair
         cluster.runFor(3_000);
-        long index = poison();
+
+        // The corrected leader applies the poison command, and takes a snapshot that includes it.
+        long index = haltWithPoison();
         cluster.await(member(third).compactAsync());
         cluster.runFor(3_000);
         assertThat(status(replica).trouble()).contains("repairs itself");
+
+        // The other voters skip the command while the leader is down and the replica is cut off.
         third.kill();
         cluster.cutOff(replica, List.of(first, second));
         cluster.runFor(5_000);

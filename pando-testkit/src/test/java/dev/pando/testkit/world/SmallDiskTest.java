@@ -10,7 +10,7 @@ import dev.pando.testkit.hosts.LastValue;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Members whose disks are smaller than a default segment. */
+/** A member whose disk is smaller than a default log segment must compact its log before the disk is full. */
 final class SmallDiskTest {
     private static final int DISK_BYTES = 8 << 20;
 
@@ -27,7 +27,7 @@ final class SmallDiskTest {
 
     @Test
     void aMemberWithDefaultSizesNeverFillsItsDisk() {
-        SimulatedCluster cluster = SimulatedCluster.of(1, 1, LastValue.OPTIONS.segmentBytes(64 << 10));
+        SimulatedCluster cluster = SimulatedCluster.of(1, /* seed= */ 1, LastValue.OPTIONS.segmentBytes(64 << 10));
         SimulatedMachine only = cluster.leader();
         only.disk().setCapacity(DISK_BYTES);
         cluster.restart(only, options -> options.segmentBytes(Raft.options().segmentBytes()));
@@ -39,7 +39,7 @@ final class SmallDiskTest {
     void theLogKeptForASlowTransferIsReleasedBeforeTheDiskFills() {
         SimulatedCluster cluster = SimulatedCluster.of(
                 3,
-                1,
+                /* seed= */ 1,
                 LastValue.OPTIONS
                         .segmentBytes(64 << 10)
                         .snapshotBytesPerSecond(256 << 10)
@@ -48,6 +48,8 @@ final class SmallDiskTest {
         SimulatedMachine behind = cluster.othersThan(leader).get(0);
         byte[] incompressible = new byte[1_000_000];
         new SplittableRandom(1).nextBytes(incompressible);
+
+        // The follower misses compacted entries, and needs a snapshot that takes about four seconds to transfer.
         behind.crash();
         for (int i = 0; i < 3; i++) {
             cluster.await(

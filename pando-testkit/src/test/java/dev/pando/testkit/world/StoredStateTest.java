@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,23 +30,33 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Neither a store's repair nor a factory's files give one member another state than the others. */
+/**
+ * A {@link FileStateMachine} keeps its state in files, its store. Those files can change outside the log in two ways: a
+ * corrupt store is rebuilt from a checkpoint, and the application's factory may import initial data. Neither may give
+ * one member another state than the others.
+ *
+ * <p>A member whose factory imports other data must use the leader's checkpoint instead, or halt with a message that
+ * mentions importDatabases. In the tests, each host imports a different sum, so a result shows whose files were used.
+ */
 final class StoredStateTest {
     private static final MachineType<Long, Long> TYPE = new MachineType<>("sum", Codec.longs(), Codec.longs());
+    /** A second state machine, which most tests add to a running cluster. */
     private static final MachineType<Long, Long> LATER = new MachineType<>("later", Codec.longs(), Codec.longs());
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1);
-    private final List<SimulatedMachine> all = cluster.grow(3, 4, build(false));
+    private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
+    private final List<SimulatedMachine> all = cluster.grow(3, /* level= */ 4, build(/* isFixed= */ false));
     private final SimulatedMachine first = all.get(0);
     private final SimulatedMachine third = all.get(2);
-    private final SimulatedCluster older = new SimulatedCluster(3);
-    private MachineContext lastContext;
+    /** An empty cluster, for tests that choose the protocol level at which it starts. */
+    private final SimulatedCluster older = new SimulatedCluster(/* seed= */ 3);
+    /** The context of the latest store that was opened with the fix. */
+    private MachineContext fixedStoreContext;
 
     /** Adds numbers. A negative number needs the fix. */
     private static final class Sum implements FileStateMachine<Long, Long> {
         private final boolean isFixed;
         private long sum;
-        private boolean isDeclared;
+        private boolean declaresInitialState;
 
         Sum(MachineContext context, boolean isFixed, int initialBytes) {
             this.isFixed = isFixed;
@@ -69,7 +80,7 @@ final class StoredStateTest {
 
         @Override
         public Optional<Boolean> hasInitialState() {
-            return isDeclared ? Optional.of(true) : Optional.empty();
+            return declaresInitialState ? Optional.of(true) : Optional.empty();
         }
 
         @Override
@@ -92,8 +103,10 @@ final class StoredStateTest {
 
     private UnaryOperator<RaftOptions> build(boolean isFixed) {
         return options -> options.machineInDirectory(TYPE, context -> {
-            lastContext = isFixed ? context : lastContext;
-            return new Sum(context, isFixed, 0);
+            if (isFixed) {
+                fixedStoreContext = context;
+            }
+            return new Sum(context, isFixed, /* initialBytes= */ 0);
         });
     }
 
@@ -101,8 +114,8 @@ final class StoredStateTest {
         return member(machine).machine(type).readAsync(0L, Consistency.LOCAL);
     }
 
-    private void corrupt() {
-        lastContext.reportCorruption(new CorruptStoreException("A compaction failed.", new IOException()));
+    private void reportCorruptionOfFixedStore() {
+        fixedStoreContext.reportCorruption(new CorruptStoreException("A compaction failed.", new IOException()));
     }
 
     @ParameterizedTest
@@ -110,56 +123,62 @@ final class StoredStateTest {
     void storeIsNotRebuiltFromACheckpointWithASkippedCommand(boolean isCorruptBeforeTheRequest) {
         cluster.await(member(first).machine(TYPE).submitAsync(10L));
         cluster.failureOf(member(first).machine(TYPE).submitAsync(-1L));
-        cluster.restart(third, build(true));
+
+        // Only the third member gets the fix, so its checkpoint includes the failing command.
+        cluster.restart(third, build(/* isFixed= */ true));
         cluster.runFor(3_000);
         cluster.await(member(third).compactAsync());
+
+        // The others skip that command without the third member.
         cluster.cutOff(third, cluster.othersThan(third));
         cluster.runFor(5_000);
         cluster.await(member(first).skipAsync(status(first).haltedIndex()));
 
         cluster.network().healAll();
         if (isCorruptBeforeTheRequest) {
-            third.stallSnapshotsFor(10_000_000_000L);
+            third.stallSnapshotsFor(Duration.ofSeconds(10).toNanos());
         } else {
             cluster.runUntil(() -> status(third).haltedIndex() != 0, 10_000, "the halt");
         }
-        corrupt();
+        reportCorruptionOfFixedStore();
         cluster.runFor(20_000);
 
-        assertThat(all).extracting(each -> cluster.await(read(each, TYPE))).containsOnly(10L);
+        assertThat(all).extracting(host -> cluster.await(read(host, TYPE))).containsOnly(10L);
     }
 
     @Test
     void joinerWhoseFactoryAloneWritesFilesHalts() {
         SimulatedMachine joiner = cluster.machine();
-        joiner.tune(options -> options.machineInDirectory(TYPE, context -> new Sum(context, false, 1)));
+        joiner.tune(options -> options.machineInDirectory(
+                TYPE, context -> new Sum(context, /* isFixed= */ false, /* initialBytes= */ 1)));
         joiner.start(MemberBootstrap.Intent.JOIN, List.of(first.address()));
         cluster.runFor(1_000);
 
         assertThat(cluster.failureOf(read(joiner, TYPE))).hasMessageContaining("importDatabases");
-        assertThat(all).extracting(each -> status(each).trouble()).containsOnly("");
+        assertThat(all).extracting(host -> status(host).trouble()).containsOnly("");
     }
 
+    /** A member halts if its factory writes data and the leader's writes none, or the reverse. Sizes may differ. */
     @ParameterizedTest
     @CsvSource({"0, 1, true", "1, 0, true", "8192, 2000000, false", "8192, 8192, false", "8192, 65536, false"})
     void addedStateMachineHaltsIfOnlyOneFactoryWritesFiles(int usualBytes, int thirdBytes, boolean halts) {
-        for (SimulatedMachine each : all) {
-            int bytes = each == third ? thirdBytes : usualBytes;
-            cluster.restart(each, options -> build(false)
+        for (SimulatedMachine host : all) {
+            int bytes = host == third ? thirdBytes : usualBytes;
+            cluster.restart(host, options -> build(/* isFixed= */ false)
                     .apply(options)
-                    .machineInDirectory(LATER, context -> new Sum(context, false, bytes)));
+                    .machineInDirectory(LATER, context -> new Sum(context, /* isFixed= */ false, bytes)));
             cluster.runFor(5_000);
         }
 
         List<SimulatedMachine> unlikeLeader = cluster.leader() == third ? cluster.othersThan(third) : List.of(third);
         assertThat(all)
-                .filteredOn(each -> status(each).trouble().contains("importDatabases"))
+                .filteredOn(host -> status(host).trouble().contains("importDatabases"))
                 .containsExactlyElementsOf(halts ? unlikeLeader : List.of());
     }
 
     /** Returns a store whose factory imports a sum into an empty directory. */
     private static Sum importing(MachineContext context, long imported) {
-        Sum store = new Sum(context, false, 8_192);
+        Sum store = new Sum(context, /* isFixed= */ false, /* initialBytes= */ 8_192);
         if (Files.notExists(context.directory().resolve("sum"))) {
             store.sum = imported;
         }
@@ -171,9 +190,9 @@ final class StoredStateTest {
     }
 
     private void restartWithImport(SimulatedMachine machine, Runnable afterRestart) {
-        cluster.restart(machine, options -> build(false)
+        cluster.restart(machine, options -> build(/* isFixed= */ false)
                 .apply(options)
-                .machineInDirectory(LATER, context -> importing(context, 100 + machine.number())));
+                .machineInDirectory(LATER, context -> importing(context, sumImportedBy(machine))));
         afterRestart.run();
         cluster.runFor(5_000);
     }
@@ -181,31 +200,32 @@ final class StoredStateTest {
     @Test
     void addedStateMachineStartsFromTheLeadersFilesEverywhere() {
         all.forEach(this::restartWithImport);
-        long imported = 100L + cluster.leader().number();
+        long imported = sumImportedBy(cluster.leader());
 
-        assertThat(all).extracting(each -> cluster.await(read(each, LATER))).containsOnly(imported);
+        assertThat(all).extracting(host -> cluster.await(read(host, LATER))).containsOnly(imported);
 
         cluster.await(member(third).machine(LATER).submitAsync(10L));
         all.forEach(this::restartWithImport);
 
-        assertThat(all).extracting(each -> cluster.await(read(each, LATER))).containsOnly(imported + 10);
-        assertThat(all).extracting(each -> status(each).trouble()).containsOnly("");
+        assertThat(all).extracting(host -> cluster.await(read(host, LATER))).containsOnly(imported + 10);
+        assertThat(all).extracting(host -> status(host).trouble()).containsOnly("");
     }
 
     @Test
     void firstMemberThatCrashesBeforeItsInitialCheckpointTakesItOnResuming() {
-        SimulatedCluster other = new SimulatedCluster(2);
+        SimulatedCluster other = new SimulatedCluster(/* seed= */ 2);
         SimulatedMachine importer = other.machine();
-        importer.tune(options -> options.machineInDirectory(TYPE, context -> importing(context, 1_000)));
+        importer.tune(
+                options -> options.machineInDirectory(TYPE, context -> importing(context, /* imported= */ 1_000)));
         importer.start(MemberBootstrap.Intent.START, List.of());
-        importer.stallSnapshotsFor(5_000_000_000L);
+        importer.stallSnapshotsFor(Duration.ofSeconds(5).toNanos());
         other.runFor(3_000);
         assertThat(importer.isReady()).isFalse();
         importer.crash();
 
         other.up(importer, MemberBootstrap.Intent.RESUME);
         SimulatedMachine joiner = other.machine();
-        joiner.tune(build(false));
+        joiner.tune(build(/* isFixed= */ false));
         other.up(joiner, MemberBootstrap.Intent.JOIN, importer);
 
         assertThat(other.await(member(joiner).machine(TYPE).submitAsync(1L))).isEqualTo(1_001);
@@ -217,11 +237,13 @@ final class StoredStateTest {
     void resultsAgreeIfTheLeaderCrashesBeforeItsCheckpoint(boolean isRead) {
         restartWithImport(first);
         restartWithImport(third);
-        restartWithImport(all.get(1), () -> all.forEach(each -> each.stallSnapshotsFor(7_000_000_000L)));
+        restartWithImport(
+                all.get(1),
+                () -> all.forEach(
+                        host -> host.stallSnapshotsFor(Duration.ofSeconds(7).toNanos())));
         SimulatedMachine leader = cluster.leader();
         List<CompletableFuture<Long>> results = cluster.othersThan(leader).stream()
-                .map(each ->
-                        isRead ? read(each, LATER) : member(each).machine(LATER).submitAsync(0L))
+                .map(host -> requestSum(host, isRead))
                 .toList();
         cluster.runFor(500);
 
@@ -239,8 +261,10 @@ final class StoredStateTest {
         all.forEach(this::restartWithImport);
         long agreed = cluster.await(member(first).machine(LATER).submitAsync(1L));
         SimulatedMachine joiner = cluster.machine();
-        joiner.tune(options -> build(false).apply(options).machineInDirectory(LATER, context -> importing(context, 7)));
-        all.forEach(each -> each.stallSnapshotsFor(3_000_000_000L));
+        joiner.tune(options -> build(/* isFixed= */ false)
+                .apply(options)
+                .machineInDirectory(LATER, context -> importing(context, /* imported= */ 7)));
+        all.forEach(host -> host.stallSnapshotsFor(Duration.ofSeconds(3).toNanos()));
 
         cluster.up(joiner, MemberBootstrap.Intent.JOIN, first);
 
@@ -254,66 +278,63 @@ final class StoredStateTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void resultsOfAStateMachineAddedAtLevelThreeAgree(boolean isRead) {
-        List<SimulatedMachine> members = older.grow(3, 3, build(false));
-        for (SimulatedMachine each : members) {
-            older.restart(each, options -> withImport(100 + each.number())
-                    .apply(build(false).apply(options)));
+        List<SimulatedMachine> members = older.grow(3, /* level= */ 3, build(/* isFixed= */ false));
+        for (SimulatedMachine host : members) {
+            older.restart(host, options -> withImport(sumImportedBy(host))
+                    .apply(build(/* isFixed= */ false).apply(options)));
         }
-        members.forEach(each -> each.stallSnapshotsFor(4_000_000_000L));
+        members.forEach(host -> host.stallSnapshotsFor(Duration.ofSeconds(4).toNanos()));
         older.runFor(2_000);
 
-        List<CompletableFuture<Long>> results = members.stream()
-                .map(each ->
-                        isRead ? read(each, LATER) : member(each).machine(LATER).submitAsync(0L))
-                .toList();
+        List<CompletableFuture<Long>> results =
+                members.stream().map(host -> requestSum(host, isRead)).toList();
 
-        assertThat(results)
-                .extracting(result -> older.await(result))
-                .containsOnly(100L + older.leader().number());
+        assertThat(results).extracting(result -> older.await(result)).containsOnly(sumImportedBy(older.leader()));
     }
 
     @ParameterizedTest
     @CsvSource({"3, false, LINEARIZABLE", "3, true, LOCAL", "4, false, LOCAL"})
     void followerWithOtherFilesReadsOnlyFromTheLeadersCheckpoint(
-            int level, boolean isDeclared, Consistency consistency) {
-        List<SimulatedMachine> members = older.grow(3, 2, withImport(0));
-        for (SimulatedMachine each : members) {
-            each.setHighestLevel(level);
-            older.restart(each, withImport(100 + each.number()));
+            int level, boolean declaresInitialState, Consistency consistency) {
+        List<SimulatedMachine> members = older.grow(3, /* level= */ 2, withImport(0));
+        for (SimulatedMachine host : members) {
+            host.setHighestLevel(level);
+            older.restart(host, withImport(sumImportedBy(host)));
         }
-        members.forEach(each -> each.stallSnapshotsFor(20_000_000_000L));
+        members.forEach(host -> host.stallSnapshotsFor(Duration.ofSeconds(20).toNanos()));
         older.runUntil(() -> older.configuration(members.get(0)).level() == level, 15_000, "the level");
         older.runFor(1_000);
         List<SimulatedMachine> followers = older.othersThan(older.leader());
         older.restart(
                 followers.get(0),
                 options -> options.machineInDirectory(LATER, context -> {
-                    Sum store = importing(context, 7);
-                    store.isDeclared = isDeclared;
+                    Sum store = importing(context, /* imported= */ 7);
+                    store.declaresInitialState = declaresInitialState;
                     return store;
                 }));
 
         List<CompletableFuture<Long>> results = followers.stream()
-                .map(each -> member(each).machine(LATER).readAsync(0L, consistency))
+                .map(host -> member(host).machine(LATER).readAsync(0L, consistency))
                 .toList();
 
-        assertThat(results)
-                .extracting(result -> older.await(result))
-                .containsOnly(100L + older.leader().number());
+        assertThat(results).extracting(result -> older.await(result)).containsOnly(sumImportedBy(older.leader()));
     }
 
     @Test
     void memberWithoutTheClustersFilesFailsItsFirstRead() {
-        List<SimulatedMachine> members = older.grow(3, 2, withImport(100));
-        for (SimulatedMachine each : members) {
-            each.setHighestLevel(4);
-            older.restart(each, withImport(100));
+        List<SimulatedMachine> members = older.grow(3, /* level= */ 2, withImport(100));
+        for (SimulatedMachine host : members) {
+            host.setHighestLevel(4);
+            older.restart(host, withImport(100));
         }
-        members.forEach(each -> each.stallSnapshotsFor(20_000_000_000L));
+        members.forEach(host -> host.stallSnapshotsFor(Duration.ofSeconds(20).toNanos()));
         older.runUntil(() -> older.configuration(members.get(0)).level() == 4, 15_000, "level 4");
         SimulatedMachine follower = older.othersThan(older.leader()).get(0);
 
-        older.restart(follower, options -> options.machineInDirectory(LATER, context -> new Sum(context, false, 0)));
+        older.restart(
+                follower,
+                options -> options.machineInDirectory(
+                        LATER, context -> new Sum(context, /* isFixed= */ false, /* initialBytes= */ 0)));
 
         assertThat(older.failureOf(member(follower).machine(LATER).readAsync(0L, Consistency.LINEARIZABLE)))
                 .hasMessageContaining("importDatabases");
@@ -339,7 +360,7 @@ final class StoredStateTest {
         cluster.restart(
                 third,
                 options -> options.machineInDirectory(TYPE, context -> {
-                    Sum store = new Sum(context, false, 1);
+                    Sum store = new Sum(context, /* isFixed= */ false, /* initialBytes= */ 1);
                     store.sum = 1_000;
                     return store;
                 }));
@@ -358,16 +379,30 @@ final class StoredStateTest {
         witness.tune(RaftOptions::witness);
         cluster.up(witness, MemberBootstrap.Intent.JOIN, first);
         all.subList(fullCount, all.size())
-                .forEach(each -> cluster.await(member(each).leaveAsync()));
+                .forEach(host -> cluster.await(member(host).leaveAsync()));
         all.subList(0, fullCount).forEach(this::restartWithImport);
         long agreed = cluster.await(member(first).machine(LATER).submitAsync(1L));
 
         SimulatedMachine joiner = cluster.machine();
-        joiner.tune(options -> build(false).apply(options).machineInDirectory(LATER, context -> importing(context, 7)));
+        joiner.tune(options -> build(/* isFixed= */ false)
+                .apply(options)
+                .machineInDirectory(LATER, context -> importing(context, /* imported= */ 7)));
         cluster.up(joiner, MemberBootstrap.Intent.JOIN, first);
         cluster.runFor(10_000);
 
         assertThat(cluster.await(read(joiner, LATER))).isEqualTo(agreed);
         assertThat(cluster.await(read(all.get(fullCount - 1), LATER))).isEqualTo(agreed);
+    }
+
+    private static long sumImportedBy(SimulatedMachine host) {
+        return 100L + host.number();
+    }
+
+    /** Gets the sum of {@link #LATER}, through a read or through a command that adds 0. */
+    private static CompletableFuture<Long> requestSum(SimulatedMachine host, boolean isRead) {
+        if (isRead) {
+            return read(host, LATER);
+        }
+        return member(host).machine(LATER).submitAsync(0L);
     }
 }

@@ -13,13 +13,20 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A member whose store stalls its writes is unhealthy until that ends, and leads only if no voter would do better. */
+/**
+ * A state machine can report that its store stalls writes, as RocksDB does when its compaction falls behind. If the
+ * stall lasts, the member counts as stuck: it is not ready, and leads only if no voter would do better.
+ */
 final class StuckMemberTest {
-    private final SimulatedCluster cluster = new SimulatedCluster(1);
+
+    /** Long enough for a member to count as stuck. */
+    private static final long LONG_STALL_MS = 8_000;
+
+    private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
     private final Set<SimulatedMachine> stalled = new HashSet<>();
-    private final SimulatedMachine preferred = create(9);
-    private final SimulatedMachine second = create(0);
-    private final SimulatedMachine third = create(0);
+    private final SimulatedMachine preferred = create(/* priority= */ 9);
+    private final SimulatedMachine second = create(/* priority= */ 0);
+    private final SimulatedMachine third = create(/* priority= */ 0);
 
     StuckMemberTest() {
         cluster.up(preferred, Intent.START);
@@ -38,6 +45,7 @@ final class StuckMemberTest {
         return machine;
     }
 
+    /** Stalls exactly these members, which may be none. Then submits a command, and lets time pass. */
     private void stallFor(long millis, SimulatedMachine... machines) {
         stalled.clear();
         stalled.addAll(List.of(machines));
@@ -51,7 +59,7 @@ final class StuckMemberTest {
 
     @Test
     void stalledLeaderSaysWhyTransfersAndRecoversWithoutACommand() {
-        stallFor(8_000, preferred, second);
+        stallFor(LONG_STALL_MS, preferred, second);
 
         assertThat(cluster.leader()).isSameAs(third);
         assertThat(member(preferred).readiness().state()).isEqualTo(Readiness.State.STUCK);
@@ -68,6 +76,8 @@ final class StuckMemberTest {
         cluster.runFor(10_000);
         assertThat(member(preferred).readiness()).isEqualTo(Readiness.READY);
         assertThat(cluster.leader()).isSameAs(third);
+
+        // Leadership returns only after the preferred member has stayed healthy for a while.
         cluster.runFor(30_000);
         assertThat(cluster.leader()).isSameAs(preferred);
     }
@@ -92,10 +102,10 @@ final class StuckMemberTest {
 
     @Test
     void leadershipStaysWhileAllStallInTurnAndMovesOnceAVoterStaysHealthy() {
-        stallFor(8_000, preferred, second, third);
+        stallFor(LONG_STALL_MS, preferred, second, third);
         for (int i = 0; i < 3; i++) {
-            stallFor(8_000, preferred);
-            stallFor(8_000, second, third);
+            stallFor(LONG_STALL_MS, preferred);
+            stallFor(LONG_STALL_MS, second, third);
         }
         assertThat(term()).isOne();
 

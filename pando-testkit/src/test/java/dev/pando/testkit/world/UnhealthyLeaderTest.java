@@ -11,21 +11,37 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.NotDoneException;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The rules on unhealthy members under load, latency and partitions. */
+/**
+ * A leader whose state machine has halted should transfer leadership to a healthy voter, and must not spread a wrong
+ * state. These tests add load, latency and partitions to the cases of {@link UnhealthyMemberTest}.
+ *
+ * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
+ */
 @Tag("slow")
 final class UnhealthyLeaderTest extends BuildsScenario {
+
+    /** During a halt, the log has reached its limit once this many snapshots have fallen due. */
+    private static final int SNAPSHOTS_DUE_AT_LIMIT = 16;
 
     @Test
     void haltedLeaderUnderLoadTransfersToTheSlowerHealthyVoter() {
         cluster.restart(third, Build.CORRECTED);
         cluster.runFor(3_000);
-        cluster.network().delays(third.host(), first.host(), 20_000_000, 20_000_000);
+        long delayNanos = Duration.ofMillis(20).toNanos();
+        cluster.network().delays(third.host(), first.host(), delayNanos, delayNanos);
+
+        int commandsBeforeHalt = 100;
         for (int i = 0; i < 4_000; i++) {
-            submit(first, i == 100 ? A : B, i == 100 ? "!" : "x".repeat(3_000));
+            if (i == commandsBeforeHalt) {
+                submit(first, A, Build.POISON);
+            } else {
+                submit(first, B, "x".repeat(3_000));
+            }
             cluster.runFor(5);
         }
 
@@ -39,15 +55,17 @@ final class UnhealthyLeaderTest extends BuildsScenario {
 
     @Test
     void healthyVoterThatCannotWinCausesNoElections() {
-        List<SimulatedMachine> others = List.of(second, third, join(Build.USUAL, false));
-        SimulatedMachine healthy = join(Build.CORRECTED, false);
+        SimulatedMachine fourth = join(Build.USUAL, /* isReplica= */ false);
+        List<SimulatedMachine> others = List.of(second, third, fourth);
+        SimulatedMachine healthy = join(Build.CORRECTED, /* isReplica= */ false);
         cluster.cutOff(healthy, others);
         cluster.runFor(10_000);
 
-        poison();
+        haltWithPoison();
         long longestMs = 0;
         for (int i = 0; i < 600; i++) {
-            longestMs = Math.max(longestMs, cluster.millisUntil(submit(second, B, "x")));
+            long latencyMs = cluster.millisUntil(submit(second, B, "x"));
+            longestMs = Math.max(longestMs, latencyMs);
             cluster.runFor(100);
         }
 
@@ -58,9 +76,9 @@ final class UnhealthyLeaderTest extends BuildsScenario {
 
     @Test
     void commandsThroughAHealthyReplicaDoNotGrowALogAtItsLimit() {
-        SimulatedMachine replica = join(Build.CORRECTED, true);
-        poison();
-        write(16);
+        SimulatedMachine replica = join(Build.CORRECTED, /* isReplica= */ true);
+        haltWithPoison();
+        writeUntilSnapshotsAreDue(SNAPSHOTS_DUE_AT_LIMIT);
         cluster.runFor(2_000);
         long before = member(first).status().lastIndex();
 
@@ -74,6 +92,7 @@ final class UnhealthyLeaderTest extends BuildsScenario {
 
     @Test
     void divergedLeaderDoesNotSpreadItsState() {
+        // The third member diverges, and takes a snapshot of its wrong state.
         cluster.restart(third, Build.DIVERGES);
         cluster.runFor(3_000);
         for (int i = 0; i < 5; i++) {
@@ -82,12 +101,16 @@ final class UnhealthyLeaderTest extends BuildsScenario {
         cluster.await(member(third).compactAsync());
         cluster.runFor(5_000);
         assertThat(states(third)).contains("a halted");
+
+        // It must lead, because the only other running voter has a shorter log and is unhealthy too.
         second.kill();
         cluster.await(submit(first, B, "1"));
         first.kill();
         cluster.restart(second, Build.CANNOT_RESTORE);
         cluster.runFor(5_000);
         assertThat(cluster.leader()).isSameAs(third);
+
+        // At first, a new member can reach only the diverged leader.
         SimulatedMachine joiner = cluster.machine();
         joiner.tune(Build.USUAL);
         cluster.cutOff(joiner, List.of(second));
@@ -96,8 +119,9 @@ final class UnhealthyLeaderTest extends BuildsScenario {
         cluster.network().healAll();
         cluster.runFor(15_000);
 
+        String correctTotal = Integer.toString(5 * 60_000);
         assertThat(outcome(read(joiner, A)))
                 .as("from %s, led by %s", cluster.sources(joiner), cluster.leader())
-                .isIn("300000", "failed");
+                .isIn(correctTotal, "failed");
     }
 }

@@ -17,6 +17,7 @@ import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.transport.Packet;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -24,13 +25,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member that cannot apply the log votes, but serves nothing wrong, gets no vote and leads only if it must. */
+/**
+ * A member is unhealthy if it cannot apply the log, for example because its state machine throws or has diverged. An
+ * unhealthy voter still votes, but serves nothing wrong, and leads only if no other member can. An unhealthy member is
+ * not promoted to voter.
+ *
+ * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
+ */
 final class UnhealthyMemberTest extends BuildsScenario {
 
     /** Leaves state machine A with a snapshot and one later command, so that every defect shows. */
     UnhealthyMemberTest() {
         cluster.await(submit(first, A, "1"));
-        write(2);
+        writeUntilSnapshotsAreDue(2);
         cluster.await(submit(first, A, "2"));
     }
 
@@ -72,7 +79,9 @@ final class UnhealthyMemberTest extends BuildsScenario {
     @EnumSource(names = {"THROWS", "DIVERGES", "CANNOT_RESTORE"})
     void unhealthyMemberWinsTheElectionIfItMustAndThenTransfersOnce(Build build) {
         deploy(third, options -> build.apply(options).priority(9));
-        long before = term();
+        long initialTerm = term();
+
+        // The second member misses an entry, so only the unhealthy third one can win the next election.
         second.kill();
         cluster.await(submit(first, A, "3"));
         first.kill();
@@ -81,15 +90,17 @@ final class UnhealthyMemberTest extends BuildsScenario {
         assertThat(cluster.await(submit(second, A, "4"))).isEqualTo("4");
         cluster.runFor(20_000);
         assertThat(cluster.leader()).isSameAs(second);
-        assertThat(List.of(before, term())).containsExactly(1L, 3L);
+        assertThat(initialTerm).isOne();
+        assertThat(term()).as("the term after one election and one transfer").isEqualTo(initialTerm + 2);
     }
 
     @Test
     void leaderStaysWhenACommandHaltsEveryMemberAndIsSkipped() {
         // One follower stores the command, but learns late that it is committed.
-        cluster.network().delays(first.host(), third.host(), 400_000_000, 400_000_000);
+        long delayNanos = Duration.ofMillis(400).toNanos();
+        cluster.network().delays(first.host(), third.host(), delayNanos, delayNanos);
         cluster.runFor(2_000);
-        long index = poison();
+        long index = haltWithPoison();
         cluster.runFor(10_000);
         cluster.await(member(second).skipAsync(index));
         cluster.runFor(10_000);
@@ -116,13 +127,14 @@ final class UnhealthyMemberTest extends BuildsScenario {
 
         cluster.await(member(first).transferLeadershipAsync());
 
-        assertThat(cluster.leader()).isSameAs(all.get(3 - unhealthy));
+        SimulatedMachine healthy = all.get(unhealthy) == second ? third : second;
+        assertThat(cluster.leader()).isSameAs(healthy);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"THROWS", "DIVERGES", "CANNOT_RESTORE"})
     void joinOfAnUnhealthyMemberFailsWithTheCause(Build build) {
-        startJoining(build, false);
+        startJoining(build, /* isReplica= */ false);
 
         assertThat(cluster.await(joinFailure)).isInstanceOf(JoinException.class).hasMessageContaining(cause(build));
         cluster.await(member(first).transferLeadershipAsync());
@@ -132,8 +144,8 @@ final class UnhealthyMemberTest extends BuildsScenario {
 
     @Test
     void joinWaitsForTheEndOfAHaltOnAllMembers() {
-        long index = poison();
-        SimulatedMachine joiner = startJoining(Build.USUAL, false);
+        long index = haltWithPoison();
+        SimulatedMachine joiner = startJoining(Build.USUAL, /* isReplica= */ false);
         cluster.runFor(5_000);
         assertThat(member(first).roster().voters()).hasSize(3);
         assertThat(member(joiner).lastJoinErrors()).contains("a bug");
@@ -145,7 +157,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
 
     @Test
     void healthyMemberJoinsWithoutWaitingForAPeriodicComparison() {
-        SimulatedMachine joiner = startJoining(Build.USUAL, false);
+        SimulatedMachine joiner = startJoining(Build.USUAL, /* isReplica= */ false);
 
         cluster.runUntil(joiner::isReady, 700, "the join");
     }
@@ -153,7 +165,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
     @ParameterizedTest
     @EnumSource(names = {"THROWS", "DIVERGES", "CANNOT_RESTORE"})
     void unhealthyReadReplicaCannotReplaceAVoter(Build build) {
-        SimulatedMachine replica = join(build, true);
+        SimulatedMachine replica = join(build, /* isReplica= */ true);
         Reconfiguration move = Reconfiguration.of(new Change.Promote(id(replica)), new Change.Remove(id(third)));
 
         assertThat(cluster.failureOf(member(second).reconfigureAsync(move.forced())))
@@ -176,8 +188,9 @@ final class UnhealthyMemberTest extends BuildsScenario {
     @Test
     void divergedMemberServesNeitherItsSnapshotNorABackup() {
         deploy(third, Build.DIVERGES);
-        third.stallSnapshotsFor(60_000_000_000L); // delays the repair
-        Requester backup = Requester.sendFrom(cluster.machine(), third, new Packet.ExportOpen(1, true));
+        third.stallSnapshotsFor(Duration.ofSeconds(60).toNanos()); // delays the repair
+        Requester backup = Requester.sendFrom(
+                cluster.machine(), third, new Packet.ExportOpen(/* requestId= */ 1, /* forBackup= */ true));
         second.kill();
         cluster.runFor(2_000);
         SimulatedMachine joiner = cluster.machine();
@@ -188,6 +201,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
         assertThat(backup.responses()).first().isInstanceOf(Packet.Refused.class);
     }
 
+    /** With two voters, no majority decides which result is right. */
     @Test
     void twoVotersThatDifferBothKeepServing() {
         cluster.await(member(third).leaveAsync());

@@ -4,19 +4,25 @@ import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Empty listed peers whose cluster has a majority on unlisted members. */
+/**
+ * Members that start with the same list of peers bootstrap a cluster if none of them has data. But the cluster may
+ * since have grown, so that members outside the list hold its majority. If the listed peers then lose their disks, they
+ * must rejoin that cluster when it dials (connects to) them, and must not bootstrap a second one.
+ */
 final class UnlistedMembersTest {
     private final List<SimulatedMachine> unlisted = new ArrayList<>();
     private SupervisedPeers peers;
     private SimulatedCluster cluster;
     private SimulatedMachine first;
 
+    /** Forms a cluster of the listed peers, and adds enough unlisted members to outnumber them by one. */
     private void form(int listed, long seed) {
         peers = new SupervisedPeers(listed, seed);
         cluster = peers.cluster;
@@ -39,7 +45,7 @@ final class UnlistedMembersTest {
     @ParameterizedTest
     @CsvSource({"1, 0", "1, 700", "1, 6000", "1, 30000", "2, 6000", "3, 0", "3, 9000"})
     void emptyPeersJoinTheClusterThatDialsThem(int listed, long downMs) {
-        form(listed, downMs);
+        form(listed, /* seed= */ downMs);
         peers.machines.forEach(peers::wipe);
         cluster.runFor(downMs);
 
@@ -50,7 +56,7 @@ final class UnlistedMembersTest {
 
     @Test
     void theFirstPeerWaitsUntilALatePeerCouldBeDialled() {
-        form(2, 1);
+        form(/* listed= */ 2, /* seed= */ 1);
         SimulatedMachine late = peers.machines.get(1);
         peers.machines.forEach(peers::wipe);
         cluster.resetConnections(first, unlisted);
@@ -60,14 +66,15 @@ final class UnlistedMembersTest {
 
         peers.run(late);
         cluster.runFor(1_200);
-        unlisted.forEach(other -> cluster.network().resetConnections(late.host(), other.host(), false));
+        unlisted.forEach(
+                other -> cluster.network().resetConnections(late.host(), other.host(), /* isResetting= */ false));
 
         assertRejoins(late);
     }
 
     @Test
     void aPeerThatIsNotDialledFindsTheLeaderThroughAnIsolatedPeer() {
-        form(2, 1);
+        form(/* listed= */ 2, /* seed= */ 1);
         SimulatedMachine isolated = peers.machines.get(1);
         cluster.await(member(first).leaveAsync());
         peers.wipe(first);
@@ -84,7 +91,7 @@ final class UnlistedMembersTest {
 
     @Test
     void anInterruptedJoinContinuesThroughTheUnlistedMembers() {
-        form(2, 1);
+        form(/* listed= */ 2, /* seed= */ 1);
         peers.machines.forEach(peers::wipe);
         peers.run(first);
         cluster.runUntil(() -> first.member() != null, 60_000, "the join begins");
@@ -97,7 +104,7 @@ final class UnlistedMembersTest {
 
     @Test
     void aSinglePeerBootstrapsOnceTheClusterThatDialledItIsGone() {
-        form(1, 1);
+        form(/* listed= */ 1, /* seed= */ 1);
         peers.wipe(first);
         peers.wipe(unlisted.get(0));
         cluster.runFor(5_000);
@@ -113,8 +120,10 @@ final class UnlistedMembersTest {
 
     @Test
     void theListedPeersClusterTakesPrecedenceOverAnotherThatDials() {
-        form(2, 1);
+        form(/* listed= */ 2, /* seed= */ 1);
         peers.machines.forEach(peers::wipe);
+
+        // The empty peer gets an address that the old cluster dials, but its list names a member of a new cluster.
         SimulatedMachine listed = cluster.machine();
         cluster.up(listed, Intent.START);
         SimulatedMachine empty = cluster.machine();
@@ -122,7 +131,8 @@ final class UnlistedMembersTest {
         empty.tune(options -> options.peers(empty.address(), listed.address()));
         cluster.runFor(5_000);
 
-        listed.pauseFor(2_950_000_000L);
+        // The listed member responds late, which gives the old cluster time to dial first.
+        listed.pauseFor(Duration.ofMillis(2_950).toNanos());
         empty.run(failure -> {
             throw failure;
         });
@@ -134,7 +144,7 @@ final class UnlistedMembersTest {
 
     @Test
     void aFirstStartTakesLessThanThreeElectionTimeouts() {
-        SupervisedPeers fresh = new SupervisedPeers(3, 1);
+        SupervisedPeers fresh = new SupervisedPeers(3, /* seed= */ 1);
         fresh.machines.forEach(fresh::run);
 
         fresh.cluster.runFor(2_800);
@@ -144,7 +154,7 @@ final class UnlistedMembersTest {
 
     @Test
     void anEmptyPeerRejoinsAClusterThatGrantsClientsNothing() {
-        form(1, 1);
+        form(/* listed= */ 1, /* seed= */ 1);
         for (SimulatedMachine other : unlisted) {
             cluster.restart(other, options -> options.authorizer((principal, role, group, machine) -> false));
         }

@@ -10,6 +10,7 @@ import dev.pando.MachineType;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MemberEvent;
 import dev.pando.StateMachine;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,7 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A new release that accepts a command which the old release rejects is halted. */
+/**
+ * During a rolling upgrade, the command "new" may arrive early, while the old release still rejects it. A guarded
+ * release checks {@code context.version()}, and rejects the command too. An unguarded release accepts it, so its state
+ * machine must be halted, even if the two releases encode their results differently.
+ */
 final class UpgradeMistakesTest {
     private static final MachineType<String, String> OLD = new MachineType<>("m", Codec.strings(), Codec.strings());
     private static final MachineType<String, String> NEW = new MachineType<>(
@@ -29,9 +34,10 @@ final class UpgradeMistakesTest {
     private static final String OLD_RESULT = "{\"a\":1}";
     private static final String NEW_RESULT = "{\"a\":1,\"b\":2}";
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
     private final List<SimulatedMachine> all = new ArrayList<>();
 
+    /** Returns a fixed result, and rejects the command "new" unless {@code acceptsNew} holds. */
     private record Release(String result, Predicate<CommandContext> acceptsNew)
             implements StateMachine<String, String> {
         @Override
@@ -52,7 +58,7 @@ final class UpgradeMistakesTest {
     private void startOldRelease() {
         for (int i = 0; i < 3; i++) {
             SimulatedMachine host = cluster.machine();
-            host.setHighestLevel(4);
+            host.setHighestLevel(FeatureLevel.MACHINE_VERSIONS);
             host.tune(options -> options.machine(OLD, () -> new Release(OLD_RESULT, context -> false)));
             cluster.up(host, all.isEmpty() ? Intent.START : Intent.JOIN, all.toArray(SimulatedMachine[]::new));
             all.add(host);
@@ -68,6 +74,7 @@ final class UpgradeMistakesTest {
         cluster.runFor(5_000);
     }
 
+    /** Submits a command through a member with the old release, and ignores a failure. */
     private void submit(String command) {
         cluster.await(member(all.get(0)).machine(OLD).submitAsync(command).exceptionally(rejection -> ""));
     }
@@ -99,7 +106,7 @@ final class UpgradeMistakesTest {
     @CsvSource({"0, true", "1, true", "1, false"})
     void memberWithAnotherEncodingHaltsUnderLoadIfItAloneAcceptsACommand(int version, boolean isJson) {
         startOldRelease();
-        upgradeLast(OLD.withVersion(version), isJson ? NEW_RESULT : "binary", context -> true);
+        upgradeLast(OLD.withVersion(version), isJson ? NEW_RESULT : "binary", /* acceptsNew= */ context -> true);
 
         submitNewCommandUnderLoad();
 
@@ -111,7 +118,7 @@ final class UpgradeMistakesTest {
     void guardedReleaseRejectsAnEarlyCommandAndContinues(boolean isJson) {
         startOldRelease();
         submitNewCommandUnderLoad();
-        upgradeLast(NEW, isJson ? NEW_RESULT : "binary", context -> context.version() >= 1);
+        upgradeLast(NEW, isJson ? NEW_RESULT : "binary", /* acceptsNew= */ context -> context.version() >= 1);
 
         submitNewCommandUnderLoad();
 
@@ -126,10 +133,10 @@ final class UpgradeMistakesTest {
         startOldRelease();
         submitNewCommandUnderLoad();
 
-        upgradeLast(NEW, NEW_RESULT, context -> true);
+        upgradeLast(NEW, NEW_RESULT, /* acceptsNew= */ context -> true);
         assertThat(upgradedStatus().trouble()).contains("requires version 1", "context.version()");
 
-        upgradeLast(NEW, NEW_RESULT, context -> context.version() >= 1);
+        upgradeLast(NEW, NEW_RESULT, /* acceptsNew= */ context -> context.version() >= 1);
         assertThat(upgradedStatus().haltedIndex()).isZero();
     }
 }

@@ -17,13 +17,26 @@ import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Wrong state, halts and failing disks in a cluster with a witness. */
+/**
+ * Wrong state, halts and failing disks in a cluster with a witness. In a dispute, the results of the two full members
+ * differ, and no majority decides which is right.
+ *
+ * <p>A witness is a voter that stores the log and snapshots, but runs no state machine. The other members are full
+ * members.
+ *
+ * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
+ */
 @Tag("slow")
 final class WitnessFaultsTest {
-    private final WitnessedPair pair = new WitnessedPair(1, Build.USUAL);
+
+    /** The size of 96 commands of {@link WitnessedPair#LARGE}. */
+    private static final int SMALL_DISK_BYTES = 6 << 20;
+
+    private final WitnessedPair pair = new WitnessedPair(/* seed= */ 1, Build.USUAL);
     private final SimulatedCluster cluster = pair.cluster;
 
     private SimulatedMachine join(Build build) {
@@ -35,22 +48,26 @@ final class WitnessFaultsTest {
 
     /** Loses the only full member, and returns the state that a new one gets from the witness. */
     private String stateFromWitness() {
+        // A second witness provides the quorum. It misses an entry, so that the first witness wins the election.
         SimulatedMachine other = pair.addWitness();
         other.kill();
         cluster.await(submit(pair.first, B, "x"));
         pair.first.kill();
         cluster.restart(other, WitnessedPair.WITNESS);
         cluster.runUntil(() -> leads(pair.witness), 10_000, "the witness's election");
-        return cluster.await(read(join(Build.USUAL), A));
+
+        SimulatedMachine added = join(Build.USUAL);
+        return cluster.await(read(added, A));
     }
 
+    /** Makes the witness fall behind, so that it must install a snapshot while the full members disagree. */
     private void installDuringDispute() {
         pair.witness.kill();
         cluster.restart(pair.second, Build.DIVERGES);
         cluster.runFor(3_000);
         cluster.await(submit(pair.first, A, "1"));
-        pair.write();
-        pair.write();
+        pair.writeTwoSnapshotsWorth();
+        pair.writeTwoSnapshotsWorth();
         cluster.await(submit(pair.first, B, "x"));
         cluster.runFor(500);
         cluster.await(member(pair.second).compactAsync());
@@ -85,7 +102,7 @@ final class WitnessFaultsTest {
     void skipOfAnAcknowledgedCommandNeedsForceWhileTheOtherFullMemberIsDown() {
         cluster.restart(pair.second, Build.CORRECTED);
         cluster.runFor(3_000);
-        assertThat(cluster.await(submit(pair.second, A, "!"))).isEqualTo("1");
+        assertThat(cluster.await(submit(pair.second, A, Build.POISON))).isEqualTo("1");
         cluster.runFor(3_000);
         cluster.await(member(pair.witness).compactAsync());
         MemberId lost = id(pair.second);
@@ -105,7 +122,7 @@ final class WitnessFaultsTest {
 
     @Test
     void witnessReplacesItsSnapshotAfterAMemberIsOutvoted() {
-        pair.write();
+        pair.writeTwoSnapshotsWorth();
         SimulatedMachine third = join(Build.USUAL);
         cluster.restart(third, Build.DIVERGES);
         cluster.runFor(3_000);
@@ -121,7 +138,7 @@ final class WitnessFaultsTest {
     void leadingWitnessNeitherSkipsNorRetires() {
         SimulatedMachine other = pair.addWitness();
         cluster.await(member(pair.first).reconfigureAsync(Reconfiguration.of(new Change.Demote(id(pair.second)))));
-        cluster.failureOf(submit(pair.first, A, "!"));
+        cluster.failureOf(submit(pair.first, A, Build.POISON));
         cluster.runFor(2_000);
         long index = status(pair.second).haltedIndex();
         pair.first.kill();
@@ -141,7 +158,7 @@ final class WitnessFaultsTest {
 
     @Test
     void leaderWithAStalledDiskTransfersToTheFullMember() {
-        pair.first.stallDiskFor(60_000_000_000L);
+        pair.first.stallDiskFor(Duration.ofSeconds(60).toNanos());
         writeUntilSecondLeads();
     }
 
@@ -166,13 +183,13 @@ final class WitnessFaultsTest {
         cluster.restart(pair.second, Build.DIVERGES);
         cluster.runFor(3_000);
         cluster.await(submit(pair.first, A, "1"));
-        pair.witness.disk().setCapacity(6 << 20);
+        pair.witness.disk().setCapacity(SMALL_DISK_BYTES);
         for (int i = 0; i < 12; i++) {
-            pair.write();
+            pair.writeTwoSnapshotsWorth();
         }
         pair.second.kill();
         for (int i = 0; i < 12; i++) {
-            pair.write();
+            pair.writeTwoSnapshotsWorth();
         }
 
         assertThat(member(pair.witness).status().events())
@@ -181,17 +198,18 @@ final class WitnessFaultsTest {
 
     @Test
     void witnessWithoutSpaceForTheEntriesUpToTheLeadersSnapshotInstallsIt() {
-        WitnessedPair rare = new WitnessedPair(
-                1, options -> Build.USUAL.apply(options).compaction(CompactionPolicy.bySize(1 << 30)));
-        rare.write();
-        rare.cluster.limitBandwidth(rare.witness, 8 << 20);
-        rare.witness.disk().setCapacity(6 << 20);
+        WitnessedPair rarelyCompacting = new WitnessedPair(
+                /* seed= */ 1, options -> Build.USUAL.apply(options).compaction(CompactionPolicy.bySize(1 << 30)));
+        rarelyCompacting.writeTwoSnapshotsWorth();
+        rarelyCompacting.cluster.limitBandwidth(rarelyCompacting.witness, 8 << 20);
+        rarelyCompacting.witness.disk().setCapacity(SMALL_DISK_BYTES);
         for (int i = 0; i < 200; i++) {
-            rare.cluster.await(submit(rare.first, B, WitnessedPair.LARGE));
+            rarelyCompacting.cluster.await(submit(rarelyCompacting.first, B, WitnessedPair.LARGE));
         }
-        rare.second.kill();
+        rarelyCompacting.second.kill();
 
-        assertThat(rare.cluster.millisUntil(submit(rare.first, A, "1"))).isLessThan(15_000);
+        assertThat(rarelyCompacting.cluster.millisUntil(submit(rarelyCompacting.first, A, "1")))
+                .isLessThan(15_000);
     }
 
     @Test

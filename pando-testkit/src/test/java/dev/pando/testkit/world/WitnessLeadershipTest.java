@@ -17,9 +17,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A witness leads only if it has entries that no full voter has, and only until one has them. */
+/**
+ * A witness leads only if it has entries that no running full voter has. It transfers leadership as soon as a full
+ * voter has caught up.
+ *
+ * <p>A witness is a voter that stores the log and snapshots, but runs no state machine. The other members are full
+ * members.
+ *
+ * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
+ */
 @Tag("slow")
 final class WitnessLeadershipTest {
+
+    private static final long TICK_MS = 50;
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
@@ -39,7 +49,7 @@ final class WitnessLeadershipTest {
         WitnessedPair pair = new WitnessedPair(seed, Build.USUAL);
         long term = member(pair.first).status().term();
 
-        member(pair.first).closeAsync(false);
+        member(pair.first).closeAsync(/* isEphemeral= */ false);
         pair.cluster.runUntil(() -> leads(pair.second), 100, "the transfer");
 
         assertThat(member(pair.second).status().term()).isEqualTo(term + 1);
@@ -47,7 +57,7 @@ final class WitnessLeadershipTest {
 
     @Test
     void transferNeverGoesToAWitness() {
-        WitnessedPair pair = new WitnessedPair(1, Build.USUAL);
+        WitnessedPair pair = new WitnessedPair(/* seed= */ 1, Build.USUAL);
         assertThat(pair.cluster.failureOf(member(pair.second).transferLeadershipAsync(id(pair.witness))))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("is a witness");
@@ -68,14 +78,14 @@ final class WitnessLeadershipTest {
         pair.first.kill();
 
         cluster.runUntil(() -> leads(pair.witness), 2_000, "the witness's election");
-        cluster.runUntil(() -> leads(pair.second), 49, "the transfer");
+        cluster.runUntil(() -> leads(pair.second), TICK_MS - 1, "the transfer");
 
         assertThat(cluster.await(submit(pair.second, A, "1"))).isEqualTo("2");
     }
 
     @Test
     void witnessBringsAFullMemberUpToDateFromItsSnapshotAndTheLostOneIsReplaced() {
-        WitnessedPair pair = aheadOfSecond(Build.USUAL);
+        WitnessedPair pair = failOverThroughWitness(Build.USUAL);
 
         assertThat(pair.cluster.await(read(pair.second, A))).isEqualTo("1");
         assertThat(pair.cluster.sources(pair.second)).containsExactly(pair.witness);
@@ -89,7 +99,7 @@ final class WitnessLeadershipTest {
 
     @Test
     void witnessTransfersToAHaltedMemberWhichKeepsTheLeadership() {
-        WitnessedPair pair = aheadOfSecond(Build.CANNOT_RESTORE);
+        WitnessedPair pair = failOverThroughWitness(Build.CANNOT_RESTORE);
         long term = member(pair.second).status().term();
 
         pair.cluster.runFor(20_000);
@@ -100,12 +110,12 @@ final class WitnessLeadershipTest {
 
     @Test
     void leadingWitnessPromotesANewMemberAndTransfersToIt() {
-        WitnessedPair pair = new WitnessedPair(1, Build.USUAL);
+        WitnessedPair pair = new WitnessedPair(/* seed= */ 1, Build.USUAL);
         SimulatedCluster cluster = pair.cluster;
         pair.addWitness();
         cluster.await(member(pair.first).removeAsync(id(pair.second)));
         cluster.await(submit(pair.first, A, "1"));
-        pair.write();
+        pair.writeTwoSnapshotsWorth();
         pair.first.kill();
         cluster.runFor(3_000);
 
@@ -117,12 +127,15 @@ final class WitnessLeadershipTest {
         assertThat(cluster.await(submit(added, A, "1"))).isEqualTo("2");
     }
 
-    /** Lets the second member miss compacted entries, and return after the first is lost. */
-    private static WitnessedPair aheadOfSecond(Build build) {
-        WitnessedPair pair = new WitnessedPair(1, Build.USUAL);
+    /**
+     * The second member misses entries that are then compacted, and returns with this build after the first is lost.
+     * Waits until the witness has brought it up to date and made it the leader.
+     */
+    private static WitnessedPair failOverThroughWitness(Build build) {
+        WitnessedPair pair = new WitnessedPair(/* seed= */ 1, Build.USUAL);
         pair.second.kill();
         pair.cluster.await(submit(pair.first, A, "1"));
-        pair.write();
+        pair.writeTwoSnapshotsWorth();
         pair.first.kill();
         pair.cluster.restart(pair.second, build);
         pair.cluster.runUntil(() -> leads(pair.second), 5_000, "the transfer");

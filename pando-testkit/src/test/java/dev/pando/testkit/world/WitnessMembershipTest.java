@@ -14,6 +14,7 @@ import dev.pando.Peer;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Roster;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
@@ -25,16 +26,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How a witness joins and keeps its role, and which membership changes its cluster rejects. */
+/**
+ * How a witness joins and keeps its role, and which membership changes its cluster rejects.
+ *
+ * <p>A witness is a voter that stores the log and snapshots, but runs no state machine. The other members are full
+ * members.
+ */
 final class WitnessMembershipTest {
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
     private final CompletableFuture<Throwable> joinFailure = new CompletableFuture<>();
 
     private List<SimulatedMachine> fullMembers(int count) {
-        return cluster.grow(count, 4, registering(List.of(A)));
+        return cluster.grow(count, FeatureLevel.WITNESSES, registering(List.of(A)));
     }
 
     private SimulatedMachine startJoining(SimulatedMachine via, UnaryOperator<RaftOptions> options) {
@@ -44,7 +51,7 @@ final class WitnessMembershipTest {
                 joinFailure.complete(cause);
             }
         });
-        joiner.setHighestLevel(4);
+        joiner.setHighestLevel(FeatureLevel.WITNESSES);
         joiner.tune(options);
         joiner.start(Intent.JOIN, List.of(via.address()));
         return joiner;
@@ -67,10 +74,12 @@ final class WitnessMembershipTest {
 
     @Test
     void joinRaisesTheLevelAndMarksTheWitness() {
-        SimulatedMachine follower = cluster.grow(2, 4, options -> options).get(1);
+        SimulatedMachine follower =
+                cluster.grow(2, FeatureLevel.WITNESSES, options -> options).get(1);
         assertThat(cluster.configuration(follower).level()).isEqualTo(2);
 
-        Peer witness = member(addWitness()).self();
+        SimulatedMachine witnessHost = addWitness();
+        Peer witness = member(witnessHost).self();
 
         assertThat(cluster.configuration(follower).level()).isEqualTo(4);
         assertThat(member(follower).roster().witnesses()).containsExactly(witness);
@@ -79,15 +88,16 @@ final class WitnessMembershipTest {
         assertThat(reported.status().spareVoters()).isEqualTo(1);
     }
 
+    /** One member is limited to a protocol level without witnesses. Member 0 leads, and member 1 follows. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3})
-    void joinFailsWhileTheLeaderOrAFollowerIsCapped(int variant) {
-        List<SimulatedMachine> full = cluster.grow(2, 4, options -> options);
-        cluster.restart(full.get(variant / 2), options -> options.maxProtocolLevel(3));
+    @CsvSource({"0, 0", "0, 1", "1, 0", "1, 1"})
+    void joinFailsWhileTheLeaderOrAFollowerIsCapped(int capped, int contacted) {
+        List<SimulatedMachine> full = cluster.grow(2, FeatureLevel.WITNESSES, options -> options);
+        cluster.restart(full.get(capped), options -> options.maxProtocolLevel(3));
         cluster.runFor(5_000);
         cluster.await(member(cluster.leader()).transferLeadershipAsync(id(full.get(0))));
 
-        startJoining(full.get(variant % 2), RaftOptions::witness);
+        startJoining(full.get(contacted), RaftOptions::witness);
 
         assertThat(cluster.await(joinFailure)).hasMessageContainingAll("needs protocol level 4", "maxProtocolLevel");
         assertThat(cluster.configuration(full.get(0)).level()).isEqualTo(2);
@@ -101,8 +111,9 @@ final class WitnessMembershipTest {
 
     @Test
     void witnessCannotBeAddedManuallyBelowLevelFour() {
-        SimulatedMachine leader = cluster.grow(2, 4, options -> options).get(0);
-        Server witness = new Server(new MemberId(1, 1), cluster.machine().address(), true);
+        SimulatedMachine leader =
+                cluster.grow(2, FeatureLevel.WITNESSES, options -> options).get(0);
+        Server witness = new Server(new MemberId(1, 1), cluster.machine().address(), /* isWitness= */ true);
 
         assertThat(cluster.failureOf(force(leader, new Change.AddLearner(witness))))
                 .hasMessageContaining("needs protocol level 4");
@@ -111,9 +122,10 @@ final class WitnessMembershipTest {
     @Test
     void memberCannotBeAddedAgainInTheOtherRole() {
         List<SimulatedMachine> full = fullMembers(2);
-        for (SimulatedMachine each : List.of(full.get(1), addWitness())) {
+        SimulatedMachine witness = addWitness();
+        for (SimulatedMachine host : List.of(full.get(1), witness)) {
             Server other =
-                    new Server(id(each), each.address(), !member(each).self().isWitness());
+                    new Server(id(host), host.address(), !member(host).self().isWitness());
             assertThat(cluster.failureOf(force(full.get(1), new Change.AddLearner(other))))
                     .hasMessageContaining("role cannot change");
         }
@@ -151,7 +163,8 @@ final class WitnessMembershipTest {
         witness.move();
         cluster.up(witness, Intent.RESUME);
         cluster.runFor(10_000);
-        assertThat(member(leader).roster().witnesses()).containsExactly(new Peer(id(witness), witness.address(), true));
+        assertThat(member(leader).roster().witnesses())
+                .containsExactly(new Peer(id(witness), witness.address(), /* isWitness= */ true));
     }
 
     @Test
@@ -211,11 +224,13 @@ final class WitnessMembershipTest {
         assertThat(cluster.failureOf(member(leader).leaveAsync())).hasMessageContaining("no responsive full voter");
     }
 
+    /** The catalog is the list of state machines in the cluster's configuration. */
     @Test
     void leadingWitnessKeepsTheCatalogAndTheFullVoters() {
         List<SimulatedMachine> full = fullMembers(2);
         for (int i = 0; i < 3; i++) {
-            cluster.restart(addWitness(), options -> options.witness().removeSilentAfter(Duration.ofSeconds(10)));
+            SimulatedMachine witness = addWitness();
+            cluster.restart(witness, options -> options.witness().removeSilentAfter(Duration.ofSeconds(10)));
         }
         Roster before = member(full.get(0)).roster(); // its index changes with the catalog too
 
@@ -246,7 +261,7 @@ final class WitnessMembershipTest {
 
     @Test
     void unresponsiveWitnessIsRemoved() {
-        cluster.grow(2, 4, options -> options.removeSilentAfter(Duration.ofSeconds(10)));
+        cluster.grow(2, FeatureLevel.WITNESSES, options -> options.removeSilentAfter(Duration.ofSeconds(10)));
         addWitness().crash();
         cluster.runFor(20_000);
         assertThat(member(cluster.leader()).roster().witnesses()).isEmpty();

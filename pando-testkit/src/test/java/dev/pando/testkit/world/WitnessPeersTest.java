@@ -10,14 +10,22 @@ import dev.pando.RaftOptions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two full members and a witness that are started with the same list of peers. */
+/**
+ * Two full members and a witness that are started with the same list of peers. Once all are up, one full member, the
+ * seed, bootstraps the cluster, and the others join it.
+ *
+ * <p>A witness is a voter that stores the log and snapshots, but runs no state machine. The other members are full
+ * members.
+ */
 final class WitnessPeersTest {
 
-    private final SupervisedPeers peers = new SupervisedPeers(3, 1);
+    private final SupervisedPeers peers = new SupervisedPeers(3, /* seed= */ 1);
     private final SimulatedCluster cluster = peers.cluster;
 
+    /** Configures this peer as the witness and the others as full members, and returns the witness. */
     private SimulatedMachine makeWitness(int number) {
         peers.machines.forEach(machine -> peers.configure(machine, registering(List.of(A))));
         SimulatedMachine witness = peers.machines.get(number);
@@ -26,10 +34,10 @@ final class WitnessPeersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8})
-    void clusterFormsWhereverTheWitnessSortsAndWhicheverPeerStartsLast(int variant) {
-        SimulatedMachine witness = makeWitness(variant / 3);
-        cluster.othersThan(peers.machines.get(variant % 3)).forEach(peers::run);
+    @CsvSource({"0, 0", "0, 1", "0, 2", "1, 0", "1, 1", "1, 2", "2, 0", "2, 1", "2, 2"})
+    void clusterFormsWhereverTheWitnessSortsAndWhicheverPeerStartsLast(int witnessNumber, int lastToStart) {
+        SimulatedMachine witness = makeWitness(witnessNumber);
+        cluster.othersThan(peers.machines.get(lastToStart)).forEach(peers::run);
         cluster.runFor(10_000);
         assertThat(peers.machines).noneMatch(peers::hasData);
 
@@ -82,7 +90,8 @@ final class WitnessPeersTest {
 
     @Test
     void witnessWithAnotherEntryLimitPreventsTheBootstrap() {
-        peers.configure(makeWitness(0), options -> options.witness().maxEntryBytes(1_000));
+        SimulatedMachine witness = makeWitness(0);
+        peers.configure(witness, options -> options.witness().maxEntryBytes(1_000));
         peers.machines.forEach(peers::run);
         cluster.runFor(30_000);
         assertThat(peers.machines).noneMatch(peers::hasData);

@@ -12,6 +12,7 @@ import dev.pando.Member;
 import dev.pando.Peer;
 import dev.pando.RaftOptions;
 import dev.pando.client.ThreadlessClient;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
@@ -24,14 +25,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a witness serves no application, and that clients and members route around it. */
+/**
+ * Tests that a witness serves no application, and that clients and members route around it.
+ *
+ * <p>A witness is a voter that stores the log and snapshots, but runs no state machine. The other members are full
+ * members.
+ */
 final class WitnessRoutingTest {
+    /** A sum. Amounts from 100 on require version 1, so those commands also exercise the version check. */
     private static final MachineType<Long, Long> TYPE = new MachineType<>(
                     "sum", Codec.longs().withRequiredVersion(amount -> amount < 100 ? 0 : 1), Codec.longs())
             .withVersion(1);
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1);
-    private final List<SimulatedMachine> full = cluster.grow(2, 4, options -> options.machine(TYPE, SumMachine::new));
+    private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
+    private final List<SimulatedMachine> full =
+            cluster.grow(2, FeatureLevel.WITNESSES, options -> options.machine(TYPE, SumMachine::new));
     private final SimulatedMachine witness = cluster.machine();
 
     WitnessRoutingTest() {
@@ -85,10 +93,11 @@ final class WitnessRoutingTest {
         Requester client = Requester.sendFrom(
                 cluster.machine(),
                 witness,
-                new Packet.Tail(1, 1, false, 1 << 20),
-                new Packet.Retire(2, "sum", false),
-                new Packet.Skip(3, 1),
-                new Packet.Reconfigure(4, Reconfiguration.of(removal), false));
+                new Packet.Tail(
+                        /* requestId= */ 1, /* fromIndex= */ 1, /* follow= */ false, /* creditBytes= */ 1 << 20),
+                new Packet.Retire(/* requestId= */ 2, "sum", /* forwarded= */ false),
+                new Packet.Skip(/* requestId= */ 3, /* index= */ 1),
+                new Packet.Reconfigure(/* requestId= */ 4, Reconfiguration.of(removal), /* forwarded= */ false));
         cluster.runFor(1_000);
 
         assertThat(client.responses()).hasSize(4).allSatisfy(response -> {
@@ -100,14 +109,24 @@ final class WitnessRoutingTest {
 
     @Test
     void anOlderClientSeesNoQuorumAtAWitness() {
-        Packet ping = new Packet.Status(0, true);
+        Packet ping = new Packet.Status(/* requestId= */ 0, /* forwarded= */ true);
 
-        assertThat(statusAtLevel(3, witness, ping).canCommit()).isFalse();
-        assertThat(statusAtLevel(4, witness, ping).canCommit()).isTrue();
+        assertThat(statusAtLevel(FeatureLevel.WITNESSES - 1, witness, ping).canCommit())
+                .isFalse();
+        assertThat(statusAtLevel(FeatureLevel.WITNESSES, witness, ping).canCommit())
+                .isTrue();
     }
 
     private Packet.StatusReply statusAtLevel(int level, SimulatedMachine via, Packet request) {
-        Hello hello = new Hello(1, level, member(via).cluster(), null, null, 0, 0, 0);
+        Hello hello = new Hello(
+                /* minLevel= */ 1,
+                /* maxLevel= */ level,
+                member(via).cluster(),
+                /* sender= */ null,
+                /* expected= */ null,
+                /* maxEntryBytes= */ 0,
+                /* electionTimeoutMs= */ 0,
+                /* incarnation= */ 0);
         Requester client = Requester.sendFrom(cluster.machine(), hello, via, request);
         cluster.runUntil(() -> !client.statuses().isEmpty(), 5_000, "a status");
         return client.statuses().get(0);
@@ -144,6 +163,8 @@ final class WitnessRoutingTest {
 
         assertThat(cluster.await(withSession.read(TYPE, 0L, Consistency.LINEARIZABLE)))
                 .isEqualTo(111);
+
+        // The witness has appended only the entry that begins its term.
         assertThat(cluster.readAll(behind))
                 .filteredOn(entry -> entry.term() == witnessTerm)
                 .hasSize(1);
@@ -154,8 +175,15 @@ final class WitnessRoutingTest {
     void aClientsRequestOutlastsTheWitnessesTermWithoutARejection() {
         SimulatedMachine behind = electWitness();
 
-        Requester client =
-                Requester.sendFrom(cluster.machine(), behind, new Packet.OpenSession(1, 77, null, 60_000, false));
+        Requester client = Requester.sendFrom(
+                cluster.machine(),
+                behind,
+                new Packet.OpenSession(
+                        /* requestId= */ 1,
+                        /* session= */ 77,
+                        /* owner= */ null,
+                        /* ttlMs= */ 60_000,
+                        /* forwarded= */ false));
         cluster.runUntil(() -> !client.responses().isEmpty(), 30_000, "a response");
 
         assertThat(client.responses()).singleElement().isInstanceOf(Packet.SessionOpened.class);

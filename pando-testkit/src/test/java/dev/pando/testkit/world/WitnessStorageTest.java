@@ -17,16 +17,31 @@ import dev.pando.runtime.bootstrap.MemberBootstrap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A witness compacts its log with the leader's snapshots, and has no say in the health of the state. */
+/**
+ * A witness compacts its log with the leader's snapshots, and takes no part in comparing results. In a dispute, the
+ * results of the two full members differ, and no majority decides which is right.
+ *
+ * <p>A witness is a voter that stores the log and snapshots, but runs no state machine. The other members are full
+ * members.
+ *
+ * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
+ */
 @Tag("slow")
 final class WitnessStorageTest {
-    private final WitnessedPair pair = new WitnessedPair(1, Build.USUAL);
+
+    /** Where a snapshot file is corrupted: near its end, so that its header stays valid. */
+    private static final int CORRUPT_BYTE_FROM_END = 33;
+
+    /** The size of 96 commands of {@link WitnessedPair#LARGE}. */
+    private static final int SMALL_DISK_BYTES = 6 << 20;
+
+    private final WitnessedPair pair = new WitnessedPair(/* seed= */ 1, Build.USUAL);
     private final SimulatedCluster cluster = pair.cluster;
 
     @Test
     void witnessCompactsWithTheLeadersSnapshotAndRestartsFromIt() {
-        pair.write();
-        pair.write();
+        pair.writeTwoSnapshotsWorth();
+        pair.writeTwoSnapshotsWorth();
         cluster.restart(pair.witness, WitnessedPair.WITNESS);
         cluster.runFor(2_000);
 
@@ -39,8 +54,8 @@ final class WitnessStorageTest {
     @Test
     void witnessThatWasDownInstallsASnapshot() {
         pair.witness.kill();
-        pair.write();
-        pair.write();
+        pair.writeTwoSnapshotsWorth();
+        pair.writeTwoSnapshotsWorth();
         cluster.restart(pair.witness, WitnessedPair.WITNESS);
         pair.second.kill();
 
@@ -50,14 +65,16 @@ final class WitnessStorageTest {
 
     @Test
     void witnessScrubsItsSnapshotAndReplacesACorruptOne() {
-        pair.write();
+        pair.writeTwoSnapshotsWorth();
         cluster.restart(
                 pair.witness, options -> WitnessedPair.WITNESS.apply(options).scrubBytesPerSecond(64 << 20));
         cluster.runFor(1_000);
 
         pair.witness.disk().files().forEach((file, bytes) -> {
             if (file.toString().endsWith(".snapshot")) {
-                assertThatNoException().isThrownBy(() -> pair.witness.disk().flip(file, bytes.length - 33, 1));
+                assertThatNoException()
+                        .isThrownBy(() ->
+                                pair.witness.disk().flip(file, bytes.length - CORRUPT_BYTE_FROM_END, /* mask= */ 1));
             }
         });
         cluster.runFor(10_000);
@@ -69,17 +86,17 @@ final class WitnessStorageTest {
 
     @Test
     void witnessWithASmallDiskGetsSnapshotsBeforeTheLeadersPolicyIsDue() {
-        WitnessedPair rare = new WitnessedPair(
-                1, options -> Build.USUAL.apply(options).compaction(CompactionPolicy.bySize(1 << 30)));
-        rare.second.kill();
-        rare.write();
-        rare.witness.disk().setCapacity(6 << 20);
+        WitnessedPair rarelyCompacting = new WitnessedPair(
+                /* seed= */ 1, options -> Build.USUAL.apply(options).compaction(CompactionPolicy.bySize(1 << 30)));
+        rarelyCompacting.second.kill();
+        rarelyCompacting.writeTwoSnapshotsWorth();
+        rarelyCompacting.witness.disk().setCapacity(SMALL_DISK_BYTES);
 
         for (int i = 0; i < 160; i++) {
-            rare.cluster.await(submit(rare.first, B, WitnessedPair.LARGE));
+            rarelyCompacting.cluster.await(submit(rarelyCompacting.first, B, WitnessedPair.LARGE));
         }
 
-        assertThat(member(rare.witness).status().events())
+        assertThat(member(rarelyCompacting.witness).status().events())
                 .extracting(MemberEvent::kind)
                 .doesNotContain(MemberEvent.Kind.FULL_DISK);
     }
@@ -115,9 +132,9 @@ final class WitnessStorageTest {
 
     @Test
     void witnessDoesNotMakeALeaderCompactWhosePolicyIsNever() {
-        WitnessedPair keeping =
-                new WitnessedPair(1, options -> Build.USUAL.apply(options).compaction(CompactionPolicy.never()));
-        keeping.write();
+        WitnessedPair keeping = new WitnessedPair(
+                /* seed= */ 1, options -> Build.USUAL.apply(options).compaction(CompactionPolicy.never()));
+        keeping.writeTwoSnapshotsWorth();
 
         keeping.cluster.await(member(keeping.witness).compactAsync());
 
@@ -126,7 +143,9 @@ final class WitnessStorageTest {
 
     @Test
     void haltLimitDoesNotWaitForAWitnessToTakeOver() {
-        cluster.failureOf(submit(pair.first, A, "!"));
+        cluster.failureOf(submit(pair.first, A, Build.POISON));
+
+        // Grow the log to the limit at which a halted leader rejects commands.
         for (int i = 0; i < 64; i++) {
             cluster.await(submit(pair.first, B, WitnessedPair.LARGE));
         }
@@ -149,7 +168,7 @@ final class WitnessStorageTest {
         cluster.restart(pair.second, Build.DIVERGES);
         cluster.runFor(3_000);
         cluster.await(submit(pair.first, A, "1"));
-        pair.write();
+        pair.writeTwoSnapshotsWorth();
 
         assertThat(WitnessedPair.snapshotIndex(pair.witness)).isZero();
         assertThat(states(pair.first)).isEqualTo(states(pair.second)).containsExactly("a running", "b running");
@@ -172,7 +191,8 @@ final class WitnessStorageTest {
     @Test
     void haltedLeaderKeepsItsTermAndAcceptsASkip() {
         long term = member(pair.first).status().term();
-        long index = ((MachineHaltedException) cluster.failureOf(submit(pair.first, A, "!"))).index();
+        MachineHaltedException halt = (MachineHaltedException) cluster.failureOf(submit(pair.first, A, Build.POISON));
+        long index = halt.index();
         cluster.runFor(10_000);
 
         cluster.await(member(pair.second).skipAsync(index));
@@ -194,7 +214,7 @@ final class WitnessStorageTest {
 
     @Test
     void witnessOfARawLogDeletesOnlyWhatItsLeaderHasDeleted() {
-        WitnessedPair raw = new WitnessedPair(1, WitnessedPair.RAW);
+        WitnessedPair raw = new WitnessedPair(/* seed= */ 1, WitnessedPair.RAW);
         for (int i = 0; i < 8; i++) {
             raw.cluster.await(append(raw.first, WitnessedPair.LARGE));
         }

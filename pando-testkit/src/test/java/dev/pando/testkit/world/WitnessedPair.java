@@ -11,11 +11,19 @@ import dev.pando.storage.directory.Admission;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Two full members, of which the first leads, and a witness. */
+/**
+ * A simulated cluster for tests: two full members, of which {@code first} leads, and a witness.
+ *
+ * <p>A witness is a voter that stores the log and snapshots, but runs no state machine. The other members are full
+ * members.
+ */
 final class WitnessedPair {
+    /** The options of a member with a raw log, which has no state machines. */
     static final UnaryOperator<RaftOptions> RAW = options -> options.segmentBytes(64 << 10);
+
     static final UnaryOperator<RaftOptions> WITNESS =
             options -> RAW.apply(options).witness();
+    /** A command so large that four of them make a snapshot due. */
     static final String LARGE = "x".repeat(Build.SNAPSHOT_AFTER_BYTES / 4);
 
     final SimulatedCluster cluster;
@@ -34,14 +42,17 @@ final class WitnessedPair {
     SimulatedMachine addWitness() {
         SimulatedMachine added = cluster.machine();
         added.tune(WITNESS);
-        added.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(first.address()), false, null, true));
+        added.start(
+                MemberBootstrap.Intent.JOIN,
+                new Admission(
+                        List.of(first.address()), /* isReplica= */ false, /* replaced= */ null, /* isWitness= */ true));
         cluster.runUntil(added::isReady, 10_000, "the witness's join");
         cluster.runFor(2_000);
         return added;
     }
 
     /** Writes until two snapshots have fallen due, and gives the witness the time to copy one. */
-    void write() {
+    void writeTwoSnapshotsWorth() {
         for (int i = 0; i < 8; i++) {
             cluster.await(submit(first, B, LARGE));
         }

@@ -16,7 +16,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A snapshot of a state that is known to be wrong never makes a healthy member. */
+/**
+ * A member has diverged if its results differ from those of the majority. Its state machine then halts until it is
+ * repaired from the leader's snapshot. Its own snapshots may hold the wrong state, so neither a restart nor another
+ * join may make it serve that state.
+ *
+ * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
+ */
 final class WrongSnapshotTest extends BuildsScenario {
 
     /** The log fits one segment, so a new member replays it. */
@@ -27,8 +33,8 @@ final class WrongSnapshotTest extends BuildsScenario {
     @Test
     void repeatedJoinWithAFixDoesNotKeepTheDivergedState() {
         cluster.await(submit(first, A, "1"));
-        write(2);
-        SimulatedMachine joiner = startJoining(Build.DIVERGES, false);
+        writeUntilSnapshotsAreDue(2);
+        SimulatedMachine joiner = startJoining(Build.DIVERGES, /* isReplica= */ false);
         assertThat(cluster.await(joinFailure)).hasMessageContaining("has diverged");
 
         joiner.kill();
@@ -64,7 +70,8 @@ final class WrongSnapshotTest extends BuildsScenario {
 
         cluster.restart(third, Build.DIVERGES);
         cluster.runFor(3_000);
-        Requester backup = Requester.sendFrom(cluster.machine(), third, new Packet.ExportOpen(1, true));
+        Requester backup = Requester.sendFrom(
+                cluster.machine(), third, new Packet.ExportOpen(/* requestId= */ 1, /* forBackup= */ true));
         cluster.runFor(1_000);
 
         assertThat(cluster.failureOf(member(third).machine(A).readAsync("", Consistency.LOCAL)))
@@ -83,7 +90,9 @@ final class WrongSnapshotTest extends BuildsScenario {
 
         cluster.await(submit(first, A, "1"));
         awaitHalt();
-        write(2); // the member compacts its log with copies
+
+        // The second repair is not due for 20 seconds, so the member is still halted after 15.
+        writeUntilSnapshotsAreDue(2); // the member compacts its log with copies
         cluster.runFor(13_000);
 
         assertThat(states(third)).containsExactly("a halted", "b running");
@@ -97,19 +106,22 @@ final class WrongSnapshotTest extends BuildsScenario {
         cluster.restart(third, Build.DIVERGES);
         cluster.runFor(3_000);
         ClientSession session = cluster.await(member(first).openClientSession(Duration.ofMinutes(10)));
-        cluster.await(session.machine(A, 1).submitAsync("1"));
+        cluster.await(session.machine(A, /* firstNumber= */ 1).submitAsync("1"));
         awaitHalt();
         ClientSession onThird = member(third).clientSession(session.id());
 
-        assertThat(outcome(onThird.machine(A, 1).submitAsync("1"))).isIn("failed", "1");
+        assertThat(outcome(onThird.machine(A, /* firstNumber= */ 1).submitAsync("1")))
+                .isIn("failed", "1");
         awaitRepair(10_000);
-        assertThat(outcome(onThird.machine(A, 1).submitAsync("1"))).isEqualTo("1");
+        assertThat(outcome(onThird.machine(A, /* firstNumber= */ 1).submitAsync("1")))
+                .isEqualTo("1");
     }
 
     @Test
     void divergedMemberNeitherOutvotesACorrectOneNorCopiesADisputedLeader() {
         diverge();
 
+        // The second member now computes the same wrong result, and becomes the leader.
         cluster.restart(second, Build.DIVERGES);
         cluster.runFor(2_000);
         cluster.await(member(second).transferLeadershipAsync(id(second)));
