@@ -8,9 +8,14 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Runs random simulations of one cluster in which a simulated operator also acts: for example, it recovers the cluster
+ * after a majority is lost. A run records by name the situations that it has reached.
+ */
 @Tag("slow")
 final class ClusterOperatorSeedsTest {
     private static final SimulationOptions OPTIONS = SimulationOptions.DEFAULT.operator(true);
+    private static final long SEED = 3;
 
     @Test
     void seedsPassAndMostBringALostMemberBackAfterARecovery() {
@@ -26,7 +31,7 @@ final class ClusterOperatorSeedsTest {
 
     @Test
     void seedDeterminesTheRun() {
-        assertThat(Simulation.run(OPTIONS, 3)).isEqualTo(Simulation.run(OPTIONS, 3));
+        assertThat(Simulation.run(OPTIONS, SEED)).isEqualTo(Simulation.run(OPTIONS, SEED));
     }
 
     @Test

@@ -8,10 +8,15 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Runs random simulations in which the application has defects, such as a state machine that diverges or throws at a
+ * deadline. A simulated operator responds to them. A run records by name the situations that it has reached.
+ */
 @Tag("slow")
 final class FaultyAppsSeedsTest {
     private static final SimulationOptions OPTIONS =
             SimulationOptions.DEFAULT.operator(true).faultyApps(true);
+    private static final long SEED = 3;
 
     @Test
     void seedsPassAndReachTheMainDefects() {
@@ -26,7 +31,7 @@ final class FaultyAppsSeedsTest {
 
     @Test
     void seedDeterminesTheRun() {
-        assertThat(Simulation.run(OPTIONS, 3)).isEqualTo(Simulation.run(OPTIONS, 3));
+        assertThat(Simulation.run(OPTIONS, SEED)).isEqualTo(Simulation.run(OPTIONS, SEED));
     }
 
     @Test

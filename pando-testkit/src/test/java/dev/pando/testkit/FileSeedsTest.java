@@ -9,7 +9,10 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs seeds with state machines in files. For more, run {@code ./pando sim --log files --seeds N}. */
+/**
+ * Runs random simulations whose state machines keep their state in files. A run records by name the situations that it
+ * has reached. For more seeds, run {@code ./pando sim --log files --seeds N}.
+ */
 @Tag("slow")
 final class FileSeedsTest {
     private static final SimulationOptions FILES = SimulationOptions.DEFAULT
@@ -20,7 +23,7 @@ final class FileSeedsTest {
 
     private static final int MAX_SEEDS = 40;
 
-    /** Runs seeds until they have reached the situations. All of them must pass. */
+    /** Runs one seed after another until every situation has occurred. No run may violate an invariant. */
     private static void assertReaches(SimulationOptions options, String... situations) {
         Set<String> missing = new TreeSet<>(List.of(situations));
         for (int seed = 1; seed <= MAX_SEEDS && !missing.isEmpty(); seed++) {

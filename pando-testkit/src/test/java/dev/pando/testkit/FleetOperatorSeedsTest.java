@@ -9,10 +9,15 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Runs random simulations of hosts with several groups, in which a simulated operator recovers groups that have lost
+ * their majority. A run records by name the situations that it has reached.
+ */
 @Tag("slow")
 final class FleetOperatorSeedsTest {
     private static final SimulationOptions OPTIONS =
             SimulationOptions.DEFAULT.operator(true).groups(3).members(3, 5);
+    private static final long SEED = 3;
 
     @Test
     void seedsPassAndBringLostHostsBackAfterARecovery() {
@@ -29,7 +34,9 @@ final class FleetOperatorSeedsTest {
     void runShrinksToFewerFaultsAndReplaysExactly() {
         SimulationResult whole = failAtRecovery(OPTIONS);
 
-        Shrunk shrunk = new Shrinker(FleetOperatorSeedsTest::failAtRecovery, 20, () -> true).shrink(OPTIONS, whole);
+        Shrinker shrinker =
+                new Shrinker(FleetOperatorSeedsTest::failAtRecovery, /* maxRuns= */ 20, /* mayContinue= */ () -> true);
+        Shrunk shrunk = shrinker.shrink(OPTIONS, whole);
 
         assertThat(shrunk.result().virtualNanos()).isLessThan(whole.virtualNanos());
         assertThat(shrunk.result().faults()).hasSizeLessThan(whole.faults().size());
@@ -39,12 +46,12 @@ final class FleetOperatorSeedsTest {
 
     @Test
     void seedDeterminesTheRun() {
-        assertThat(Simulation.run(OPTIONS, 3)).isEqualTo(Simulation.run(OPTIONS, 3));
+        assertThat(Simulation.run(OPTIONS, SEED)).isEqualTo(Simulation.run(OPTIONS, SEED));
     }
 
     /** Treats a recovery as a violation, to give the shrinker something to keep. */
     private static SimulationResult failAtRecovery(SimulationOptions options) {
-        SimulationResult run = Simulation.run(options, 3);
+        SimulationResult run = Simulation.run(options, SEED);
         Violation violation =
                 run.reached().containsKey("RECOVERY_RAN") ? new Violation("Test", "a recovery ran") : null;
         return new SimulationResult(

@@ -20,12 +20,17 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/** An application that sums its commands, with each kind of snapshot. */
+/**
+ * A test application whose state machine adds up its commands. Each command returns the new sum, and a query ignores
+ * its argument. The constants differ in how the sum is saved: as a snapshot stream, or as a file in a checkpoint
+ * directory.
+ */
 enum Sums {
     IN_MEMORY,
     WITH_CHECKPOINTS;
 
     static final MachineType<Long, Long> TYPE = new MachineType<>("sum", Codec.longs(), Codec.longs());
+    /** The options of a member without the state machine. */
     static final RaftOptions BASE =
             Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).segmentBytes(64 << 10);
 

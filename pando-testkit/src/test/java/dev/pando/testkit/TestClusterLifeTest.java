@@ -26,6 +26,8 @@ final class TestClusterLifeTest {
         try (TestCluster cluster = TestCluster.start(1, sums.options())) {
             cluster.member(0).machine(Sums.TYPE).submit(3L);
             cluster.member(0).compactAsync().join();
+
+            // A member that lacks the state machine cannot join.
             assertThatThrownBy(() -> cluster.addMember(Sums.BASE)).isInstanceOf(JoinException.class);
 
             Member added = cluster.addMember();
@@ -35,6 +37,7 @@ final class TestClusterLifeTest {
         }
     }
 
+    /** A member that stops gracefully writes the end of its log into its vote file. */
     @Test
     void aCrashDoesNotRecordTheEndOfTheLogButAStopDoes() throws IOException {
         try (TestCluster cluster = TestCluster.start(1, Sums.IN_MEMORY.options())) {
@@ -47,7 +50,9 @@ final class TestClusterLifeTest {
 
             assertThat(Files.readAllBytes(voteFile)).isEqualTo(beforeCrash);
             assertThat(member.closed()).isCompletedExceptionally();
-            assertThat(cluster.restart(member).machine(Sums.TYPE).submit(1L)).isEqualTo(4);
+
+            Member restarted = cluster.restart(member);
+            assertThat(restarted.machine(Sums.TYPE).submit(1L)).isEqualTo(4);
             byte[] beforeStop = Files.readAllBytes(voteFile);
             cluster.stop(member);
             assertThat(Files.readAllBytes(voteFile)).isNotEqualTo(beforeStop);
@@ -80,6 +85,8 @@ final class TestClusterLifeTest {
                 sum.submit(1L);
                 cluster.restart(cluster.member(i), upgraded);
             }
+
+            // A restart without the state machine fails, and its options must not be kept.
             assertThatThrownBy(() -> cluster.restart(cluster.member(0), Sums.BASE))
                     .isInstanceOf(InvalidDataException.class);
 

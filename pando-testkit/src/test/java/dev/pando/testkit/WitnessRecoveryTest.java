@@ -26,10 +26,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Recovers a cluster of two full members and a witness, on real disks. */
+/**
+ * Recovers a cluster of two full members and a witness, on real disks. A witness is a voter that stores the log and
+ * snapshots, but runs no state machine. The other members are full members.
+ *
+ * <p>A recovery turns one member's data directory into a new cluster. The hosts "a" and "b" run the full members, and
+ * "w" runs the witness. Each listens on port 1 of an in-process network.
+ */
 @Tag("slow")
 final class WitnessRecoveryTest {
     private static final RaftOptions WITNESS = Sums.BASE.witness();
+
+    /** The sum that {@link #runAndStop} leaves. */
+    private static final long STORED_SUM = 3 + 4;
 
     private final InProcessNetwork network = new InProcessNetwork();
     private final List<Member> members = new ArrayList<>();
@@ -42,22 +51,22 @@ final class WitnessRecoveryTest {
         members.forEach(Member::close);
     }
 
-    private RaftOptions on(String host, String directory, RaftOptions options) {
+    private RaftOptions optionsOn(String host, String directory, RaftOptions options) {
         return options.dataDir(root.resolve(directory)).advertise(host + ":1").transport(() -> network.transport(host));
     }
 
-    private Member track(Member member) {
+    private Member closeLater(Member member) {
         members.add(member);
         return member;
     }
 
     /** Leaves the witness with a snapshot of the sum 3, and with a command that adds 4. */
     private void runAndStop(Sums sums) {
-        Member first = track(on("a", "a", sums.options()).start("a:1"));
+        Member first = closeLater(optionsOn("a", "a", sums.options()).start("a:1"));
         first.machine(Sums.TYPE).submit(3L);
         first.compactAsync().join();
-        Member second = track(on("b", "b", sums.options()).join("b:1", "a:1"));
-        Member witness = track(on("w", "w", WITNESS).join("w:1", "a:1"));
+        Member second = closeLater(optionsOn("b", "b", sums.options()).join("b:1", "a:1"));
+        Member witness = closeLater(optionsOn("w", "w", WITNESS).join("w:1", "a:1"));
         second.close();
         first.machine(Sums.TYPE).submit(4L);
         assertThat(witness.log().firstIndex()).isGreaterThan(1);
@@ -73,16 +82,17 @@ final class WitnessRecoveryTest {
     }
 
     private void assertGrowsAndSurvivesTheLossOf(Member first, Sums sums) {
-        Member second = track(on("b", "new-b", sums.options()).join("b:1", "a:1"));
-        Member witness = track(on("w", "new-w", WITNESS).join("w:1", "a:1"));
-        assertThat(first.machine(Sums.TYPE).submit(1L)).isEqualTo(8);
+        Member second = closeLater(optionsOn("b", "new-b", sums.options()).join("b:1", "a:1"));
+        Member witness = closeLater(optionsOn("w", "new-w", WITNESS).join("w:1", "a:1"));
+        assertThat(first.machine(Sums.TYPE).submit(1L)).isEqualTo(STORED_SUM + 1);
         first.close();
-        assertThat(second.machine(Sums.TYPE).submit(1L)).isEqualTo(9);
+        assertThat(second.machine(Sums.TYPE).submit(1L)).isEqualTo(STORED_SUM + 2);
         assertThat(second.roster().witnesses()).containsExactly(witness.self());
     }
 
+    /** Resumes a member of the old cluster, which must stop when it learns of the recovered one. */
     private void assertIsDisplaced(String host, RaftOptions options) {
-        assertThatThrownBy(() -> track(on(host, host, options).resume(host + ":1"))
+        assertThatThrownBy(() -> closeLater(optionsOn(host, host, options).resume(host + ":1"))
                         .closed()
                         .join())
                 .hasMessageContaining("was replaced by cluster");
@@ -93,12 +103,15 @@ final class WitnessRecoveryTest {
     void aRecoveredWitnessBecomesAFullMemberWithEveryEntry(Sums sums) {
         runAndStop(sums);
 
-        recover("w", true);
+        recover("w", /* isWitness= */ true);
 
-        assertThatThrownBy(() -> track(on("w", "w", WITNESS).resume("w:1"))).hasMessageContaining("full member");
-        assertThatThrownBy(() -> track(on("w", "w", Sums.BASE).resume("w:1"))).isInstanceOf(InvalidDataException.class);
-        Member first = track(on("a", "w", sums.options()).resume("a:1"));
-        assertThat(first.machine(Sums.TYPE).read(0L)).isEqualTo(7);
+        // The recovered directory opens neither as a witness nor without the state machine.
+        assertThatThrownBy(() -> closeLater(optionsOn("w", "w", WITNESS).resume("w:1")))
+                .hasMessageContaining("full member");
+        assertThatThrownBy(() -> closeLater(optionsOn("w", "w", Sums.BASE).resume("w:1")))
+                .isInstanceOf(InvalidDataException.class);
+        Member first = closeLater(optionsOn("a", "w", sums.options()).resume("a:1"));
+        assertThat(first.machine(Sums.TYPE).read(0L)).isEqualTo(STORED_SUM);
         assertIsDisplaced("b", sums.options());
         assertGrowsAndSurvivesTheLossOf(first, sums);
     }
@@ -114,15 +127,16 @@ final class WitnessRecoveryTest {
             OfflineBackup.write(directory, out);
         }
 
-        assertGrowsAndSurvivesTheLossOf(track(on("a", "new-a", sums.options()).restore("a:1", backup)), sums);
+        Member restored = closeLater(optionsOn("a", "new-a", sums.options()).restore("a:1", backup));
+        assertGrowsAndSurvivesTheLossOf(restored, sums);
     }
 
     @Test
     void aWitnessThatReturnsAfterTheRecoveryOfAFullMemberStops() {
         runAndStop(Sums.IN_MEMORY);
-        recover("a", false);
-        Member first = track(on("a", "a", Sums.IN_MEMORY.options()).resume("a:1"));
-        assertThat(first.machine(Sums.TYPE).read(0L)).isEqualTo(7);
+        recover("a", /* isWitness= */ false);
+        Member first = closeLater(optionsOn("a", "a", Sums.IN_MEMORY.options()).resume("a:1"));
+        assertThat(first.machine(Sums.TYPE).read(0L)).isEqualTo(STORED_SUM);
 
         assertIsDisplaced("w", WITNESS);
         assertGrowsAndSurvivesTheLossOf(first, Sums.IN_MEMORY);
@@ -131,8 +145,8 @@ final class WitnessRecoveryTest {
     @Test
     void aMemberThatJoinsARecoveredWitnessReplaysNoCompactedEntry() {
         RaftOptions full = Sums.IN_MEMORY.options();
-        Member first = track(on("a", "a", full).start("a:1"));
-        Member witness = track(on("w", "w", WITNESS).join("w:1", "a:1"));
+        Member first = closeLater(optionsOn("a", "a", full).start("a:1"));
+        Member witness = closeLater(optionsOn("w", "w", WITNESS).join("w:1", "a:1"));
         first.machine(Sums.TYPE).submit(3L);
         long snapshotIndex = first.compactAsync().join().snapshotIndex();
         assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
@@ -142,33 +156,33 @@ final class WitnessRecoveryTest {
         });
         stopAll();
 
-        recover("w", true);
-        track(on("a", "w", full).resume("a:1"));
-        Member joined = track(on("b", "b", full).join("b:1", "a:1"));
+        recover("w", /* isWitness= */ true);
+        closeLater(optionsOn("a", "w", full).resume("a:1"));
+        Member joined = closeLater(optionsOn("b", "b", full).join("b:1", "a:1"));
 
         assertThat(joined.log().firstIndex()).isGreaterThan(snapshotIndex).isGreaterThan(1);
     }
 
     @Test
     void aJoinThatLackedTheWitnessOptionSucceedsOnceCorrected() {
-        Member first = track(on("a", "a", Sums.IN_MEMORY.options()).start("a:1"));
+        Member first = closeLater(optionsOn("a", "a", Sums.IN_MEMORY.options()).start("a:1"));
         first.machine(Sums.TYPE).submit(3L);
-        assertThatThrownBy(() -> track(on("w", "w", Sums.BASE).join("w:1", "a:1")))
+        assertThatThrownBy(() -> closeLater(optionsOn("w", "w", Sums.BASE).join("w:1", "a:1")))
                 .hasMessageContaining("--witness");
 
-        on("w", "w", WITNESS).join("w:1", "a:1").close();
+        optionsOn("w", "w", WITNESS).join("w:1", "a:1").close();
 
-        Member witness = track(on("w", "w", WITNESS).resume("w:1"));
+        Member witness = closeLater(optionsOn("w", "w", WITNESS).resume("w:1"));
         assertThat(first.roster().witnesses()).containsExactly(witness.self());
     }
 
     @Test
     void dataThatWasMovedIntoTheDataDirectoryIsNamed() {
-        on("a", "a/moved", Sums.BASE).start("a:1").close();
+        optionsOn("a", "a/moved", Sums.BASE).start("a:1").close();
 
-        assertThatThrownBy(() -> track(on("a", "a", Sums.BASE).start("a:1")))
+        assertThatThrownBy(() -> closeLater(optionsOn("a", "a", Sums.BASE).start("a:1")))
                 .hasMessageContaining("subdirectory 'moved'");
-        assertThatThrownBy(() -> track(on("a", "a", Sums.BASE).resume("a:1")))
+        assertThatThrownBy(() -> closeLater(optionsOn("a", "a", Sums.BASE).resume("a:1")))
                 .hasMessageContaining("subdirectory 'moved'");
     }
 }

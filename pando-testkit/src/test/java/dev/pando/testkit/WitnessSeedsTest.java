@@ -7,26 +7,37 @@ import dev.pando.testkit.plan.PlanGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the simulator's option for witnesses. A witness is a voter that stores the log and snapshots, but runs no state
+ * machine. The other members are full members.
+ *
+ * <p>A goal is a situation that runs with given options should reach. Shrinking reduces a failing run, for example to
+ * fewer members.
+ */
 final class WitnessSeedsTest {
     private static final SimulationOptions OPTIONS =
             SimulationOptions.DEFAULT.members(3, 3).witnesses(1).operationsPerSecond(40);
+    private static final long SEED = 3;
 
     @Test
     @Tag("slow")
     void seedPassesAndDeterminesTheRun() {
-        SimulationResult result = Simulation.run(OPTIONS, 3);
+        SimulationResult result = Simulation.run(OPTIONS, SEED);
 
         assertThat(result.violation()).isNull();
-        assertThat(Simulation.run(OPTIONS, 3)).isEqualTo(result);
+        assertThat(Simulation.run(OPTIONS, SEED)).isEqualTo(result);
     }
 
     @Test
     void shrinkingKeepsAFullMember() {
-        SimulationOptions two = OPTIONS.plan(new PlanLimits(2, null, 0));
-        SimulationOptions one = OPTIONS.plan(new PlanLimits(1, null, 0));
+        SimulationOptions twoMembers =
+                OPTIONS.plan(new PlanLimits(/* members= */ 2, /* faults= */ null, /* operations= */ 0));
+        SimulationOptions oneMember =
+                OPTIONS.plan(new PlanLimits(/* members= */ 1, /* faults= */ null, /* operations= */ 0));
 
-        assertThat(PlanGenerator.generate(two, 1).witnesses()).containsExactly(1);
-        assertThat(PlanGenerator.generate(one, 1).witnesses()).isEmpty();
+        assertThat(PlanGenerator.generate(twoMembers, /* seed= */ 1).witnesses())
+                .containsExactly(1);
+        assertThat(PlanGenerator.generate(oneMember, /* seed= */ 1).witnesses()).isEmpty();
     }
 
     @Test

@@ -36,7 +36,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The simulation of state machines with directories, batches, concurrent reads and resources. */
+/**
+ * Users check their own state machines with {@link MachineSimulation}. These tests give it a correct state machine that
+ * keeps its state in files, and then variants with one defect each, which it must report.
+ */
 @Tag("slow")
 final class FileMachinesTest {
     private static final QueryType<String, String> BALANCE = new QueryType<>(Codec.strings(), Codec.strings());
@@ -46,7 +49,10 @@ final class FileMachinesTest {
 
     private final Set<Path> directories = ConcurrentHashMap.newKeySet();
 
-    /** Appends its commands to a file, and has neither snapshot() nor restore(). */
+    /**
+     * The correct state machine. A command names an account, and adds 1 to its balance. Commands are buffered until
+     * their batch ends, and are then appended to a file. It has checkpoints instead of snapshot() and restore().
+     */
     private class Journal
             implements FileStateMachine<String, String>, ConcurrentQueryable<String, String>, AutoCloseable {
         final Path file;
@@ -104,7 +110,7 @@ final class FileMachinesTest {
         @Override
         public Read<String> beginRead(String account) {
             String pinned = query(account);
-            return opened(new Read<>() {
+            return trackOpen(new Read<>() {
                 @Override
                 public String run() {
                     return pinned;
@@ -112,7 +118,7 @@ final class FileMachinesTest {
 
                 @Override
                 public void close() {
-                    closed(this);
+                    trackClose(this);
                 }
             });
         }
@@ -122,24 +128,26 @@ final class FileMachinesTest {
             byte[] fixed = Files.readAllBytes(file);
             return () -> {
                 Files.write(empty.resolve("journal"), fixed);
-                return Set.of(Files.writeString(
-                        Files.createDirectory(empty.resolve("meta")).resolve("version"), "1"));
+                Path subdirectory = Files.createDirectory(empty.resolve("meta"));
+                Path immutableFile = Files.writeString(subdirectory.resolve("version"), "1");
+                return Set.of(immutableFile);
             };
         }
 
         @Override
         public void close() {
-            closed(this);
+            trackClose(this);
         }
     }
 
-    private <T> T opened(T resource) {
+    private <T> T trackOpen(T resource) {
         open.add(resource);
         return resource;
     }
 
-    private void closed(Object resource) {
-        assertThat(open.remove(resource)).as("was open").isTrue();
+    private void trackClose(Object resource) {
+        boolean wasOpen = open.remove(resource);
+        assertThat(wasOpen).as("was open").isTrue();
     }
 
     @AfterEach
@@ -155,18 +163,22 @@ final class FileMachinesTest {
                 .seed(2);
     }
 
-    private static void assertFails(String what, String text, Function<MachineContext, Journal> factory) {
+    private static void assertFails(String violation, String text, Function<MachineContext, Journal> factory) {
         assertThatThrownBy(simulation(factory)::run)
-                .hasMessageStartingWith(what + ": ")
+                .hasMessageStartingWith(violation + ": ")
                 .hasMessageContaining(text);
     }
 
+    /**
+     * A defective checkpoint of the journal {@code file} to {@code copy}. The returned task finishes the checkpoint
+     * later, and returns the files that it declares immutable.
+     */
     private interface Checkpointer {
         Callable<Set<Path>> begin(Path file, Path copy) throws IOException;
     }
 
-    private void assertCheckpointFails(String what, String text, Checkpointer checkpointer) {
-        assertFails(what, text, context -> new Journal(context) {
+    private void assertCheckpointFails(String violation, String text, Checkpointer checkpointer) {
+        assertFails(violation, text, context -> new Journal(context) {
             @Override
             public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
                 return checkpointer.begin(file, empty.resolve("journal"));
@@ -189,7 +201,7 @@ final class FileMachinesTest {
             @Override
             public Optional<View> view() {
                 Map<String, Long> copy = new TreeMap<>(balances);
-                return Optional.of(opened(new View() {
+                return Optional.of(trackOpen(new View() {
                     @Override
                     public void writeTo(OutputStream out) throws IOException {
                         write(copy, out);
@@ -197,17 +209,17 @@ final class FileMachinesTest {
 
                     @Override
                     public void release() {
-                        closed(this);
+                        trackClose(this);
                     }
                 }));
             }
 
             @Override
             public void close() {
-                closed(this);
+                trackClose(this);
             }
         }
-        assertThat(Ledger.simulation(() -> opened(new Closeable())).run()).hasSize(1);
+        assertThat(Ledger.simulation(() -> trackOpen(new Closeable())).run()).hasSize(1);
     }
 
     @Test
@@ -277,10 +289,9 @@ final class FileMachinesTest {
             member.compactAsync().join();
             member.machine(Ledger.TYPE).submit("a");
 
-            assertThat(cluster.restart(member)
-                            .machine(Ledger.TYPE)
-                            .queries(BALANCE)
-                            .read("a"))
+            Member restarted = cluster.restart(member);
+
+            assertThat(restarted.machine(Ledger.TYPE).queries(BALANCE).read("a"))
                     .isEqualTo("2");
         }
     }

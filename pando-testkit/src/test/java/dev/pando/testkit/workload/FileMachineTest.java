@@ -27,7 +27,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The simulated file state machine reports each call that a member must not make. */
+/**
+ * In simulations, {@link FileMachine} reports a member that calls its state machine in a forbidden order. Each test
+ * plays such a member. It begins with an open instance that has applied one command, and has not ended that batch.
+ */
 final class FileMachineTest {
     private record Context(Path directory, Optional<String> group) implements MachineContext {}
 
@@ -50,10 +53,13 @@ final class FileMachineTest {
 
     @BeforeEach
     void openFirstInstance() throws IOException {
-        directory = Files.createDirectories(
-                host.startHost(HostOptions.defaults(), new HostObserver() {}).machineDirectory(Path.of("/data")));
+        Path location =
+                host.startHost(HostOptions.defaults(), new HostObserver() {}).machineDirectory(Path.of("/data"));
+        directory = Files.createDirectories(location);
         machine = open();
-        machine.apply(new Position(1, 0, new SplittableRandom(1)), new Payload(0, 1).encode(Payload.MIN_BYTES));
+        Position position = new Position(/* index= */ 1, /* timeMs= */ 0, new SplittableRandom(1));
+        byte[] command = new Payload(/* key= */ 0, /* value= */ 1).encode(Payload.MIN_BYTES);
+        machine.apply(position, command);
     }
 
     @AfterEach
@@ -64,11 +70,11 @@ final class FileMachineTest {
 
     @SuppressWarnings("unchecked")
     private FileMachine<byte[], ?> open() {
-        RaftOptions options = machines.register(Raft.options(), KeyValueMachine.TYPE, () -> new KeyValueMachine(false));
-        return (FileMachine<byte[], ?>)
-                ((DirectoryFactory<?, ?>) options.machines().get(0).factory())
-                        .function()
-                        .apply(new Context(directory, Optional.empty()));
+        RaftOptions options = machines.register(
+                Raft.options(), KeyValueMachine.TYPE, () -> new KeyValueMachine(/* givesView= */ false));
+        DirectoryFactory<?, ?> factory =
+                (DirectoryFactory<?, ?>) options.machines().get(0).factory();
+        return (FileMachine<byte[], ?>) factory.function().apply(new Context(directory, Optional.empty()));
     }
 
     private void assertReported(String problem) {
