@@ -33,7 +33,10 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Takes, transfers and repairs checkpoints, and reports a state machine's mistakes. */
+/**
+ * A checkpoint is the set of files that a state machine on disk contributes to a snapshot. These tests take, transfer
+ * and repair checkpoints of a {@link FileCounter}, and check how a state machine's mistakes are reported.
+ */
 final class CheckpointTest extends OnDiskFixture {
 
     @Test
@@ -43,14 +46,22 @@ final class CheckpointTest extends OnDiskFixture {
             counted.set(situation.snapshotBytes());
             return false;
         }));
-        compact(add(member, 2));
-        Path stored = files("a", ".file").get(1);
+        add(member, 2);
+        compact(member);
+        Path stored = snapshotFiles("a", ".file").get(1);
 
-        assertThat(count(add(restart(compact(add(member, 1))), 2))).isEqualTo(5);
+        add(member, 1);
+        compact(member);
+        Member restarted = restart(member);
+        add(restarted, 2);
 
-        assertThat(Files.isSameFile(stored, files("a", "segment-0").get(0))).isTrue();
-        assertThat(files("a", ".file")).hasSize(4);
-        assertThat(counted).hasValue(Files.size(files("a", ".snapshot").get(0)) + 1);
+        assertThat(count(restarted)).isEqualTo(5);
+
+        assertThat(Files.isSameFile(stored, workingFiles("a", "segment-0").get(0)))
+                .isTrue();
+        // The checkpoint has three segments and the mutable file. Only that file's one byte counts for the policy.
+        assertThat(snapshotFiles("a", ".file")).hasSize(4);
+        assertThat(counted).hasValue(Files.size(snapshotFiles("a", ".snapshot").get(0)) + 1);
     }
 
     @ParameterizedTest
@@ -69,27 +80,31 @@ final class CheckpointTest extends OnDiskFixture {
     @DisabledOnOs(OS.WINDOWS)
     void mistakeFailsOnlyThatSnapshot(String mistake, String message) throws IOException {
         AtomicBoolean isFirst = new AtomicBoolean(true);
-        Member member = add(
-                start(options("a", context -> new FileCounter(context) {
-                    @Override
-                    public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
-                        return isFirst.getAndSet(false)
-                                ? mistaken(mistake, directory.resolve("lock"), empty)
-                                : super.checkpoint(empty);
-                    }
-                })),
-                2);
+        Member member = start(options("a", context -> new FileCounter(context) {
+            @Override
+            public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
+                boolean isMistaken = isFirst.getAndSet(false);
+                if (isMistaken) {
+                    return mistaken(mistake, directory.resolve("lock"), empty);
+                }
+                return super.checkpoint(empty);
+            }
+        }));
+        add(member, 2);
 
         assertThatThrownBy(() -> compact(member))
                 .cause()
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContainingAll("counter", message);
 
-        assertThat(files("a", ".file")).isEmpty();
-        assertThat(files("a", "checkpoint")).isEmpty();
-        assertThat(count(restart(compact(add(member, 1))))).isEqualTo(3);
+        assertThat(snapshotFiles("a", ".file")).isEmpty();
+        assertThat(workingFiles("a", "checkpoint")).isEmpty();
+        add(member, 1);
+        compact(member);
+        assertCountAfterRestart(member, 3);
     }
 
+    /** Implements {@code checkpoint(empty)} with the named mistake. {@code live} is a file of the working directory. */
     private static Callable<Set<Path>> mistaken(String mistake, Path live, Path empty) throws IOException {
         return switch (mistake) {
             case "throw" -> throw new IOException("No space left");
@@ -122,19 +137,22 @@ final class CheckpointTest extends OnDiskFixture {
 
     @Test
     void appendToAnImmutableFileFailsTheNextCheckpointAndKeepsTheLastOne() throws IOException {
-        Member member = add(compact(add(start(options("a")), 2)), 1);
-        Files.writeString(files("a", "segment-0").get(0), "0", StandardOpenOption.APPEND);
+        Member member = startWithCheckpoint("a", 2);
+        add(member, 1);
+        Files.writeString(workingFiles("a", "segment-0").get(0), "0", StandardOpenOption.APPEND);
 
         assertThatThrownBy(() -> compact(member))
                 .hasMessageContaining("declares 'segment-0' immutable, but the file has changed");
-        assertThat(count(restart(member))).isEqualTo(3);
+        assertCountAfterRestart(member, 3);
     }
 
     @Test
     void overwrittenImmutableFileIsNeverCoveredByALocalSnapshot() throws IOException {
-        Member member = add(compact(add(start(options("a")), 2)), 1);
-        Path live = files("a", "segment-0").get(0);
-        Files.setLastModifiedTime(Files.writeString(live, "7"), FileTime.fromMillis(1));
+        Member member = startWithCheckpoint("a", 2);
+        add(member, 1);
+        Path live = workingFiles("a", "segment-0").get(0);
+        Files.writeString(live, "7");
+        Files.setLastModifiedTime(live, FileTime.fromMillis(1));
         assertThatThrownBy(() -> compact(member)).hasMessageContainingAll("'segment-0'", "declared immutable");
 
         Files.delete(live); // as a compaction would, after it has read the wrong data
@@ -146,55 +164,61 @@ final class CheckpointTest extends OnDiskFixture {
     @Test
     void fullDiskInMidCheckpointLeavesNothingBehind() throws IOException {
         AtomicInteger created = new AtomicInteger();
-        Member member = add(
-                start(options("a").disk(new ForwardingDisk(new FileDisk()) {
-                    @Override
-                    public File create(Path path) throws IOException {
-                        if (path.toString().endsWith(".file") && created.incrementAndGet() == 2) {
-                            throw new DiskFullException("No space left");
-                        }
-                        return super.create(path);
+        ForwardingDisk fullAtSecondFile = new ForwardingDisk(new FileDisk()) {
+            @Override
+            public File create(Path path) throws IOException {
+                if (path.toString().endsWith(".file")) {
+                    int fileNumber = created.incrementAndGet();
+                    if (fileNumber == 2) {
+                        throw new DiskFullException("No space left");
                     }
-                })),
-                2);
+                }
+                return super.create(path);
+            }
+        };
+        Member member = start(options("a").disk(fullAtSecondFile));
+        add(member, 2);
 
         assertThatThrownBy(() -> compact(member)).hasMessageContaining("Not enough disk space for a snapshot");
 
-        assertThat(files("a", ".file")).isEmpty();
-        assertThat(count(restart(compact(add(member, 1))))).isEqualTo(3);
+        assertThat(snapshotFiles("a", ".file")).isEmpty();
+        add(member, 1);
+        compact(member);
+        assertCountAfterRestart(member, 3);
     }
 
     @Test
     @Tag("slow")
     void scrubberHasACorruptSharedFileReplacedByAnIdlePeerAndTheStateRebuilt() throws Exception {
-        Member leader = add(start(options("a")), 3);
-        CountDownLatch opened = new CountDownLatch(2);
-        Member replica = join(
-                options("b", context -> {
-                            opened.countDown();
-                            return new FileCounter(context);
-                        })
-                        .scrubBytesPerSecond(1L << 30),
-                leader);
+        Member leader = start(options("a"));
+        add(leader, 3);
+        CountDownLatch opened = new CountDownLatch(2); // at the start, and after the repair
+        RaftOptions countingOpens = options("b", context -> {
+            opened.countDown();
+            return new FileCounter(context);
+        });
+        Member replica = join(countingOpens.scrubBytesPerSecond(1L << 30), leader);
         assertThat(count(replica)).isEqualTo(3);
         compact(replica);
 
-        corrupt(files("b", "segment-0").get(0), "9");
+        corrupt(workingFiles("b", "segment-0").get(0), "9");
 
         opened.await();
         assertThat(count(replica)).isEqualTo(3);
-        assertThat(count(compact(add(replica, 1)))).isEqualTo(4);
+        add(replica, 1);
+        compact(replica);
+        assertThat(count(replica)).isEqualTo(4);
     }
 
     @Test
     @Tag("slow")
     void haltCausedByACorruptFileEndsWithItsRepair() throws IOException {
-        Member leader = compact(add(start(options("a")), 3));
+        Member leader = startWithCheckpoint("a", 3);
         Member replica = join(options("b").scrubBytesPerSecond(0), leader);
         assertThat(count(replica)).isEqualTo(3);
-        CompletableFuture<?> repaired = next(replica, MemberEvent.Kind.MENDED);
+        CompletableFuture<?> repaired = nextEvent(replica, MemberEvent.Kind.MENDED);
 
-        corrupt(files("b", "segment-0").get(0), "x");
+        corrupt(workingFiles("b", "segment-0").get(0), "x");
         add(leader, 1);
 
         repaired.join();
@@ -203,18 +227,23 @@ final class CheckpointTest extends OnDiskFixture {
 
     @Test
     void streamSnapshotBelowLevelThreeIsImportedAfterTheUpgrade() throws IOException {
-        compact(add(start(options("a").maxProtocolLevel(2)), 2)).close();
-        assertThat(files("a", ".file")).isEmpty();
+        Member old = start(options("a").maxProtocolLevel(2));
+        add(old, 2);
+        compact(old);
+        old.close();
+        assertThat(snapshotFiles("a", ".file")).isEmpty();
 
-        Member upgraded = keep(options("a").resume(LISTEN));
+        Member upgraded = closedLater(options("a").resume(LISTEN));
         long total = submit(upgraded, "add");
         assertThat(total).isEqualTo(3);
         while (upgraded.committedProtocolLevel() < 3) {
             total = submit(upgraded, "add");
         }
 
-        assertThat(count(restart(compact(add(upgraded, 1))))).isEqualTo(total + 1);
-        assertThat(files("a", ".file")).isNotEmpty();
+        add(upgraded, 1);
+        compact(upgraded);
+        assertCountAfterRestart(upgraded, total + 1);
+        assertThat(snapshotFiles("a", ".file")).isNotEmpty();
     }
 
     @Test
@@ -226,7 +255,8 @@ final class CheckpointTest extends OnDiskFixture {
 
         member.close();
 
-        assertThat(files("a", ".file")).hasSize(6);
+        // Five segments and the mutable file.
+        assertThat(snapshotFiles("a", ".file")).hasSize(6);
     }
 
     @Test
@@ -236,7 +266,10 @@ final class CheckpointTest extends OnDiskFixture {
             directory.complete(context.directory());
             return new FileCounter(context);
         }));
-        member.skip(halt(compact(add(member, 2))));
+        add(member, 2);
+        compact(member);
+        long failedIndex = halt(member);
+        member.skip(failedIndex);
         assertThat(count(member)).isEqualTo(2);
 
         member.close();
@@ -253,8 +286,9 @@ final class CheckpointTest extends OnDiskFixture {
                 .machineInDirectory(FileCounter.TYPE, context -> new FileCounter(context) {
                     @Override
                     public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
-                        calls.add(context.group().orElseThrow() + " "
-                                + Thread.currentThread().getName().contains("-blocking-"));
+                        boolean isOnBlockingPool =
+                                Thread.currentThread().getName().contains("-blocking-");
+                        calls.add(context.group().orElseThrow() + " " + isOnBlockingPool);
                         Callable<Set<Path>> task = super.checkpoint(empty);
                         return () -> {
                             mayEnd.get();
@@ -264,8 +298,11 @@ final class CheckpointTest extends OnDiskFixture {
                 });
         try (Host host = TestOptions.realClock().dataDir(root).host(LISTEN, name -> group)) {
             for (String name : List.of("a", "b", "c", "d", "e")) {
-                assertThat(count(add(host.start(name), 2))).isEqualTo(2);
+                Member member = host.start(name);
+                add(member, 2);
+                assertThat(count(member)).isEqualTo(2);
             }
+            // Only four checkpoints run at once, so that of "e" has to wait.
             assertThat(calls).containsExactly("a true", "b true", "c true", "d true");
 
             mayEnd.complete(true);

@@ -25,7 +25,13 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
 
-/** Counts commands. Each batch adds an immutable segment, and a mutable file holds the number of segments. */
+/**
+ * A state machine that counts commands, and stores the count like a small log-structured database.
+ *
+ * <p>Each batch writes its number of commands to a new immutable file "segment-N". The mutable file "meta/segments"
+ * holds the number of segments. The file "lock" makes a second instance in the same directory fail. The command
+ * "reject" is rejected, "fail" throws after a write, and any other command adds one.
+ */
 class FileCounter implements FileStateMachine<String, Long>, ConcurrentQueryable<String, Long>, AutoCloseable {
 
     static final MachineType<String, Long> TYPE = new MachineType<>("counter", Codec.strings(), Codec.longs());
@@ -40,14 +46,14 @@ class FileCounter implements FileStateMachine<String, Long>, ConcurrentQueryable
         directory = context.directory();
         try {
             lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-            segments = Files.exists(directory.resolve("meta/segments")) ? number("meta/segments") : 0;
+            segments = Files.exists(directory.resolve("meta/segments")) ? readNumber("meta/segments") : 0;
             Files.createDirectories(directory.resolve("meta"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private long number(String file) {
+    private long readNumber(String file) {
         assertThat(lock.isOpen()).isTrue();
         try {
             return Long.parseLong(Files.readString(directory.resolve(file)));
@@ -56,8 +62,8 @@ class FileCounter implements FileStateMachine<String, Long>, ConcurrentQueryable
         }
     }
 
-    private long sum(long count) {
-        return LongStream.range(0, count).map(i -> number("segment-" + i)).sum();
+    private long sumOfSegments(long count) {
+        return LongStream.range(0, count).map(i -> readNumber("segment-" + i)).sum();
     }
 
     @Override
@@ -70,7 +76,7 @@ class FileCounter implements FileStateMachine<String, Long>, ConcurrentQueryable
             endBatch();
             throw new IllegalStateException("failed after a write");
         }
-        return sum(segments) + buffered;
+        return sumOfSegments(segments) + buffered;
     }
 
     @Override
@@ -87,17 +93,19 @@ class FileCounter implements FileStateMachine<String, Long>, ConcurrentQueryable
 
     @Override
     public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
-        Files.writeString(Files.createDirectory(empty.resolve("meta")).resolve("segments"), Long.toString(segments));
+        Path meta = Files.createDirectory(empty.resolve("meta"));
+        Files.writeString(meta.resolve("segments"), Long.toString(segments));
         Set<Path> immutable = new HashSet<>();
         for (long i = 0; i < segments; i++) {
-            immutable.add(Files.createLink(empty.resolve("segment-" + i), directory.resolve("segment-" + i)));
+            Path link = Files.createLink(empty.resolve("segment-" + i), directory.resolve("segment-" + i));
+            immutable.add(link);
         }
         return () -> immutable;
     }
 
     @Override
     public void snapshot(OutputStream out) throws IOException {
-        new DataOutputStream(out).writeLong(sum(segments));
+        new DataOutputStream(out).writeLong(sumOfSegments(segments));
     }
 
     @Override
@@ -113,7 +121,7 @@ class FileCounter implements FileStateMachine<String, Long>, ConcurrentQueryable
     @Override
     public Read<Long> beginRead(String query) {
         long pinned = segments;
-        return () -> sum(pinned);
+        return () -> sumOfSegments(pinned);
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.Member;
 import dev.pando.MemberEvent;
 import dev.pando.PandoClient;
+import dev.pando.RaftOptions;
 import dev.pando.StorageFailedException;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.testing.ForwardingDisk;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.condition.OS;
 /** Runs checkpoints with unusual files, a crash's leftovers, and disks that are slow or fail. */
 final class FileSystemConditionsTest extends OnDiskFixture {
 
+    /** A real disk whose methods a test can override, and which supports hard links. */
     private static class LinkingDisk extends ForwardingDisk {
         LinkingDisk() {
             super(new FileDisk());
@@ -46,38 +48,43 @@ final class FileSystemConditionsTest extends OnDiskFixture {
             @Override
             public File open(Path path) throws IOException {
                 File file = super.open(path);
-                return !path.toString().endsWith(".file")
-                        ? file
-                        : new ForwardingFile(file) {
-                            @Override
-                            public void sync() throws IOException {
-                                throw new IOException("Input/output error");
-                            }
-                        };
+                if (!path.toString().endsWith(".file")) {
+                    return file;
+                }
+                return new ForwardingFile(file) {
+                    @Override
+                    public void sync() throws IOException {
+                        throw new IOException("Input/output error");
+                    }
+                };
             }
         }));
 
-        add(member, 2).compactAsync();
+        add(member, 2);
+        member.compactAsync();
 
         assertThat(member.closed())
                 .failsWithin(RealClock.TIMEOUT)
                 .withThrowableThat()
                 .withCauseInstanceOf(StorageFailedException.class);
-        assertThat(count(keep(options("a").resume(LISTEN)))).isEqualTo(2);
+        Member resumed = closedLater(options("a").resume(LISTEN));
+        assertThat(count(resumed)).isEqualTo(2);
     }
 
     @Test
     @DisabledOnOs(OS.WINDOWS)
     void immutableFileMayBecomeReadOnlyBeforeOrAfterItsCheckpoint() throws IOException {
-        Member member = add(compact(add(start(options("a")), 1)), 1);
-        assertThat(files("a", "segment-0").get(0).toFile().setReadOnly()).isTrue();
-        Path second = files("a", "segment-1").get(0);
+        Member member = startWithCheckpoint("a", 1);
+        add(member, 1);
+        assertThat(workingFiles("a", "segment-0").get(0).toFile().setReadOnly()).isTrue();
+        Path second = workingFiles("a", "segment-1").get(0);
         assertThat(second.toFile().setReadOnly()).isTrue();
 
         compact(member);
         Object links = Files.getAttribute(second, "unix:nlink");
 
-        assertThat(count(restart(member))).isEqualTo(2);
+        assertCountAfterRestart(member, 2);
+        // The checkpoint has linked the file instead of copying it.
         assertThat(links).isEqualTo(2);
     }
 
@@ -92,7 +99,10 @@ final class FileSystemConditionsTest extends OnDiskFixture {
             }
         }));
 
-        assertThat(count(restart(compact(add(member, 2))))).isEqualTo(2);
+        add(member, 2);
+        compact(member);
+
+        assertCountAfterRestart(member, 2);
     }
 
     @Test
@@ -106,31 +116,36 @@ final class FileSystemConditionsTest extends OnDiskFixture {
             }
         }));
 
-        CompletableFuture<?> compaction = add(member, 1).compactAsync();
+        add(member, 1);
+        CompletableFuture<?> compaction = member.compactAsync();
 
         assertThatThrownBy(compaction::join).hasMessageContainingAll("table-", "encoding");
     }
 
     @Test
     void restoreCanBeRepeatedAfterACrashDuringItsReplay() throws IOException {
-        Member member = add(start(options("a")), 2);
+        Member member = start(options("a"));
+        add(member, 2);
         try (PandoClient client = PandoClient.connect(List.of(member.self().address()));
                 OutputStream out = Files.newOutputStream(root.resolve("backup"))) {
             client.backup(out);
         }
         Path leftover = leaveDirectoryIn("b");
 
-        assertThat(count(keep(options("b").restore(LISTEN, root.resolve("backup"), 100))))
-                .isEqualTo(2);
+        Member restored = closedLater(options("b").restore(LISTEN, root.resolve("backup"), 100));
+
+        assertThat(count(restored)).isEqualTo(2);
         assertThat(leftover).doesNotExist();
     }
 
     @Test
     void directoryLeftByACrashIsDeletedAlthoughItsStateMachineIsRetired() throws IOException {
-        Member member = add(start(options("a")), 1);
+        Member member = start(options("a"));
+        add(member, 1);
         member.retire("counter");
         assertThatThrownBy(() -> count(member)).hasMessageContaining("retired");
-        compact(member).close();
+        compact(member);
+        member.close();
         Path leftover = leaveDirectoryIn("a");
 
         Member resumed = restart(member);
@@ -148,14 +163,14 @@ final class FileSystemConditionsTest extends OnDiskFixture {
     @Tag("slow")
     void throttledRepairSurvivesADiskThatIsSlowerThanItsChunks() throws IOException {
         int fileBytes = 190_000;
-        Member leader = start(options("a", context -> new FileCounter(context) {
-                    @Override
-                    public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
-                        Files.write(empty.resolve("large"), new byte[fileBytes]);
-                        return super.checkpoint(empty);
-                    }
-                })
-                .snapshotBytesPerSecond(1 << 20));
+        RaftOptions withLargeFile = options("a", context -> new FileCounter(context) {
+            @Override
+            public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
+                Files.write(empty.resolve("large"), new byte[fileBytes]);
+                return super.checkpoint(empty);
+            }
+        });
+        Member leader = start(withLargeFile.snapshotBytesPerSecond(1 << 20));
         AtomicBoolean isSlow = new AtomicBoolean();
         CompletableFuture<Boolean> allSent = new CompletableFuture<>();
         LinkingDisk disk = new LinkingDisk() {
@@ -172,12 +187,15 @@ final class FileSystemConditionsTest extends OnDiskFixture {
                 };
             }
         };
-        Member replica = join(options("b").disk(disk), add(leader, 1));
+        add(leader, 1);
+        Member replica = join(options("b").disk(disk), leader);
         assertThat(count(replica)).isEqualTo(1);
-        CompletableFuture<?> repaired = next(compact(replica), MemberEvent.Kind.MENDED);
+        compact(replica);
+        CompletableFuture<?> repaired = nextEvent(replica, MemberEvent.Kind.MENDED);
+        // The next command finds the corruption. The replica's disk then stalls until the large file has arrived.
         isSlow.set(true);
 
-        corrupt(files("b", "segment-0").get(0), "x");
+        corrupt(workingFiles("b", "segment-0").get(0), "x");
         add(leader, 1);
         while (replica.status().vitals().network().receivedBytes() < fileBytes) {
             Thread.onSpinWait();
@@ -186,6 +204,8 @@ final class FileSystemConditionsTest extends OnDiskFixture {
 
         repaired.join();
         assertThat(count(replica)).isEqualTo(2);
-        assertThat(count(compact(add(replica, 1)))).isEqualTo(3);
+        add(replica, 1);
+        compact(replica);
+        assertThat(count(replica)).isEqualTo(3);
     }
 }

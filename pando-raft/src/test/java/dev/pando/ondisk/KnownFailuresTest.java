@@ -12,6 +12,7 @@ import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.MemberEvent;
 import dev.pando.PandoClient;
+import dev.pando.RaftOptions;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.testing.ForwardingDisk;
 import java.io.IOException;
@@ -45,43 +46,46 @@ final class KnownFailuresTest extends OnDiskFixture {
     /** Dragonboat issues 156 and 369. */
     @Test
     void stateOlderThanTheSnapshotIsReplaced() throws IOException {
-        Member member = compact(add(start(options("a")), 3));
-        Path live = files("a", "segments").get(0);
+        Member member = startWithCheckpoint("a", 3);
+        Path live = workingFiles("a", "segments").get(0);
         member.close();
         Files.createDirectories(live.getParent());
         Files.writeString(live, "1");
 
-        assertThat(count(restart(member))).isEqualTo(3);
+        assertCountAfterRestart(member, 3);
     }
 
     /** Dragonboat issue 410. */
     @Test
     void missingCheckpointFileIsFetchedFromAPeer() throws IOException {
-        Member leader = compact(add(start(options("a")), 3));
+        Member leader = startWithCheckpoint("a", 3);
         Member replica = join(options("b"), leader);
         assertThat(count(replica)).isEqualTo(3);
         replica.close();
-        Files.delete(files("b", ".file").get(1));
+        Files.delete(snapshotFiles("b", ".file").get(1));
 
-        assertThat(count(restart(replica))).isEqualTo(3);
+        assertCountAfterRestart(replica, 3);
     }
 
     /** Dragonboat issue 79. */
     @ParameterizedTest
     @ValueSource(longs = {0, 1_000})
     void restoredBackupHoldsNoNewerState(long advanceBy) throws IOException {
-        Member member = add(compact(add(start(options("a")), 3)), 2);
+        Member member = startWithCheckpoint("a", 3);
+        add(member, 2);
         try (PandoClient client = PandoClient.connect(List.of(member.self().address()));
                 OutputStream out = Files.newOutputStream(root.resolve("backup"))) {
             client.backup(out);
         }
         add(member, 4);
 
-        Member restored = keep(options("b").restore(LISTEN, root.resolve("backup"), advanceBy));
+        Member restored = closedLater(options("b").restore(LISTEN, root.resolve("backup"), advanceBy));
 
         assertThat(count(restored)).isEqualTo(5);
-        assertThat(files("b", ".file")).isNotEmpty();
-        assertThat(count(restart(compact(add(restored, 1))))).isEqualTo(6);
+        assertThat(snapshotFiles("b", ".file")).isNotEmpty();
+        add(restored, 1);
+        compact(restored);
+        assertCountAfterRestart(restored, 6);
     }
 
     /** Dragonboat issue 60. */
@@ -89,15 +93,18 @@ final class KnownFailuresTest extends OnDiskFixture {
     void retryAfterARestartGetsTheFirstResult() {
         Member member = start(options("a"));
         ClientSession session = member.openClientSession(Duration.ofMinutes(5)).join();
-        session.machine(FileCounter.TYPE, 1).submit("add");
+        int sequence = 1;
+        session.machine(FileCounter.TYPE, sequence).submit("add");
+        add(member, 2);
+        compact(member);
+        Member restarted = restart(member);
 
-        Member restarted = restart(compact(add(member, 2)));
+        long retryResult = restarted
+                .clientSession(session.id())
+                .machine(FileCounter.TYPE, sequence)
+                .submit("add");
 
-        assertThat(restarted
-                        .clientSession(session.id())
-                        .machine(FileCounter.TYPE, 1)
-                        .submit("add"))
-                .isEqualTo(1);
+        assertThat(retryResult).isEqualTo(1);
         assertThat(count(restarted)).isEqualTo(3);
     }
 
@@ -106,19 +113,18 @@ final class KnownFailuresTest extends OnDiskFixture {
     void slowCheckpointKeepsItsIndexWhileCommandsContinue() {
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
         CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
-        Member member = add(
-                start(options("a", context -> new FileCounter(context) {
-                    @Override
-                    public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
-                        Callable<Set<Path>> task = super.checkpoint(empty);
-                        return () -> {
-                            begun.complete(true);
-                            mayEnd.get();
-                            return task.call();
-                        };
-                    }
-                })),
-                2);
+        Member member = start(options("a", context -> new FileCounter(context) {
+            @Override
+            public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
+                Callable<Set<Path>> task = super.checkpoint(empty);
+                return () -> {
+                    begun.complete(true);
+                    mayEnd.get();
+                    return task.call();
+                };
+            }
+        }));
+        add(member, 2);
         CompletableFuture<?> compaction = member.compactAsync();
         begun.join();
 
@@ -126,24 +132,29 @@ final class KnownFailuresTest extends OnDiskFixture {
         mayEnd.complete(true);
         compaction.join();
 
-        assertThat(count(restart(member))).isEqualTo(5);
+        assertCountAfterRestart(member, 5);
     }
 
     /** Ozone pull request 5848. */
     @Test
     void rejectedAndSkippedCommandsAreNotAppliedAgain() {
-        Member member = add(compact(add(start(options("a")), 1)), 1);
-        member.skip(halt(member));
+        Member member = startWithCheckpoint("a", 1);
+        add(member, 1);
+        long failedIndex = halt(member);
+        member.skip(failedIndex);
         assertThatThrownBy(() -> submit(member, "reject")).isInstanceOf(CommandRejectedException.class);
 
         assertThat(count(member)).isEqualTo(2);
-        assertThat(count(restart(compact(member)))).isEqualTo(2);
+        compact(member);
+        assertCountAfterRestart(member, 2);
     }
 
     /** rqlite issues 2747 and 2759. */
     @Test
     void failedRestoreIsRepeatedFromTheSnapshotWithoutItsPartialWrites() {
-        add(compact(add(start(options("a")), 3)), 1).close();
+        Member member = startWithCheckpoint("a", 3);
+        add(member, 1);
+        member.close();
         Function<MachineContext, FileCounter> failing = context -> {
             try (FileCounter partial = new FileCounter(context)) {
                 partial.apply(null, "fail");
@@ -158,77 +169,88 @@ final class KnownFailuresTest extends OnDiskFixture {
                     .hasMessageContaining("failed after a write");
         }
 
-        assertThat(count(keep(options("a").resume(LISTEN)))).isEqualTo(4);
+        Member resumed = closedLater(options("a").resume(LISTEN));
+        assertThat(count(resumed)).isEqualTo(4);
     }
 
     /** SOFAJRaft issue 864. */
     @Test
     void snapshotUnderLoadIncludesTheBufferedCommands() {
         Member member = start(options("a").compaction(situation -> true));
-        CompletableFuture<?> taken = next(member, MemberEvent.Kind.SNAPSHOT_TAKEN);
+        CompletableFuture<?> taken = nextEvent(member, MemberEvent.Kind.SNAPSHOT_TAKEN);
         IntStream.range(0, 200)
                 .mapToObj(i -> member.machine(FileCounter.TYPE).submitAsync("add"))
                 .toList()
                 .forEach(CompletableFuture::join);
         taken.join();
 
-        assertThat(count(restart(member))).isEqualTo(200);
+        assertCountAfterRestart(member, 200);
     }
 
     /** Ignite 3 pull request 3535. */
     @Test
     void stateAheadOfTheLogIsDiscarded() throws IOException {
-        Member member = add(start(options("a")), 2);
-        Path live = files("a", "segment-0").get(0);
+        Member member = start(options("a"));
+        add(member, 2);
+        Path live = workingFiles("a", "segment-0").get(0);
         member.close();
-        Files.writeString(Files.createDirectories(live.resolveSibling("meta")).resolve("segments"), "1");
+        Path meta = Files.createDirectories(live.resolveSibling("meta"));
+        Files.writeString(meta.resolve("segments"), "1");
         Files.writeString(live, "7");
 
-        assertThat(count(restart(member))).isEqualTo(2);
+        assertCountAfterRestart(member, 2);
     }
 
     /** Ignite 3 pull request 1263. */
     @Test
     void storesOfOneGroupRestartFromOneIndex() {
-        Member member = add(start(options("a").machineInDirectory(OTHER, FileCounter::new)), 2);
+        Member member = start(options("a").machineInDirectory(OTHER, FileCounter::new));
+        add(member, 2);
         member.machine(OTHER).submit("add");
-        add(compact(member), 1).machine(OTHER).submit("add");
+        compact(member);
+        add(member, 1);
+        member.machine(OTHER).submit("add");
 
         Member restarted = restart(member);
 
-        assertThat(List.of(submit(restarted, "add"), restarted.machine(OTHER).submit("add")))
-                .containsExactly(4L, 3L);
+        assertThat(submit(restarted, "add")).isEqualTo(4);
+        assertThat(restarted.machine(OTHER).submit("add")).isEqualTo(3);
     }
 
     /** IoTDB pull request 9461. */
     @Test
     @DisabledOnOs(OS.WINDOWS)
     void linkToAMutableFileFailsTheCheckpoint() {
-        Member member = add(
-                start(options("a", context -> new FileCounter(context) {
-                    @Override
-                    public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
-                        Files.createLink(empty.resolve("wal"), directory.resolve("meta/segments"));
-                        return super.checkpoint(empty);
-                    }
-                })),
-                2);
+        Member member = start(options("a", context -> new FileCounter(context) {
+            @Override
+            public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
+                Files.createLink(empty.resolve("wal"), directory.resolve("meta/segments"));
+                return super.checkpoint(empty);
+            }
+        }));
+        add(member, 2);
 
         assertThatThrownBy(() -> compact(member)).hasMessageContaining("'counter' contains the hard link 'wal'");
-        assertThat(count(restart(member))).isEqualTo(2);
+        assertCountAfterRestart(member, 2);
     }
 
     /** IoTDB pull request 6782. */
     @Test
     void diskWithoutHardLinksCopiesEachImmutableFileOnce() throws IOException {
-        Member member = compact(add(start(options("a").disk(new ForwardingDisk(new FileDisk()) {})), 2));
-        List<Path> segments = files("a", ".file").subList(1, 3);
+        ForwardingDisk withoutLinks = new ForwardingDisk(new FileDisk()) {};
+        Member member = start(options("a").disk(withoutLinks));
+        add(member, 2);
+        compact(member);
+        List<Path> segments = snapshotFiles("a", ".file").subList(1, 3);
 
-        Member restarted = compact(add(restart(member), 1));
+        Member restarted = restart(member);
+        add(restarted, 1);
+        compact(restarted);
 
         assertThat(count(restarted)).isEqualTo(3);
-        assertThat(files("a", ".file")).hasSize(4).containsAll(segments);
-        assertThat(Files.isSameFile(segments.get(0), files("a", "segment-0").get(0)))
+        assertThat(snapshotFiles("a", ".file")).hasSize(4).containsAll(segments);
+        assertThat(Files.isSameFile(
+                        segments.get(0), workingFiles("a", "segment-0").get(0)))
                 .isFalse();
     }
 
@@ -238,36 +260,36 @@ final class KnownFailuresTest extends OnDiskFixture {
     void readIsInterruptedAndClosedBeforeItsStateMachine(String cause, String message) {
         CompletableFuture<Boolean> running = new CompletableFuture<>();
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
-        Member member = start(options("a", context -> new FileCounter(context) {
+        RaftOptions withBlockingRead = options("a", context -> new FileCounter(context) {
+            @Override
+            public Read<Long> beginRead(String query) {
+                return new Read<>() {
                     @Override
-                    public Read<Long> beginRead(String query) {
-                        return new Read<>() {
-                            @Override
-                            public Long run() {
-                                running.complete(true);
-                                try {
-                                    new CountDownLatch(1).await();
-                                } catch (InterruptedException e) {
-                                    calls.add("interrupted");
-                                }
-                                return -1L;
-                            }
-
-                            @Override
-                            public void close() {
-                                calls.add("read closed");
-                            }
-                        };
+                    public Long run() {
+                        running.complete(true);
+                        try {
+                            new CountDownLatch(1).await();
+                        } catch (InterruptedException e) {
+                            calls.add("interrupted");
+                        }
+                        return -1L;
                     }
 
                     @Override
-                    public void close() throws IOException {
-                        super.close();
-                        calls.add("closed");
-                        closed.complete(true);
+                    public void close() {
+                        calls.add("read closed");
                     }
-                })
-                .machineInDirectory(OTHER, FileCounter::new));
+                };
+            }
+
+            @Override
+            public void close() throws IOException {
+                super.close();
+                calls.add("closed");
+                closed.complete(true);
+            }
+        });
+        Member member = start(withBlockingRead.machineInDirectory(OTHER, FileCounter::new));
         CompletableFuture<Long> read = read(member, "");
         running.join();
         add(member, 1);

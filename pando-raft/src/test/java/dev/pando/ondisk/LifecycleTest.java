@@ -12,6 +12,7 @@ import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.Queries;
 import dev.pando.QueryFailedException;
+import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
 import dev.pando.testsupport.RealClock;
 import java.io.IOException;
@@ -29,7 +30,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Closes instances, releases views, ends batches and runs concurrent reads. */
+/**
+ * When a member opens and closes state machine instances, releases their views, ends batches and runs concurrent reads.
+ * The state machines record these events in {@link #calls}. After a command has thrown, the member replaces the
+ * instance, so a halt also shows up as an "open" and a "close".
+ */
 final class LifecycleTest extends OnDiskFixture {
 
     private static final MachineType<String, Long> OTHER = new MachineType<>("other", Codec.strings(), Codec.longs());
@@ -49,7 +54,7 @@ final class LifecycleTest extends OnDiskFixture {
 
         @Override
         public void snapshot(OutputStream out) throws IOException {
-            calls.add("blocking");
+            calls.add("blocking snapshot");
         }
 
         @Override
@@ -93,7 +98,8 @@ final class LifecycleTest extends OnDiskFixture {
 
     @Test
     void instanceIsClosedBeforeItsSuccessorOpensAReceivedSnapshot() {
-        Member replica = join(options("b", Traced::new), compact(add(start(options("a")), 3)));
+        Member leader = startWithCheckpoint("a", 3);
+        Member replica = join(options("b", Traced::new), leader);
         assertThat(count(replica)).isEqualTo(3);
 
         replica.close();
@@ -105,21 +111,20 @@ final class LifecycleTest extends OnDiskFixture {
     @Test
     void haltInterruptsACheckpointAndWaitsForItsTask() {
         CompletableFuture<Boolean> running = new CompletableFuture<>();
-        Member member = add(
-                start(options("a", context -> new Traced(context) {
-                    @Override
-                    public Callable<Set<Path>> checkpoint(Path empty) {
-                        return () -> {
-                            running.complete(true);
-                            try {
-                                return new CompletableFuture<Set<Path>>().get();
-                            } finally {
-                                calls.add("task ended");
-                            }
-                        };
+        Member member = start(options("a", context -> new Traced(context) {
+            @Override
+            public Callable<Set<Path>> checkpoint(Path empty) {
+                return () -> {
+                    running.complete(true);
+                    try {
+                        return new CompletableFuture<Set<Path>>().get();
+                    } finally {
+                        calls.add("task ended");
                     }
-                })),
-                1);
+                };
+            }
+        }));
+        add(member, 1);
         CompletableFuture<?> compaction = member.compactAsync();
         running.join();
 
@@ -131,19 +136,21 @@ final class LifecycleTest extends OnDiskFixture {
 
     @Test
     void retirementDeletesTheDirectoryAndTheNextSnapshotItsFiles() throws IOException {
-        Member member = compact(add(start(options("a").machine(OTHER, OnHeap::new)), 2));
+        Member member = start(options("a").machine(OTHER, OnHeap::new));
+        add(member, 2);
+        compact(member);
 
         member.retire("counter");
         member.machine(OTHER).submit("add");
         compact(member);
 
         assertThat(root.resolve("a/state-machines")).isEmptyDirectory();
-        assertThat(files("a", ".file")).isEmpty();
+        assertThat(snapshotFiles("a", ".file")).isEmpty();
     }
 
     @Test
     void heapInstancesAreClosedOnce() {
-        Member member = start(bare("a").machine(FileCounter.TYPE, OnHeap::new));
+        Member member = start(withoutStateMachine("a").machine(FileCounter.TYPE, OnHeap::new));
         halt(member);
         member.close();
 
@@ -152,7 +159,7 @@ final class LifecycleTest extends OnDiskFixture {
 
     @Test
     void instanceThatTheFactoryReturnsAgainStaysOpen() {
-        Member member = start(bare("a").machine(FileCounter.TYPE, Optional.of(new OnHeap())::get));
+        Member member = start(withoutStateMachine("a").machine(FileCounter.TYPE, Optional.of(new OnHeap())::get));
         halt(member);
         member.close();
 
@@ -162,16 +169,19 @@ final class LifecycleTest extends OnDiskFixture {
     @Test
     void instanceThatTheFactoryHoldsStaysOpenForTheNextStart() {
         OnHeap only = new OnHeap();
-        Member member = add(start(bare("a").machine(FileCounter.TYPE, () -> only)), 1);
+        Member member = start(withoutStateMachine("a").machine(FileCounter.TYPE, () -> only));
+        add(member, 1);
         compact(member);
-        add(restart(member), 1).close();
+        Member restarted = restart(member);
+        add(restarted, 1);
+        restarted.close();
 
-        assertThat(calls).containsExactly("open", "blocking");
+        assertThat(calls).containsExactly("open", "blocking snapshot");
     }
 
     @Test
     void factoryThatNeedsItsPredecessorsLockIsCalledAgainAfterTheClose() {
-        Member member = start(bare("a").machine(FileCounter.TYPE, () -> {
+        Member member = start(withoutStateMachine("a").machine(FileCounter.TYPE, () -> {
             if (calls.equals(List.of("open"))) {
                 throw new IllegalStateException("locked");
             }
@@ -184,25 +194,26 @@ final class LifecycleTest extends OnDiskFixture {
 
     @Test
     void stateMachineWithoutAViewDoesNotMakeTheOthersBlock() {
-        Member member =
-                add(start(bare("a").machine(FileCounter.TYPE, WithView::new).machine(OTHER, OnHeap::new)), 1);
+        Member member = start(withoutStateMachine("a")
+                .machine(FileCounter.TYPE, WithView::new)
+                .machine(OTHER, OnHeap::new));
+        add(member, 1);
         member.machine(OTHER).submit("add");
         compact(member);
 
-        assertThat(calls).containsExactly("open", "open", "blocking", "view", "release");
+        assertThat(calls).containsExactly("open", "open", "blocking snapshot", "view", "release");
     }
 
     @Test
     void viewThatIsNeverWrittenIsReleased() {
-        Member member = add(
-                start(options("a", context -> new FileCounter(context) {
-                            @Override
-                            public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
-                                throw new IOException("broken");
-                            }
-                        })
-                        .machine(OTHER, WithView::new)),
-                1);
+        RaftOptions failingCheckpoint = options("a", context -> new FileCounter(context) {
+            @Override
+            public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
+                throw new IOException("broken");
+            }
+        });
+        Member member = start(failingCheckpoint.machine(OTHER, WithView::new));
+        add(member, 1);
         member.machine(OTHER).submit("add");
 
         assertThatThrownBy(() -> compact(member)).hasMessageContaining("broken");
@@ -211,8 +222,9 @@ final class LifecycleTest extends OnDiskFixture {
 
     @Test
     void heapRegistrationOfACheckpointedStateMachineHaltsInsteadOfStartingEmpty() {
-        compact(add(start(options("a")), 1)).close();
-        Member member = keep(bare("a").machine(FileCounter.TYPE, OnHeap::new).resume(LISTEN));
+        startWithCheckpoint("a", 1).close();
+        Member member = closedLater(
+                withoutStateMachine("a").machine(FileCounter.TYPE, OnHeap::new).resume(LISTEN));
 
         assertThatThrownBy(() -> add(member, 1))
                 .isInstanceOf(MachineHaltedException.class)
@@ -221,15 +233,14 @@ final class LifecycleTest extends OnDiskFixture {
 
     @Test
     void failedBatchHaltsTheStateMachineAndARestartAppliesItOnce() {
-        Member member = add(
-                start(options("a", context -> new Traced(context) {
-                    @Override
-                    public void endBatch() {
-                        super.endBatch();
-                        throw new IllegalStateException("disk full");
-                    }
-                })),
-                1);
+        Member member = start(options("a", context -> new Traced(context) {
+            @Override
+            public void endBatch() {
+                super.endBatch();
+                throw new IllegalStateException("disk full");
+            }
+        }));
+        add(member, 1);
 
         assertThatThrownBy(() -> count(member))
                 .cause()
@@ -237,26 +248,27 @@ final class LifecycleTest extends OnDiskFixture {
                 .hasMessageContainingAll("endBatch()", "disk full");
         assertThat(calls).containsExactly("open", "close");
         member.close();
-        assertThat(count(keep(options("a").resume(LISTEN)))).isEqualTo(1);
+        Member resumed = closedLater(options("a").resume(LISTEN));
+        assertThat(count(resumed)).isEqualTo(1);
     }
 
     @Test
     void slowReadsKeepTheirVersionsDelayNoCommandAndAreBounded() throws InterruptedException {
         CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
-        CountDownLatch begun = new CountDownLatch(256);
-        Member member = add(
-                start(options("a", context -> new FileCounter(context) {
-                    @Override
-                    public Read<Long> beginRead(String query) {
-                        Read<Long> read = super.beginRead(query);
-                        begun.countDown();
-                        return () -> {
-                            mayEnd.get();
-                            return read.run();
-                        };
-                    }
-                })),
-                1);
+        int maxOpenReads = 256;
+        CountDownLatch begun = new CountDownLatch(maxOpenReads);
+        Member member = start(options("a", context -> new FileCounter(context) {
+            @Override
+            public Read<Long> beginRead(String query) {
+                Read<Long> read = super.beginRead(query);
+                begun.countDown();
+                return () -> {
+                    mayEnd.get();
+                    return read.run();
+                };
+            }
+        }));
+        add(member, 1);
         List<CompletableFuture<Long>> reads =
                 IntStream.range(0, 1_000).mapToObj(i -> read(member, "")).toList();
         begun.await();
@@ -264,24 +276,26 @@ final class LifecycleTest extends OnDiskFixture {
         add(member, 1);
         mayEnd.complete(true);
 
-        assertThat(reads.stream().collect(Collectors.groupingBy(CompletableFuture::join, Collectors.counting())))
-                .isEqualTo(Map.of(1L, 256L, 2L, 744L));
+        // The reads that began before the second command return 1. The others had to wait, and return 2.
+        Map<Long, Long> readsByResult =
+                reads.stream().collect(Collectors.groupingBy(CompletableFuture::join, Collectors.counting()));
+        assertThat(readsByResult).isEqualTo(Map.of(1L, (long) maxOpenReads, 2L, 1_000L - maxOpenReads));
     }
 
     @Test
     void clientGetsTheResultOrExceptionOfAConcurrentRead() {
-        Member member = add(
-                start(options("a", context -> new FileCounter(context) {
-                    @Override
-                    public Read<Long> beginRead(String query) {
-                        return query.isEmpty()
-                                ? super.beginRead(query)
-                                : () -> {
-                                    throw new IOException(query);
-                                };
-                    }
-                })),
-                2);
+        Member member = start(options("a", context -> new FileCounter(context) {
+            @Override
+            public Read<Long> beginRead(String query) {
+                if (query.isEmpty()) {
+                    return super.beginRead(query);
+                }
+                return () -> {
+                    throw new IOException(query);
+                };
+            }
+        }));
+        add(member, 2);
         try (PandoClient client = PandoClient.connect(List.of(member.self().address()))) {
             Queries<String, Long> queries = client.machine(FileCounter.TYPE).queries(FileCounter.QUERIES);
 
@@ -302,8 +316,11 @@ final class LifecycleTest extends OnDiskFixture {
                 return 0L;
             }
         }));
-        String first = "term " + add(member, 1).term().number();
-        String second = "term " + add(restart(member), 1).term().number();
+        add(member, 1);
+        String first = "term " + member.term().number();
+        Member restarted = restart(member);
+        add(restarted, 1);
+        String second = "term " + restarted.term().number();
 
         assertThat(calls).containsExactly(first, first, second);
         assertThat(second).isNotEqualTo(first);

@@ -1,5 +1,6 @@
 package dev.pando.ondisk;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.pando.Consistency;
@@ -23,7 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts members with a {@link FileCounter} on real files and sockets. */
+/**
+ * The base of the tests of state machines on disk. It starts members with a {@link FileCounter} on real files and
+ * sockets, and closes them after each test. A member's name, such as "a", is its data directory under {@link #root}.
+ */
 @Tag("real-clock")
 abstract class OnDiskFixture {
 
@@ -32,7 +36,9 @@ abstract class OnDiskFixture {
     @TempDir
     Path root;
 
+    /** The events that a test's state machines have recorded, in order. */
     final List<String> calls = new CopyOnWriteArrayList<>();
+
     private final List<Member> members = new ArrayList<>();
 
     @AfterEach
@@ -40,7 +46,7 @@ abstract class OnDiskFixture {
         members.forEach(member -> ((LocalMember) member).closeImmediately());
     }
 
-    RaftOptions bare(String name) {
+    RaftOptions withoutStateMachine(String name) {
         return TestOptions.realClock().dataDir(root.resolve(name)).segmentBytes(8 << 10);
     }
 
@@ -49,33 +55,46 @@ abstract class OnDiskFixture {
     }
 
     RaftOptions options(String name, Function<MachineContext, FileCounter> factory) {
-        return bare(name).machineInDirectory(FileCounter.TYPE, factory);
+        return withoutStateMachine(name).machineInDirectory(FileCounter.TYPE, factory);
     }
 
-    Member keep(Member member) {
+    Member closedLater(Member member) {
         members.add(member);
         return member;
     }
 
     Member start(RaftOptions options) {
-        return keep(options.start(LISTEN));
+        return closedLater(options.start(LISTEN));
+    }
+
+    /** Starts a member whose latest checkpoint holds this count. */
+    Member startWithCheckpoint(String name, int count) {
+        Member member = start(options(name));
+        add(member, count);
+        compact(member);
+        return member;
     }
 
     /** Joins as a read replica, so that the leader commits without it. */
     Member join(RaftOptions options, Member leader) {
-        return keep(options.readReplica().join(LISTEN, leader.self().address()));
+        return closedLater(options.readReplica().join(LISTEN, leader.self().address()));
     }
 
     Member restart(Member member) {
         member.close();
-        return keep(member.options().orElseThrow().resume(LISTEN));
+        return closedLater(member.options().orElseThrow().resume(LISTEN));
     }
 
-    static Member add(Member member, int count) {
+    void assertCountAfterRestart(Member member, long expected) {
+        Member restarted = restart(member);
+        assertThat(count(restarted)).isEqualTo(expected);
+    }
+
+    /** Increments the counter this many times, one command at a time. */
+    static void add(Member member, int count) {
         for (int i = 0; i < count; i++) {
             submit(member, "add");
         }
-        return member;
     }
 
     static long submit(Member member, String command) {
@@ -90,17 +109,17 @@ abstract class OnDiskFixture {
         return member.machine(FileCounter.TYPE).queries(FileCounter.QUERIES).readAsync(query, Consistency.LINEARIZABLE);
     }
 
-    static Member compact(Member member) {
+    static void compact(Member member) {
         member.compactAsync().join();
-        return member;
     }
 
+    /** Halts the state machine with a command that throws, and returns that command's index. */
     static long halt(Member member) {
         return catchThrowableOfType(MachineHaltedException.class, () -> submit(member, "fail"))
                 .index();
     }
 
-    static CompletableFuture<MemberEvent> next(Member member, MemberEvent.Kind kind) {
+    static CompletableFuture<MemberEvent> nextEvent(Member member, MemberEvent.Kind kind) {
         CompletableFuture<MemberEvent> found = new CompletableFuture<>();
         member.onEvent(event -> {
             if (event.kind() == kind) {
@@ -110,9 +129,18 @@ abstract class OnDiskFixture {
         return found;
     }
 
-    List<Path> files(String member, String suffix) throws IOException {
-        try (Stream<Path> all = Files.walk(root.resolve(member)
-                .resolve(suffix.startsWith(".") ? "groups/0000000000000000/snapshots" : "state-machines"))) {
+    /** Returns the files in a member's snapshot directory. A checkpoint's files have the suffix ".file". */
+    List<Path> snapshotFiles(String member, String suffix) throws IOException {
+        return filesUnder(root.resolve(member).resolve("groups/0000000000000000/snapshots"), suffix);
+    }
+
+    /** Returns the files in the working directories of a member's state machines. */
+    List<Path> workingFiles(String member, String suffix) throws IOException {
+        return filesUnder(root.resolve(member).resolve("state-machines"), suffix);
+    }
+
+    private static List<Path> filesUnder(Path directory, String suffix) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
             return all.filter(path -> path.toString().endsWith(suffix)).sorted().toList();
         }
     }
