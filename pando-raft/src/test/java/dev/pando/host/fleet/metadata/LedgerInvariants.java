@@ -5,7 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.core.membership.ClusterId;
 import java.util.List;
 
-/** What no command may do to metadata that has a {@link Ledger}. */
+/**
+ * The rules that every command must keep once a fleet's metadata has a {@link Ledger}. An instance is one step of
+ * {@link LedgerInvariantsTest}: a command, and the states before and after it.
+ *
+ * <p>Several clusters can have the same group name, for example after a recovery. An <i>owner</i> holds the name; an
+ * <i>orphan</i> keeps its data without holding the name. To <i>depose</i> an owner is to make it an orphan. A
+ * <i>tombstone</i> records that a cluster was deleted.
+ */
 record LedgerInvariants(Metadata before, Command command, Metadata after) {
 
     static void checkStep(Metadata before, Command command, Metadata after) {
@@ -15,6 +22,7 @@ record LedgerInvariants(Metadata before, Command command, Metadata after) {
         }
     }
 
+    /** Checks that rebuilding a fleet's metadata loses no cluster and no owner. */
     static void checkRebuild(Metadata predecessor, Metadata rebuilt) {
         assertThat(clustersOf(rebuilt)).containsAll(clustersOf(predecessor));
         for (GroupRecord group : predecessor.allGroups().toList()) {
@@ -39,6 +47,7 @@ record LedgerInvariants(Metadata before, Command command, Metadata after) {
         after.allGroups().forEach(this::checkRecord);
     }
 
+    /** Checks that a cluster of the earlier state is removed or deposed only by a command that may do so. */
     private void checkFormerRecord(GroupRecord group) {
         GroupRecord now = after.find(group.name(), group.cluster()).orElse(null);
         if (now == null) {
@@ -58,6 +67,7 @@ record LedgerInvariants(Metadata before, Command command, Metadata after) {
         }
     }
 
+    /** Checks that a cluster of the later state was not revived by a host, or brought back during its deletion. */
     private void checkRecord(GroupRecord group) {
         GroupRecord former = before.find(group.name(), group.cluster()).orElse(null);
         if (command instanceof Command.Import || command instanceof Command.Report) {
@@ -71,16 +81,18 @@ record LedgerInvariants(Metadata before, Command command, Metadata after) {
         if (former == null && (command instanceof Command.Assign || command instanceof Command.Absorb)) {
             assertThat(after.running())
                     .as("deletions of a cluster that has come back")
-                    .noneMatch(each ->
-                            each.goal().deletes() && each.goal().clusters().contains(group.cluster()));
+                    .noneMatch(operation -> operation.goal().deletes()
+                            && operation.goal().clusters().contains(group.cluster()));
         }
     }
 
     private boolean isDeletionOf(GroupRecord group) {
         if (command instanceof Command.Submit submit && submit.goal().deletes()) {
-            return submit.goal().kind() == Goal.Kind.DELETE
-                    ? !group.isOrphan() && submit.goal().names().contains(group.name())
-                    : submit.goal().clusters().contains(group.cluster());
+            Goal goal = submit.goal();
+            if (goal.kind() == Goal.Kind.DELETE) {
+                return !group.isOrphan() && goal.names().contains(group.name());
+            }
+            return goal.clusters().contains(group.cluster());
         }
         return command.equals(new Command.Forget(group.name(), group.cluster()));
     }

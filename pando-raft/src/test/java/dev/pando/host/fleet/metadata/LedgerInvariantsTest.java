@@ -63,6 +63,7 @@ final class LedgerInvariantsTest {
                     .toList();
             Command command = commands.nextWithLedger(fleet.state(), others);
             fleet.sent.add(command);
+            // Only the default case is sure to deliver the new command now. The others leave it in flight.
             switch (random.nextInt(10)) {
                 case 0 -> fleet.restartFromSnapshot();
                 case 1, 2 -> fleet.applyOneOfTheLast(4, random);
@@ -118,8 +119,8 @@ final class LedgerInvariantsTest {
             MetadataMachine.Result second = restarted.apply(context, CODEC.decode(entry));
 
             Metadata after = state();
-            boolean hasChanged =
-                    !after.equals(before.with(after.index(), after.term(), after.removals(), before.lineage()));
+            Metadata withOnlyNewCounters = before.with(after.index(), after.term(), after.removals(), before.lineage());
+            boolean hasChanged = !after.equals(withOnlyNewCounters);
             try {
                 assertThat(second).isEqualTo(result);
                 assertThat(restarted.read("")).isEqualTo(after);

@@ -13,12 +13,22 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The metadata's decisions at protocol level 4. Each command passes through its codec, and each state through a snapshot. */
+/**
+ * How a fleet's metadata decides which cluster owns a group name, from protocol level 4 on. {@link LedgerInvariants}
+ * defines the terms.
+ *
+ * <p>OLD, NEW and THIRD are clusters of the same group "g", and OLD owns the name when a test starts. Each command
+ * passes through its codec, and each state through a snapshot.
+ */
 final class LedgerTest {
     private static final GroupRecord OLD = MetadataMachineTest.group(new ClusterId(10, 10), 1, "a:1");
     private static final GroupRecord NEW = MetadataMachineTest.group(new ClusterId(20, 20), 1, "a:1");
     private static final GroupRecord THIRD = MetadataMachineTest.group(new ClusterId(30, 30), 1, "a:1");
-    private static final Succession RECOVERY = new Succession(List.of(OLD.cluster()), List.of("b:1"), false);
+    private static final Succession RECOVERY =
+            new Succession(List.of(OLD.cluster()), List.of("b:1"), /* hasServed= */ false);
+
+    /** The token with which a caller identifies the operation that it submits. */
+    private static final long TOKEN = -1;
 
     private final Replica fleet = fleetWithOldCluster(1);
 
@@ -28,14 +38,19 @@ final class LedgerTest {
         return replica;
     }
 
+    /** Returns the command that imports a cluster which was found on a host. */
     private static Command found(GroupRecord group) {
-        return new Command.Import(List.of(new Command.Claim(group, true, Succession.NONE, Optional.empty())));
+        return new Command.Import(
+                List.of(new Command.Claim(group, /* mayHaveOwned= */ true, Succession.NONE, Optional.empty())));
     }
 
+    /** Returns the command that imports a recovery of OLD, and asks to depose the given owner, or none if null. */
     private static Command recovered(GroupRecord group, GroupRecord deposed) {
-        return new Command.Import(List.of(new Command.Claim(group, false, RECOVERY, Optional.ofNullable(deposed))));
+        return new Command.Import(
+                List.of(new Command.Claim(group, /* mayHaveOwned= */ false, RECOVERY, Optional.ofNullable(deposed))));
     }
 
+    /** Returns an operator's decision to give the name to a cluster, provided that it has the expected owners. */
     private static Command assign(GroupRecord chosen, ClusterId... expected) {
         return new Command.Assign("g", chosen.cluster(), Set.of(expected));
     }
@@ -44,6 +59,7 @@ final class LedgerTest {
         return fleet.state().owners("g");
     }
 
+    /** Merges the other fleet into {@link #fleet}. */
     private void absorb(Replica other) {
         other.accept(new Command.Cede(fleet.state().lineage()));
         fleet.accept(new Command.Absorb(other.state()));
@@ -63,7 +79,7 @@ final class LedgerTest {
         assertThat(owners()).containsExactly(NEW.cluster());
         assertThat(fleet.state().superseded("g")).containsExactlyInAnyOrder(OLD.cluster(), THIRD.cluster());
         assertThat(fleet.state().successionOf(NEW.cluster()))
-                .isEqualTo(new Succession(List.of(OLD.cluster()), List.of("b:1"), true));
+                .isEqualTo(new Succession(List.of(OLD.cluster()), List.of("b:1"), /* hasServed= */ true));
         assertThat(fleet.state().successionOf(THIRD.cluster()).hasServed()).isFalse();
     }
 
@@ -100,6 +116,7 @@ final class LedgerTest {
         assertThat(fleet.state().isUnknown("h", issued)).isTrue();
 
         Ledger ledger = fleet.state().ledger().orElseThrow().copy();
+        // One tombstone too many evicts the oldest.
         IntStream.rangeClosed(0, Ledger.MAX_TOMBSTONES)
                 .forEach(number -> ledger.addTombstone(new ClusterId(-1, number)));
 
@@ -122,10 +139,10 @@ final class LedgerTest {
     @Test
     void cancelledRestoreReturnsTheNameToTheLostCluster() {
         fleet.accept(new Command.Submit(
-                -1, Goal.restore(Map.of("g", new Goal.Upload(1, List.of("a:1"), 0)), 1, Set.of(OLD.cluster()))));
+                TOKEN, Goal.restore(Map.of("g", new Goal.Upload(1, List.of("a:1"), 0)), 1, Set.of(OLD.cluster()))));
         assertThat(owners()).isEmpty();
 
-        fleet.accept(new Command.Cancel(-1));
+        fleet.accept(new Command.Cancel(TOKEN));
 
         assertThat(owners()).containsExactly(OLD.cluster());
     }
@@ -133,7 +150,7 @@ final class LedgerTest {
     @Test
     void rebuildDuringARestoreReturnsTheNameToTheLostCluster() {
         fleet.accept(new Command.Submit(
-                -1, Goal.restore(Map.of("g", new Goal.Upload(1, List.of("a:1"), 0)), 1, Set.of(OLD.cluster()))));
+                TOKEN, Goal.restore(Map.of("g", new Goal.Upload(1, List.of("a:1"), 0)), 1, Set.of(OLD.cluster()))));
         Replica rebuilt = new Replica(2);
 
         rebuilt.accept(new Command.Rebuild(Origin.NONE, fleet.state().excerpt(List.of("g"))));
@@ -143,7 +160,7 @@ final class LedgerTest {
 
     @Test
     void clusterCannotBeAdoptedWhileItsFilesAreBeingDeleted() {
-        fleet.accept(new Command.Submit(-1, Goal.deletion(List.of("g"))));
+        fleet.accept(new Command.Submit(TOKEN, Goal.deletion(List.of("g"))));
 
         assertThat(fleet.apply(assign(OLD))).contains("is being deleted");
         assertThat(owners()).isEmpty();
@@ -151,7 +168,7 @@ final class LedgerTest {
 
     @Test
     void mergeEndsTheDeletionOfAClusterThatTheOtherFleetUses() {
-        fleet.accept(new Command.Submit(-1, Goal.deletion(List.of("g"))));
+        fleet.accept(new Command.Submit(TOKEN, Goal.deletion(List.of("g"))));
 
         absorb(fleetWithOldCluster(2));
 
@@ -161,8 +178,8 @@ final class LedgerTest {
 
     @Test
     void missedAdoptionIsAConflictOnlyUntilAnOperatorHasDecided() {
-        Command adopted = new Command.Import(
-                List.of(new Command.Claim(NEW, true, RECOVERY.replacing(List.of()), Optional.empty())));
+        Command adopted = new Command.Import(List.of(
+                new Command.Claim(NEW, /* mayHaveOwned= */ true, RECOVERY.replacing(List.of()), Optional.empty())));
         fleet.accept(recovered(NEW, null), adopted);
         assertThat(owners()).containsExactly(OLD.cluster(), NEW.cluster());
 
@@ -224,13 +241,13 @@ final class LedgerTest {
     @Test
     void fleetsThatInviteEachOtherAreNeverBothDissolved() {
         Replica higher = fleetWithOldCluster(2);
-        Lineage its = higher.state().lineage();
-        fleet.accept(new Command.Invite("b:1", its.id()));
+        Lineage higherLineage = higher.state().lineage();
+        fleet.accept(new Command.Invite("b:1", higherLineage.id()));
         higher.accept(new Command.Invite("c:1", fleet.state().lineage().id()));
 
-        assertThat(fleet.apply(new Command.Cede(its))).contains("is absorbing another");
+        assertThat(fleet.apply(new Command.Cede(higherLineage))).contains("is absorbing another");
         absorb(higher);
-        assertThat(fleet.apply(new Command.Cede(its))).contains("has already absorbed");
+        assertThat(fleet.apply(new Command.Cede(higherLineage))).contains("has already absorbed");
     }
 
     @Test

@@ -18,14 +18,26 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** Applies commands to the state machine. Each passes through the codec, and the state through a snapshot. */
+/**
+ * How a fleet's metadata handles competing creations, deletions and merges, mostly of one group "g".
+ *
+ * <p>A creation first <i>binds</i> a new cluster id to the name, and then <i>activates</i> the cluster, which takes the
+ * name. An operation has two numbers: the negative <i>token</i> that its caller chose, and the id that the fleet
+ * assigns, counting from 1. So {@code submit(-2, ...)} and {@code Cancel(2)} refer to the same, second operation.
+ */
 final class MetadataMachineTest {
+    /** The token of a cluster that a host creates by itself. */
+    private static final long NO_OPERATION = 0;
+
     private final Replica fleet = new Replica(2);
     private final ClusterId first = fleet.state().lineage().issue(100);
     private final ClusterId second = fleet.state().lineage().issue(200);
 
     private record Context(long index, long timeMs, RandomGenerator random) implements CommandContext {}
 
+    /**
+     * The metadata of a fleet with one host. Each command passes through the codec, and each state through a snapshot.
+     */
     static final class Replica {
         final MetadataMachine machine = new MetadataMachine(() -> {});
 
@@ -42,8 +54,8 @@ final class MetadataMachineTest {
         /** Returns the rejection's message, or empty. */
         String apply(Command command) {
             Codec<Command> codec = MetadataMachine.TYPE.commands();
-            String message = machine.apply(new Context(1, 0, null), codec.decode(codec.encode(command)))
-                    .message();
+            Command decoded = codec.decode(codec.encode(command));
+            String message = machine.apply(new Context(1, 0, null), decoded).message();
             try {
                 ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
                 machine.snapshot(snapshot);
@@ -54,6 +66,7 @@ final class MetadataMachineTest {
             return message;
         }
 
+        /** Applies the commands, and checks that none is rejected. */
         void accept(Command... commands) {
             for (Command command : commands) {
                 assertThat(apply(command)).as("%s", command).isEmpty();
@@ -61,6 +74,7 @@ final class MetadataMachineTest {
         }
     }
 
+    /** Returns a cluster of the group "g" with a single voter. */
     static GroupRecord group(ClusterId cluster, long member, String host) {
         return new GroupRecord(
                 "g",
@@ -71,6 +85,7 @@ final class MetadataMachineTest {
                 "");
     }
 
+    /** Returns a host's report that it has a replica of the cluster. */
     private static Command report(ClusterId cluster, long member, String host) {
         return new Command.Report(
                 host, List.of(new Command.Sighting(group(cluster, member, host), new MemberId(member, member))));
@@ -90,24 +105,23 @@ final class MetadataMachineTest {
 
     @Test
     void firstOfTwoBoundClustersToActivateGetsTheName() {
-        fleet.accept(bind(first, 0), bind(second, 0));
+        fleet.accept(bind(first, NO_OPERATION), bind(second, NO_OPERATION));
         assertThat(fleet.state().isDeleted("g", first)).isFalse();
 
         fleet.accept(activate(second), new Command.Abandon(second));
 
         assertThat(fleet.apply(activate(first))).contains("already exists on a:1");
-        assertThat(List.of(first, second))
-                .filteredOn(cluster -> fleet.state().isDeleted("g", cluster))
-                .containsExactly(first);
+        assertThat(fleet.state().isDeleted("g", first)).isTrue();
+        assertThat(fleet.state().isDeleted("g", second)).isFalse();
     }
 
     @Test
     void creationReservesItsNamesAndARetryIsRecordedOnce() {
         fleet.accept(submit(-1, Goal.Kind.CREATE), submit(-1, Goal.Kind.CREATE), submit(-2, Goal.Kind.ENSURE));
 
-        assertThat(List.of(submit(-3, Goal.Kind.CREATE), bind(first, 0)))
-                .map(fleet::apply)
-                .allMatch(message -> message.startsWith("Operation 1 is creating group 'g'."));
+        String rejection = "Operation 1 is creating group 'g'.";
+        assertThat(fleet.apply(submit(-3, Goal.Kind.CREATE))).startsWith(rejection);
+        assertThat(fleet.apply(bind(first, NO_OPERATION))).startsWith(rejection);
         assertThat(fleet.state().operations()).containsOnlyKeys(-1L, -2L);
     }
 
@@ -115,9 +129,9 @@ final class MetadataMachineTest {
     void deletionKeepsEarlierOperationsFromCreatingTheName() {
         fleet.accept(submit(-1, Goal.Kind.ENSURE), bind(first, -1), submit(-2, Goal.Kind.DELETE));
 
-        assertThat(List.of(activate(first), bind(second, -1), new Command.Cancel(2)))
-                .map(fleet::apply)
-                .noneMatch(String::isEmpty);
+        assertThat(fleet.apply(activate(first))).isNotEmpty();
+        assertThat(fleet.apply(bind(second, -1))).isNotEmpty();
+        assertThat(fleet.apply(new Command.Cancel(2))).isNotEmpty();
         assertThat(fleet.state().groups()).isEmpty();
     }
 
@@ -128,7 +142,7 @@ final class MetadataMachineTest {
         fleet.accept(
                 report(foreign, 1, "a:1"),
                 submit(-1, Goal.Kind.DELETE),
-                bind(first, 0),
+                bind(first, NO_OPERATION),
                 activate(first),
                 submit(-2, Goal.Kind.DELETE));
 
@@ -142,7 +156,8 @@ final class MetadataMachineTest {
     @Test
     void recoveredClusterMakesItsPredecessorAnOrphanThatADeletionByNameSpares() {
         ClusterId recovered = new ClusterId(7, 9);
-        fleet.accept(bind(first, 0), activate(first), report(recovered, 1, "a:1"), new Command.Adopt("g", first));
+        fleet.accept(
+                bind(first, NO_OPERATION), activate(first), report(recovered, 1, "a:1"), new Command.Adopt("g", first));
         assertThat(fleet.state().active("g")).extracting(GroupRecord::cluster).containsExactly(recovered);
 
         fleet.accept(submit(-1, Goal.Kind.DELETE), new Command.Adopt("g", first));
@@ -163,10 +178,11 @@ final class MetadataMachineTest {
     void newControllerAbandonsTheOldOnesClustersAndFencesItsCommands() {
         fleet.accept(
                 submit(-1, Goal.Kind.CREATE),
-                new Command.Fenced(1, bind(first, -1)),
-                new Command.Fenced(2, new Command.TakeOver()));
+                new Command.Fenced(/* term= */ 1, bind(first, -1)),
+                new Command.Fenced(/* term= */ 2, new Command.TakeOver()));
 
-        assertThat(fleet.apply(new Command.Fenced(1, bind(second, -1)))).contains("deposed");
+        assertThat(fleet.apply(new Command.Fenced(/* term= */ 1, bind(second, -1))))
+                .contains("deposed");
         assertThat(fleet.state().bindings()).isEmpty();
     }
 
@@ -178,7 +194,8 @@ final class MetadataMachineTest {
                 new Command.Register("a:1", new MemberId(2, 2), ""),
                 new Command.Register("b:1", new MemberId(2, 2), "z"));
         assertThat(fleet.state().hosts().values())
-                .containsExactly(new HostRecord("b:1", new MemberId(2, 2), "z", true, true));
+                .containsExactly(
+                        new HostRecord("b:1", new MemberId(2, 2), "z", /* isEnrolled= */ true, /* isDrained= */ true));
 
         fleet.accept(new Command.Undrain("b:1"));
 
@@ -189,10 +206,10 @@ final class MetadataMachineTest {
     void ofTwoFleetsThatAwaitEachOtherOnlyOneDissolvesAndItsDeletionsHold() {
         Replica lower = new Replica(1);
         fleet.accept(
-                bind(first, 0),
+                bind(first, NO_OPERATION),
                 activate(first),
                 submit(-1, Goal.Kind.DELETE),
-                bind(second, 0),
+                bind(second, NO_OPERATION),
                 activate(second),
                 new Command.Expect("b:1", null));
         lower.accept(new Command.Expect("c:1", null));
@@ -213,6 +230,7 @@ final class MetadataMachineTest {
     @Test
     void runningAndEndedOperationsAreBounded() {
         Context context = new Context(1, 0, null);
+        // Ends five operations more than the fleet keeps, and then leaves the maximum number running.
         int count = OperationChanges.MAX_ENDED + 5;
         for (int i = 1; i <= count + OperationChanges.MAX_RUNNING; i++) {
             fleet.machine.apply(context, submit(-i, Goal.Kind.ENSURE));

@@ -25,8 +25,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What each command should do to a fleet's metadata, stated over flat lists. The model uses the state machine's records
- * as plain data, and calls none of their logic. It omits the messages and the bounds on the number of operations.
+ * A second, simple implementation of {@link MetadataMachine}, with which {@link MetadataModelTest} compares the real
+ * one. It states over flat lists what each {@link Command} should do. It uses the state machine's records as plain
+ * data, and calls none of their logic. It omits the messages and the bounds on the number of operations.
+ *
+ * <p>A <i>binding</i> is a cluster that is being created for a name, and gets the name when it is activated. An
+ * <i>orphan</i> is a cluster that keeps its data without holding its name. A <i>token</i> is the negative number by
+ * which a caller identifies its operation. A host is <i>awaited</i> while the fleet knows of it but has not imported
+ * its groups, so no name is known to be free. In a merge, one fleet <i>dissolves</i>, and its successor <i>absorbs</i>
+ * it.
  */
 final class MetadataModel {
     private static final Set<Kind> CREATIONS = Set.of(Kind.CREATE, Kind.ENSURE, Kind.RESTORE);
@@ -82,7 +89,8 @@ final class MetadataModel {
     }
 
     Outcome apply(Command command) {
-        if (!lineage.successor().equals(ClusterId.UNKNOWN)) {
+        boolean isDissolved = !lineage.successor().equals(ClusterId.UNKNOWN);
+        if (isDissolved) {
             return command instanceof Command.Dissolve ? Outcome.DONE : Outcome.RETRY;
         } else if (command instanceof Command.Fenced fenced) {
             return fenced(fenced);
@@ -202,6 +210,7 @@ final class MetadataModel {
         }
     }
 
+    /** Cancels an operation, given its token (negative) or its id (positive). */
     private Outcome cancel(long reference) {
         Optional<OperationRecord> found = operations.stream()
                 .filter(operation -> reference == (reference < 0 ? operation.token() : operation.id()))
@@ -258,6 +267,7 @@ final class MetadataModel {
 
     // Groups
 
+    /** Returns DONE if all names are free: no group holds one, and no rival operation is creating one. */
     private Outcome availability(Set<String> names, Predicate<OperationRecord> isRival) {
         for (String name : names) {
             boolean isReserved = operations.stream().filter(isRival).anyMatch(rival -> isCreating(rival, name));
@@ -309,7 +319,7 @@ final class MetadataModel {
 
     private void adopt(String name, ClusterId cluster) {
         if (!isInUse(name)) {
-            group(name, cluster).ifPresent(orphan -> store(orphan, false));
+            group(name, cluster).ifPresent(orphan -> store(orphan, /* isOrphan= */ false));
         }
     }
 
@@ -329,11 +339,11 @@ final class MetadataModel {
     /** Only a newer roster replaces a known one, and a cluster is imported at most once. */
     private void report(String host, Command.Sighting sighting) {
         GroupRecord seen = sighting.group();
-        GroupRecord known = group(seen.name(), seen.cluster()).orElse(null);
-        if (known == null && !wasEverRegistered(seen.cluster())) {
+        GroupRecord recorded = group(seen.name(), seen.cluster()).orElse(null);
+        if (recorded == null && !wasEverRegistered(seen.cluster())) {
             importCluster(host, sighting);
-        } else if (known != null && seen.rosterIndex() > known.rosterIndex()) {
-            storeRoster(seen, known.isOrphan(), known.members());
+        } else if (recorded != null && seen.rosterIndex() > recorded.rosterIndex()) {
+            storeRoster(seen, recorded.isOrphan(), recorded.members());
         }
     }
 
@@ -345,7 +355,7 @@ final class MetadataModel {
                     && old.members().stream()
                             .anyMatch(member -> member.server().id().equals(sighting.replica()));
             if (wasRecoveredFrom && !old.isOrphan()) {
-                store(old, true);
+                store(old, /* isOrphan= */ true);
             }
         }
         boolean cameWithItsHost = !hosts.containsKey(host) || isAwaited(hosts.get(host));
@@ -376,6 +386,7 @@ final class MetadataModel {
     }
 
     private boolean wasEverRegistered(ClusterId cluster) {
+        // The halves of a cluster id that a fleet has issued combine to the low half of that fleet's id.
         long issuer = cluster.high() ^ cluster.low();
         List<ClusterId> fleets = joined(List.of(lineage.id()), lineage.merged());
         return imported.contains(cluster) || fleets.stream().anyMatch(fleet -> fleet.low() == issuer);
@@ -391,7 +402,8 @@ final class MetadataModel {
         for (RosterEntry former : formerMembers) {
             if (former.server().id().equals(member.id())) {
                 String formerAddress = former.server().address();
-                if (!unknownHost(formerAddress).equals(hosts.get(formerAddress))) {
+                boolean isKnownOnlyFromRoster = unknownHost(formerAddress).equals(hosts.get(formerAddress));
+                if (!isKnownOnlyFromRoster) {
                     return;
                 }
                 hosts.remove(formerAddress);
@@ -415,11 +427,13 @@ final class MetadataModel {
                 .orElse(occupant);
         if (self != null && !self.address().equals(register.host())) {
             hosts.remove(self.address());
+            // A drained host whose address is taken keeps its record, at the address that has become free.
             if (occupant != null && occupant.isDrained() && occupant.id() != null) {
                 put(new HostRecord(self.address(), occupant.id(), occupant.zone(), occupant.isEnrolled(), true));
             }
         }
-        put(new HostRecord(register.host(), register.id(), register.zone(), true, self != null && self.isDrained()));
+        boolean isDrained = self != null && self.isDrained();
+        put(new HostRecord(register.host(), register.id(), register.zone(), /* isEnrolled= */ true, isDrained));
     }
 
     private Outcome undrain(String address) {
@@ -460,16 +474,18 @@ final class MetadataModel {
     }
 
     private static HostRecord unknownHost(String address) {
-        return new HostRecord(address, null, "", false, false);
+        return new HostRecord(address, null, "", /* isEnrolled= */ false, /* isDrained= */ false);
     }
 
     // Merges
 
     private Outcome dissolve(Lineage into, Set<String> itsNames) {
         boolean sharesAName = groups.stream().anyMatch(group -> itsNames.contains(group.name()));
-        if (lineage.isDeclared() || sharesAName || (into.isDeclared() && !groups.isEmpty())) {
+        boolean bringsGroupsToDeclaredFleet = into.isDeclared() && !groups.isEmpty();
+        if (lineage.isDeclared() || sharesAName || bringsGroupsToDeclaredFleet) {
             return Outcome.NOT_DONE;
         }
+        // Of two fleets that await each other's hosts, only the one with the higher id dissolves.
         boolean hasHigherId = lineage.id().high() > into.id().high();
         if (awaitsAnyHost() && !hasHigherId) {
             return Outcome.RETRY;
@@ -480,10 +496,10 @@ final class MetadataModel {
 
     /** A fleet is absorbed once, by its successor. What either fleet has deleted or imported stays so. */
     private void absorb(Metadata other) {
-        Lineage its = other.lineage();
+        Lineage absorbed = other.lineage();
         boolean isSuccessor =
-                joined(List.of(lineage.id()), lineage.predecessors()).contains(its.successor());
-        if (!isSuccessor || lineage.predecessors().contains(its.id())) {
+                joined(List.of(lineage.id()), lineage.predecessors()).contains(absorbed.successor());
+        if (!isSuccessor || lineage.predecessors().contains(absorbed.id())) {
             return;
         }
         for (HostRecord host : other.hosts().values()) {
@@ -503,8 +519,8 @@ final class MetadataModel {
                 lineage.id(),
                 lineage.isDeclared(),
                 ClusterId.UNKNOWN,
-                joined(lineage.merged(), joined(its.merged(), List.of(its.id()))),
-                joined(lineage.predecessors(), joined(its.predecessors(), List.of(its.id()))));
+                joined(lineage.merged(), joined(absorbed.merged(), List.of(absorbed.id()))),
+                joined(lineage.predecessors(), joined(absorbed.predecessors(), List.of(absorbed.id()))));
     }
 
     // Values

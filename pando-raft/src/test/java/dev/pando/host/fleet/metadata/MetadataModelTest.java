@@ -110,7 +110,8 @@ final class MetadataModelTest {
         void applyAnEarlierCommand(RandomGenerator random) {
             if (!sent.isEmpty()) {
                 int maxAge = random.nextBoolean() ? sent.size() : Math.min(sent.size(), 4);
-                apply(sent.get(sent.size() - 1 - random.nextInt(maxAge)));
+                int age = random.nextInt(maxAge);
+                apply(sent.get(sent.size() - 1 - age));
             }
         }
 
@@ -130,8 +131,8 @@ final class MetadataModelTest {
             Metadata unchanged = model.state(index, before.removals());
             Outcome expected = model.apply(command);
 
-            MetadataMachine.Result result =
-                    machine.apply(new Context(index, 0, null), CODEC.decode(CODEC.encode(command)));
+            Command decoded = CODEC.decode(CODEC.encode(command));
+            MetadataMachine.Result result = machine.apply(new Context(index, 0, null), decoded);
 
             Metadata after = state();
             Step actualStep = new Step(

@@ -20,8 +20,12 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Generates commands for a fleet's metadata. They use few names, hosts and ids, so that they often collide, and most of
- * them refer to what the fleet has at that moment.
+ * Generates the commands of {@link MetadataModelTest} and {@link LedgerInvariantsTest}. They use few names, hosts and
+ * ids, so that they often collide, and most of them refer to what the fleet has at that moment. {@link MetadataModel}
+ * defines the terms.
+ *
+ * <p>The parameter {@code own} is the state of the fleet that will receive the command. The numbers in {@code oneIn}
+ * and in the switches only set how often each case occurs.
  */
 final class RandomCommands {
     /** Fleets have the ids from 1 to this number. A test need not run all of them. */
@@ -33,6 +37,8 @@ final class RandomCommands {
     private static final int CLUSTERS_PER_NAME_AND_ISSUER = 3;
     private static final int MAX_ROSTER_INDEX = 8;
     private static final int TOKENS = 60;
+    private static final int REPLICAS = 3;
+    private static final long NO_OPERATION = 0;
 
     private final RandomGenerator random;
 
@@ -45,14 +51,15 @@ final class RandomCommands {
         int next = fleet % FLEETS + 1;
         List<ClusterId> predecessors = oneIn(4) ? List.of(fleetId(next)) : List.of();
         List<HostRecord> expected =
-                some(HOSTS).stream().map(HostRecord::expected).toList();
-        return new Command.Init(Lineage.of(fleetId(fleet), oneIn(6), predecessors), expected);
+                oneOrTwoOf(HOSTS).stream().map(HostRecord::expected).toList();
+        boolean isDeclared = oneIn(6);
+        return new Command.Init(Lineage.of(fleetId(fleet), isDeclared, predecessors), expected);
     }
 
     /** Returns a command for a fleet. Some come from the current controller, its predecessor or its successor. */
     Command next(Metadata own, List<Metadata> others) {
         if (oneIn(12)) {
-            return mergeCommand(own, any(others));
+            return mergeCommand(own, oneOf(others));
         }
         Command command =
                 switch (random.nextInt(3)) {
@@ -60,33 +67,39 @@ final class RandomCommands {
                     case 1 -> groupCommand(own);
                     default -> operationCommand(own);
                 };
-        return oneIn(4) ? new Command.Fenced(Math.max(0, own.term() + random.nextInt(-1, 2)), command) : command;
+        boolean isFromController = oneIn(4);
+        if (!isFromController) {
+            return command;
+        }
+        int termOffset = random.nextInt(-1, 2);
+        return new Command.Fenced(Math.max(0, own.term() + termOffset), command);
     }
 
     /** Like {@link #next}, with the commands of protocol level 4 except for a rebuild. */
     Command nextWithLedger(Metadata own, List<Metadata> others) {
-        GroupRecord known = group(own);
-        Lineage other = any(others).lineage();
+        GroupRecord target = group(own);
+        Lineage other = oneOf(others).lineage();
         return switch (random.nextInt(24)) {
             case 0 -> new Command.Upgrade();
             case 1, 2, 3 -> new Command.Import(List.of(claim(own), claim(own)));
-            case 4, 5 -> new Command.Assign(known.name(), known.cluster(), Set.copyOf(own.owners(known.name())));
-            case 6 -> oneIn(4) ? new Command.Cede(other) : new Command.Invite(any(HOSTS), other.id());
+            case 4, 5 -> new Command.Assign(target.name(), target.cluster(), Set.copyOf(own.owners(target.name())));
+            case 6 -> oneIn(4) ? new Command.Cede(other) : new Command.Invite(oneOf(HOSTS), other.id());
             case 7 -> new Command.MarkCopy(oneIn(4) ? other.id() : own.lineage().id(), oneIn(2));
-            case 8 -> new Command.Submit(anyToken(), restoreOver(known));
+            case 8 -> new Command.Submit(anyToken(), restoreOver(target));
             default -> next(own, others);
         };
     }
 
     Command.Rebuild rebuild(Metadata predecessor) {
-        Origin.Relocation moved = new Origin.Relocation(predecessor.lineage().id(), member(), any(HOSTS));
-        Origin origin = new Origin(some(HOSTS), oneIn(2) ? List.of(moved) : List.of(), false);
+        Origin.Relocation moved = new Origin.Relocation(predecessor.lineage().id(), member(), oneOf(HOSTS));
+        Origin origin = new Origin(oneOrTwoOf(HOSTS), oneIn(2) ? List.of(moved) : List.of(), false);
         return new Command.Rebuild(
                 origin, predecessor.excerpt(predecessor.groups().keySet()));
     }
 
     private Goal restoreOver(GroupRecord lost) {
-        return Goal.restore(Map.of(lost.name(), new Goal.Upload(1, some(HOSTS), 0)), 3, Set.of(lost.cluster()));
+        return Goal.restore(
+                Map.of(lost.name(), new Goal.Upload(1, oneOrTwoOf(HOSTS), 0)), REPLICAS, Set.of(lost.cluster()));
     }
 
     /** Returns the claim of a cluster that was found on a host, or recovered from another. */
@@ -98,7 +111,7 @@ final class RandomCommands {
         if (oneIn(2) || cluster.equals(rival.cluster())) {
             return new Command.Claim(group, mayHaveOwned, Succession.NONE, Optional.empty());
         }
-        Succession recovery = new Succession(List.of(rival.cluster()), some(HOSTS), mayHaveOwned);
+        Succession recovery = new Succession(List.of(rival.cluster()), oneOrTwoOf(HOSTS), mayHaveOwned);
         return new Command.Claim(group, mayHaveOwned, recovery, oneIn(3) ? Optional.empty() : Optional.of(rival));
     }
 
@@ -115,11 +128,11 @@ final class RandomCommands {
     /** Most are registrations, because a fleet that awaits a host creates no group. */
     private Command hostCommand(Metadata own) {
         return switch (random.nextInt(10)) {
-            case 0 -> new Command.Expect(any(HOSTS), oneIn(3) ? null : member());
-            case 1 -> new Command.RemoveHost(any(HOSTS));
-            case 2 -> new Command.Undrain(any(HOSTS));
+            case 0 -> new Command.Expect(oneOf(HOSTS), oneIn(3) ? null : member());
+            case 1 -> new Command.RemoveHost(oneOf(HOSTS));
+            case 2 -> new Command.Undrain(oneOf(HOSTS));
             case 3, 4 -> new Command.Drain(token(own));
-            case 5 -> new Command.Register(any(HOSTS), member(), any(List.of("", "east")));
+            case 5 -> new Command.Register(oneOf(HOSTS), member(), oneOf(List.of("", "east")));
             default -> enrolment(own);
         };
     }
@@ -129,18 +142,18 @@ final class RandomCommands {
                 .filter(HostRecord::isAwaited)
                 .map(HostRecord::address)
                 .toList();
-        String host = mostly(awaited, () -> any(HOSTS));
+        String host = usuallyOneOf(awaited, () -> oneOf(HOSTS));
         return new Command.Register(host, member(HOSTS.indexOf(host) + 1), "");
     }
 
     private Command groupCommand(Metadata own) {
-        GroupRecord known = group(own);
-        Command.Bind bound = mostly(own.bindings().values(), () -> binding(own));
+        GroupRecord target = group(own);
+        Command.Bind bound = usuallyOneOf(own.bindings().values(), () -> binding(own));
         return switch (random.nextInt(14)) {
             case 0, 1, 2 -> binding(own);
             case 3, 4 -> new Command.Activate(roster(bound.name(), bound.cluster()));
-            case 5 -> new Command.Abandon(oneIn(2) ? bound.cluster() : known.cluster());
-            case 6, 7 -> new Command.Forget(known.name(), known.cluster());
+            case 5 -> new Command.Abandon(oneIn(2) ? bound.cluster() : target.cluster());
+            case 6, 7 -> new Command.Forget(target.name(), target.cluster());
             case 8, 9 -> adoption(own);
             default -> report(own);
         };
@@ -150,29 +163,33 @@ final class RandomCommands {
         List<GroupRecord> adoptable = own.allGroups()
                 .filter(group -> own.active(group.name()).isEmpty())
                 .toList();
-        GroupRecord group = mostly(adoptable, () -> group(own));
+        GroupRecord group = usuallyOneOf(adoptable, () -> group(own));
         return new Command.Adopt(group.name(), group.cluster());
     }
 
     private Command report(Metadata own) {
-        List<Command.Sighting> sightings = Stream.generate(() -> group(own))
-                .limit(random.nextInt(1, 3))
-                .map(group -> new Command.Sighting(roster(group.name(), group.cluster()), oneIn(3) ? null : member()))
-                .toList();
-        return new Command.Report(any(HOSTS), sightings);
+        int count = random.nextInt(1, 3);
+        List<Command.Sighting> sightings = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            GroupRecord group = group(own);
+            GroupRecord reported = roster(group.name(), group.cluster());
+            MemberId replica = oneIn(3) ? null : member();
+            sightings.add(new Command.Sighting(reported, replica));
+        }
+        return new Command.Report(oneOf(HOSTS), sightings);
     }
 
     private Command.Bind binding(Metadata own) {
         List<OperationRecord> creations =
                 own.running().filter(operation -> operation.goal().creates()).toList();
-        long token = oneIn(4) ? token(own) : 0;
-        String name = any(NAMES);
+        long token = oneIn(4) ? token(own) : NO_OPERATION;
+        String name = oneOf(NAMES);
         if (!creations.isEmpty() && oneIn(2)) {
-            OperationRecord creation = any(creations);
+            OperationRecord creation = oneOf(creations);
             token = creation.token();
-            name = mostly(creation.goal().names(), () -> any(NAMES));
+            name = usuallyOneOf(creation.goal().names(), () -> oneOf(NAMES));
         }
-        return new Command.Bind(name, cluster(name, own.lineage().id().low()), token, any(HOSTS));
+        return new Command.Bind(name, cluster(name, own.lineage().id().low()), token, oneOf(HOSTS));
     }
 
     private Command operationCommand(Metadata own) {
@@ -186,36 +203,36 @@ final class RandomCommands {
     }
 
     private Goal goal(Metadata own) {
-        Kind kind = any(List.of(Kind.values()));
-        GroupRecord known = group(own);
+        Kind kind = oneOf(List.of(Kind.values()));
+        GroupRecord target = group(own);
         return switch (kind) {
-            case CREATE, ENSURE -> Goal.creation(kind, some(NAMES), 3);
-            case RESTORE -> Goal.restore(Map.of(any(NAMES), new Goal.Upload(1, some(HOSTS), 0)), 3);
-            case DELETE -> Goal.deletion(some(NAMES));
-            case DELETE_CLUSTER -> Goal.deletion(known.name(), known.cluster());
-            case DRAIN, REPLACE -> Goal.moves(kind, some(HOSTS), 1);
+            case CREATE, ENSURE -> Goal.creation(kind, oneOrTwoOf(NAMES), REPLICAS);
+            case RESTORE -> Goal.restore(Map.of(oneOf(NAMES), new Goal.Upload(1, oneOrTwoOf(HOSTS), 0)), REPLICAS);
+            case DELETE -> Goal.deletion(oneOrTwoOf(NAMES));
+            case DELETE_CLUSTER -> Goal.deletion(target.name(), target.cluster());
+            case DRAIN, REPLACE -> Goal.moves(kind, oneOrTwoOf(HOSTS), 1);
             case REBALANCE -> Goal.moves(kind, List.of(), 1);
         };
     }
 
     private Progress progress() {
-        State state = any(List.of(State.RUNNING, State.DONE, State.FAILED));
+        State state = oneOf(List.of(State.RUNNING, State.DONE, State.FAILED));
         RebalanceReport.Step step =
-                new RebalanceReport.Step(RebalanceReport.Action.MOVE, any(NAMES), any(HOSTS), any(HOSTS));
+                new RebalanceReport.Step(RebalanceReport.Action.MOVE, oneOf(NAMES), oneOf(HOSTS), oneOf(HOSTS));
         return new Progress(
                 state,
-                some(NAMES),
+                oneOrTwoOf(NAMES),
                 List.of(step),
                 random.nextInt(3),
                 state == State.FAILED ? "Failure" : "",
-                any(List.of("", "waiting")),
-                some(List.of("first warning", "second warning")));
+                oneOf(List.of("", "waiting")),
+                oneOrTwoOf(List.of("first warning", "second warning")));
     }
 
     /** Returns one of the fleet's groups, or a cluster that this fleet, another or none has issued. */
     private GroupRecord group(Metadata own) {
-        return mostly(own.allGroups().toList(), () -> {
-            String name = any(NAMES);
+        return usuallyOneOf(own.allGroups().toList(), () -> {
+            String name = oneOf(NAMES);
             long issuer = oneIn(2) ? 0 : random.nextInt(1, FLEETS + 1);
             return GroupRecord.withoutMembers(name, cluster(name, issuer));
         });
@@ -224,11 +241,11 @@ final class RandomCommands {
     /** Returns a roster of any age. Its members may have moved to another host, or have no known address. */
     private GroupRecord roster(String name, ClusterId cluster) {
         List<RosterEntry> members = new ArrayList<>();
-        for (MemberId id : some(List.of(member(1), member(2), member(3)))) {
-            Server server = oneIn(8) ? UnknownAddress.of(id) : new Server(id, any(HOSTS));
+        for (MemberId id : oneOrTwoOf(List.of(member(1), member(2), member(3)))) {
+            Server server = oneIn(8) ? UnknownAddress.of(id) : new Server(id, oneOf(HOSTS));
             members.add(new RosterEntry(server, Role.VOTER));
         }
-        return new GroupRecord(name, cluster, false, random.nextInt(MAX_ROSTER_INDEX), members, any(HOSTS));
+        return new GroupRecord(name, cluster, false, random.nextInt(MAX_ROSTER_INDEX), members, oneOf(HOSTS));
     }
 
     /** @param issuer the low half of the id of the fleet that issued the cluster's id; 0 for none */
@@ -238,7 +255,7 @@ final class RandomCommands {
     }
 
     private long token(Metadata own) {
-        return mostly(own.running().map(OperationRecord::token).toList(), this::anyToken);
+        return usuallyOneOf(own.running().map(OperationRecord::token).toList(), this::anyToken);
     }
 
     private long anyToken() {
@@ -257,19 +274,20 @@ final class RandomCommands {
         return new ClusterId(number, number);
     }
 
-    private <T> T mostly(Collection<T> usual, Supplier<T> other) {
-        return usual.isEmpty() || oneIn(3) ? other.get() : any(List.copyOf(usual));
+    /** Returns one of the usual values two times in three, if there are any, and otherwise the other value. */
+    private <T> T usuallyOneOf(Collection<T> usual, Supplier<T> other) {
+        return usual.isEmpty() || oneIn(3) ? other.get() : oneOf(List.copyOf(usual));
     }
 
     /** Returns one or two of the choices. */
-    private <T> List<T> some(List<T> choices) {
-        return Stream.generate(() -> any(choices))
+    private <T> List<T> oneOrTwoOf(List<T> choices) {
+        return Stream.generate(() -> oneOf(choices))
                 .limit(random.nextInt(1, 3))
                 .distinct()
                 .toList();
     }
 
-    private <T> T any(List<T> choices) {
+    private <T> T oneOf(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
     }
 

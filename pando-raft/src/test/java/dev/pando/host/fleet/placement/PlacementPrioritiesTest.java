@@ -20,14 +20,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How the planners treat zones, sharded maps and full hosts. */
+/**
+ * How the planners that place replicas and leaders on hosts treat zones, sharded maps and full hosts. Hosts are named
+ * h0, h1 and so on. A group named like "m-3-of-12" is a shard of the map "m", and one like "g3" belongs to no map.
+ * {@link Placements} has the shared helpers.
+ */
 final class PlacementPrioritiesTest {
     private static final int[] SEEDS = Sweep.seeds(200, 20);
 
+    /** Assigns the hosts to the zones in turn. With three zones, h0 and h3 share one. */
     private static Topology zoned(List<String> hosts, int zones) {
         Map<String, String> byHost = new HashMap<>();
         hosts.forEach(host -> byHost.put(host, "z" + hosts.indexOf(host) % zones));
@@ -40,20 +44,23 @@ final class PlacementPrioritiesTest {
         return new Topology(byHost, flat(hosts).freeSlots());
     }
 
-    private static long zones(Topology topology, List<String> hosts) {
+    private static long zoneCount(Topology topology, List<String> hosts) {
         return hosts.stream().map(topology.zones()::get).distinct().count();
     }
 
     /** Returns ordinary groups and the shards of the maps "a" and "b", on some of the hosts. */
     private static List<Placement> mixed(Random random, List<String> hosts) {
         List<Placement> groups = new ArrayList<>();
-        for (Placement group : random(random, 30, hosts.subList(0, 1 + random.nextInt(hosts.size())), 5)) {
+        int usedHosts = 1 + random.nextInt(hosts.size());
+        List<Placement> placed = random(random, /* groups= */ 30, hosts.subList(0, usedHosts), /* maxVoters= */ 5);
+        for (Placement group : placed) {
             String name = List.of("g%d", "a-%d-of-30", "b-%d-of-30").get(random.nextInt(3));
             groups.add(group(name.formatted(groups.size()), Mobility.FREE, group.voters()));
         }
         return groups;
     }
 
+    /** Returns the existing groups and {@code count} new ones of three voters, named by the format pattern. */
     private static List<Placement> create(List<Placement> existing, Topology topology, String pattern, int count) {
         NewReplicas replicas = new NewReplicas(existing, topology);
         List<Placement> all = new ArrayList<>(existing);
@@ -69,7 +76,7 @@ final class PlacementPrioritiesTest {
     }
 
     private static List<Move> plan(List<Placement> groups, Topology topology) {
-        return ReplicaPlanner.plan(groups, topology, List.of(), false);
+        return ReplicaPlanner.plan(groups, topology, List.of(), /* onlyDrains= */ false);
     }
 
     private static List<Placement> rebalanced(List<Placement> groups, Topology topology) {
@@ -79,10 +86,12 @@ final class PlacementPrioritiesTest {
 
     @Test
     void newHostGetsItsShareOfAMapBesideOtherGroups() {
-        List<Placement> before = create(create(List.of(), flat(hosts(3)), "g%d", 36), flat(hosts(3)), "m-%d-of-12", 12);
+        List<Placement> ordinary = create(List.of(), flat(hosts(3)), "g%d", 36);
+        List<Placement> before = create(ordinary, flat(hosts(3)), "m-%d-of-12", 12);
 
         List<Placement> after = rebalanced(before, flat(hosts(4)));
 
+        // Each host gets a quarter: of all 144 voters, of the map's 36 voters and 12 leaders, and of all 48 leaders.
         assertThat(plan(before, flat(hosts(4)))).hasSize(36);
         assertThat(loads(named("m", after), hosts(4), Placement::voters)).containsOnly(9);
         assertThat(loads(named("m", after), hosts(4), Placements::leader)).containsOnly(3);
@@ -119,8 +128,8 @@ final class PlacementPrioritiesTest {
 
             assertThat(after)
                     .as("seed %d", seed)
-                    .allMatch(group -> zones(topology, group.voters())
-                            == Math.min(group.voters().size(), zones(topology, hosts)));
+                    .allMatch(group -> zoneCount(topology, group.voters())
+                            == Math.min(group.voters().size(), zoneCount(topology, hosts)));
             assertThat(plan(after, topology)).as("seed %d", seed).isEmpty();
         }
     }
@@ -134,6 +143,7 @@ final class PlacementPrioritiesTest {
             Topology topology = randomZones(random, hosts);
             List<Placement> groups = mixed(random, hosts);
             List<Move> moves = plan(groups, topology);
+            // Replanning may take about twice the moves of the first plan. More would suggest a cycle.
             for (int budget = 2 * moves.size() + 2; !moves.isEmpty(); budget--) {
                 assertThat(budget).as("seed %d", seed).isPositive();
                 List<Placement> next = moved(groups, moves.subList(0, 1));
@@ -154,7 +164,7 @@ final class PlacementPrioritiesTest {
 
     private static long zoneSum(Topology topology, List<Placement> groups) {
         return groups.stream()
-                .mapToLong(group -> zones(topology, group.voters()))
+                .mapToLong(group -> zoneCount(topology, group.voters()))
                 .sum();
     }
 
@@ -166,8 +176,10 @@ final class PlacementPrioritiesTest {
         slots.remove("h0");
         slots.put("h3", 7);
 
-        List<Move> moves = ReplicaPlanner.plan(groups, new Topology(all.zones(), slots), List.of("h0"), true);
+        List<Move> moves =
+                ReplicaPlanner.plan(groups, new Topology(all.zones(), slots), List.of("h0"), /* onlyDrains= */ true);
 
+        // h0 has 10 of the 60 voters. h3, the other host of its zone, has 7 free slots.
         assertThat(moves).hasSize(10).filteredOn(move -> move.to().equals("h3")).hasSize(7);
     }
 
@@ -178,10 +190,11 @@ final class PlacementPrioritiesTest {
         NewReplicas replicas = new NewReplicas(groups, topology);
 
         assertThat(plan(groups, topology)).extracting(Move::to).containsExactly("c", "c");
-        assertThat(IntStream.range(0, 3).mapToObj(i -> replicas.choose("n" + i, List.of(), List.of(), 3)))
-                .containsExactly(List.of("c"), List.of("c"), List.of());
-        assertThatThrownBy(
-                        () -> ReplicaPlanner.plan(groups, new Topology(Map.of(), Map.of("c", 8)), List.of("a"), true))
+        assertThat(replicas.choose("n0", List.of(), List.of(), 3)).containsExactly("c");
+        assertThat(replicas.choose("n1", List.of(), List.of(), 3)).containsExactly("c");
+        assertThat(replicas.choose("n2", List.of(), List.of(), 3)).isEmpty();
+        assertThatThrownBy(() -> ReplicaPlanner.plan(
+                        groups, new Topology(Map.of(), Map.of("c", 8)), List.of("a"), /* onlyDrains= */ true))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("--join c");
     }
@@ -190,7 +203,9 @@ final class PlacementPrioritiesTest {
     void furtherVoterGoesToAnUnusedZoneAndNotToABarredHost() {
         NewReplicas replicas = new NewReplicas(List.of(free("busy", "h5")), zoned(hosts(6), 3));
 
-        assertThat(replicas.choose("g", List.of("h0", "h1"), List.of("h2"), 1)).containsExactly("h5");
+        List<String> voters = List.of("h0", "h1");
+        List<String> barred = List.of("h2"); // in the same zone as h5
+        assertThat(replicas.choose("g", voters, barred, 1)).containsExactly("h5");
     }
 
     @Test
@@ -199,8 +214,9 @@ final class PlacementPrioritiesTest {
             Random random = new Random(seed);
             List<String> hosts = hosts(3 + random.nextInt(7));
 
-            List<Placement> map =
-                    named("m", create(mixed(random, hosts), flat(hosts), "m-%d-of-64", 1 + random.nextInt(64)));
+            List<Placement> existing = mixed(random, hosts);
+            int shards = 1 + random.nextInt(64);
+            List<Placement> map = named("m", create(existing, flat(hosts), "m-%d-of-64", shards));
 
             assertThat(spread(loads(map, hosts, Placement::voters)))
                     .as("seed %d", seed)
@@ -214,8 +230,11 @@ final class PlacementPrioritiesTest {
     @Test
     void everyTwoHostsShareAGroupAfterCreationAndAfterGrowth() {
         Topology six = flat(hosts(6));
-        for (List<Placement> groups : List.of(
-                create(List.of(), six, "g%d", 24), rebalanced(create(List.of(), flat(hosts(3)), "g%d", 24), six))) {
+        List<Placement> createdOnSix = create(List.of(), six, "g%d", 24);
+        List<Placement> createdOnThree = create(List.of(), flat(hosts(3)), "g%d", 24);
+        List<Placement> grownToSix = rebalanced(createdOnThree, six);
+
+        for (List<Placement> groups : List.of(createdOnSix, grownToSix)) {
             for (String host : six.hosts()) {
                 assertThat(groups.stream()
                                 .map(Placement::voters)
@@ -231,10 +250,12 @@ final class PlacementPrioritiesTest {
     void tenThousandGroupsSpreadFromTenHostsToFiftyInThreeZones() {
         Topology ten = zoned(hosts(10), 3);
         Topology fifty = zoned(hosts(50), 3);
-        List<Placement> before = create(create(List.of(), ten, "g%d", 5_000), ten, "m-%d-of-5000", 5_000);
+        List<Placement> ordinary = create(List.of(), ten, "g%d", 5_000);
+        List<Placement> before = create(ordinary, ten, "m-%d-of-5000", 5_000);
 
         List<Placement> after = rebalanced(before, fifty);
 
+        // Each zone has 10,000 voters, on either 17 or 16 hosts.
         assertThat(loads(after, hosts(50), Placement::voters)).containsOnly(588, 589, 625);
         assertThat(loads(named("m", after), hosts(50), Placements::leader)).containsOnly(100);
         assertThat(plan(after, fifty)).isEmpty();

@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Builds placements, applies plans to them, and counts the results. */
+/** Helpers for the planners' tests. A {@link Placement} says which hosts have a group's voters and its leader. */
 final class Placements {
     private Placements() {}
 
@@ -25,16 +25,19 @@ final class Placements {
         return IntStream.range(0, count).mapToObj(i -> "h" + i).toList();
     }
 
+    /** Returns a topology without zones, whose hosts have unlimited capacity. */
     static Topology flat(List<String> hosts) {
         Map<String, Integer> slots = new LinkedHashMap<>();
         hosts.forEach(host -> slots.put(host, Integer.MAX_VALUE));
         return new Topology(Map.of(), slots);
     }
 
+    /** Returns a group whose first voter leads. */
     static Placement group(String name, Mobility mobility, List<String> voters) {
         return new Placement(name, voters, voters.get(0), List.of(), List.of(), mobility);
     }
 
+    /** Returns a group that the planners are free to move. */
     static Placement free(String name, String... voters) {
         return group(name, Mobility.FREE, List.of(voters));
     }
@@ -50,7 +53,7 @@ final class Placements {
         return all;
     }
 
-    /** Also checks that each move starts at a voter and ends at a host without one. */
+    /** Applies moves of voters. Checks that each starts at a voter and ends at a host without one. */
     static List<Placement> moved(List<Placement> before, List<Move> moves) {
         Map<String, List<String>> voters = new LinkedHashMap<>();
         before.forEach(group -> voters.put(group.group(), new ArrayList<>(group.voters())));
@@ -64,6 +67,7 @@ final class Placements {
                 .toList();
     }
 
+    /** Applies leadership transfers. Checks that each starts at the leader and ends at a voter. */
     static List<Placement> transferred(List<Placement> before, List<Move> transfers) {
         Map<String, Placement> after = new LinkedHashMap<>();
         before.forEach(group -> after.put(group.group(), group));
@@ -78,7 +82,7 @@ final class Placements {
         return List.copyOf(after.values());
     }
 
-    /** Returns the hosts' loads, highest first. */
+    /** Returns, for each host, the number of groups for which {@code counted} lists that host; highest first. */
     static List<Integer> loads(List<Placement> groups, List<String> hosts, Function<Placement, List<String>> counted) {
         return hosts.stream()
                 .map(host -> (int) groups.stream()

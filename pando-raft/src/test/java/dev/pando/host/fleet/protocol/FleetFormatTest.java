@@ -23,8 +23,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -44,43 +44,55 @@ final class FleetFormatTest {
                 .hasSameTextualContentAs(LISTING);
     }
 
+    /** Returns a type's name. Adds the declarations of all Pando types that it reaches to {@code found}, by name. */
     private static String describe(Type type, Map<String, String> found) {
         if (type instanceof ParameterizedType generic) {
-            return ((Class<?>) generic.getRawType()).getSimpleName()
-                    + Stream.of(generic.getActualTypeArguments())
-                            .map(each -> describe(each, found))
-                            .collect(Collectors.joining(", ", "<", ">"));
+            StringJoiner arguments = new StringJoiner(", ", "<", ">");
+            for (Type argument : generic.getActualTypeArguments()) {
+                arguments.add(describe(argument, found));
+            }
+            return ((Class<?>) generic.getRawType()).getSimpleName() + arguments;
         }
         Class<?> raw = (Class<?>) type;
         String name = raw.getName().replaceAll(".*\\.", "").replace('$', '.');
-        if (raw.getName().startsWith("dev.pando") && found.putIfAbsent(name, name) == null) {
+        if (raw.getName().startsWith("dev.pando") && !found.containsKey(name)) {
+            found.put(name, name); // ends the recursion if the type contains itself
             if (raw.isEnum()) {
                 List<String> constants = Arrays.stream(raw.getEnumConstants())
                         .map(constant -> ((Enum<?>) constant).name())
                         .toList();
                 found.put(name, name + constants);
             } else if (raw.isInterface()) {
-                Stream.of(raw.getPermittedSubclasses()).forEach(each -> describe(each, found));
+                for (Class<?> subtype : raw.getPermittedSubclasses()) {
+                    describe(subtype, found);
+                }
             } else {
-                found.put(
-                        name,
-                        name
-                                + RecordCodec.componentsOf(raw).stream()
-                                        .map(each -> (each.isAnnotationPresent(Trailing.class) ? "trailing " : "")
-                                                + describe(each.getGenericType(), found) + " " + each.getName())
-                                        .collect(Collectors.joining(", ", "(", ")"))
-                                + (Request.class.isAssignableFrom(raw)
-                                        ? " is a " + describe(raw.getGenericInterfaces()[0], found)
-                                        : ""));
+                String declaration = name + describeRecord(raw, found);
+                found.put(name, declaration);
             }
         }
         return name;
+    }
+
+    /** Returns a record's components and, for a request, the interface that gives its response type. */
+    private static String describeRecord(Class<?> type, Map<String, String> found) {
+        StringJoiner components = new StringJoiner(", ", "(", ")");
+        for (var component : RecordCodec.componentsOf(type)) {
+            String prefix = component.isAnnotationPresent(Trailing.class) ? "trailing " : "";
+            String typeName = describe(component.getGenericType(), found);
+            components.add(prefix + typeName + " " + component.getName());
+        }
+        if (!Request.class.isAssignableFrom(type)) {
+            return components.toString();
+        }
+        return components + " is a " + describe(type.getGenericInterfaces()[0], found);
     }
 
     @Test
     void requestHasTheDocumentedEncoding() {
         Request<?> request = new Request.Commit(new Command.Expect("a:1", null));
 
+        // "Commit", "Expect" and "a:1", each after its length, and then 16 zero bytes for the absent id.
         assertThat(HexFormat.of().formatHex(request.encode().array()))
                 .isEqualTo("00000006436f6d6d6974" + "00000006457870656374" + "00000003613a31" + "00".repeat(16));
         assertThat(Request.decode(request.encode())).isEqualTo(request);
@@ -94,6 +106,7 @@ final class FleetFormatTest {
         List<byte[]> invalid = new ArrayList<>(IntStream.range(0, valid.length)
                 .mapToObj(length -> Arrays.copyOf(valid, length))
                 .toList());
+        // A length far beyond the input, and a command that only the controller may issue.
         invalid.add(HexFormat.of().parseHex("7fffffff"));
         invalid.add("\0\0\0\6Commit\0\0\0\10TakeOver".getBytes(UTF_8));
 
@@ -111,7 +124,7 @@ final class FleetFormatTest {
         assertThat(HexFormat.of().formatHex(codec.encode(released)))
                 .isEqualTo("00".repeat(16) + "0100000000" + "0100000000");
         assertThat(codec.encode(extended)).startsWith(codec.encode(released));
-        assertThat(List.of(released, extended))
-                .allSatisfy(each -> assertThat(codec.decode(codec.encode(each))).isEqualTo(each));
+        assertThat(List.of(released, extended)).allSatisfy(location -> assertThat(codec.decode(codec.encode(location)))
+                .isEqualTo(location));
     }
 }

@@ -11,6 +11,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Which troubles a listing of a fleet reports, and which remedies it offers the operator.
+ *
+ * <p>Each letter is a host of the {@link ScriptedFleet}, so "abc" is three hosts. OLD and NEW are two clusters of its
+ * one group. A trouble is written as "kind: remedy, remedy", and a remedy as its action followed by its host and
+ * cluster, if it has them: "orphan: backup b OLD, adopt OLD".
+ */
 final class DiagnosisTest {
     private final ScriptedFleet fleet = new ScriptedFleet();
 
@@ -96,7 +103,7 @@ final class DiagnosisTest {
     @Test
     void aPredecessorIsKeptEvenIfItsHostsAreNeeded() {
         fleet.run(NEW, "a");
-        fleet.successions.put(NEW, new Succession(List.of(OLD), List.of("b", "c"), true));
+        fleet.successions.put(NEW, new Succession(List.of(OLD), List.of("b", "c"), /* hasServed= */ true));
         assertThat(troubles()).containsExactly("single-voter: ensure");
 
         fleet.recordOrphan(OLD, "abc");
@@ -110,12 +117,12 @@ final class DiagnosisTest {
         fleet.run(OLD, "bac");
         fleet.recordOrphan(NEW, "c");
         fleet.fence(NEW, "c");
-        fleet.successions.put(NEW, new Succession(List.of(OLD), List.of("a", "b"), true));
+        fleet.successions.put(NEW, new Succession(List.of(OLD), List.of("a", "b"), /* hasServed= */ true));
         assertThat(troubles()).containsExactly("replica-missing: add-host", "orphan: backup c NEW, adopt NEW");
         assertThat(description(0)).contains("An orphan of this name occupies c.");
         assertThat(fleet.list().troubles().get(1).remedies().get(1).condition()).contains("--yes");
 
-        fleet.successions.put(NEW, new Succession(List.of(OLD), List.of("a", "b"), false));
+        fleet.successions.put(NEW, new Succession(List.of(OLD), List.of("a", "b"), /* hasServed= */ false));
         assertThat(troubles()).containsExactly("replica-missing: delete NEW", "orphan: delete NEW");
 
         fleet.wipe("b");

@@ -14,6 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * Before a destructive operation, a {@link LossPlan} shows the operator what would happen to each group. Each letter is
+ * a host of the {@link ScriptedFleet}, so "abc" is three hosts. OLD and NEW are two clusters of its one group.
+ */
 final class LossPlanTest {
     private final ScriptedFleet fleet = new ScriptedFleet();
 

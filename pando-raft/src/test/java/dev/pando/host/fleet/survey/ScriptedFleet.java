@@ -31,7 +31,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** A rebuilt fleet with one group, "g", whose hosts respond as a test has set them up. Each letter is a host. */
+/**
+ * A fake fleet for tests of listings. A test describes a situation through the fields and methods, and then calls
+ * {@link #list}, which runs the real survey against the scripted responses.
+ *
+ * <p>A host's address is one letter, so a string such as "abc" is a set of hosts. The fleet has one group, "g", which
+ * can have the clusters OLD and NEW. Its metadata was rebuilt from that of an earlier fleet.
+ */
 final class ScriptedFleet implements Hosts {
     static final ClusterId OLD = new ClusterId(1, 1);
     static final ClusterId NEW = new ClusterId(2, 2);
@@ -39,12 +45,22 @@ final class ScriptedFleet implements Hosts {
     private static final ClusterId FLEET = new ClusterId(7, 7);
     private static final List<ClusterId> PREDECESSORS = List.of(new ClusterId(6, 6));
 
+    /** The hosts that the metadata lists. */
     String hosts = "abc";
+
     String down = "";
     String drained = "";
+
+    /** The hosts that report that their fleet does not know them. */
     String unknown = "";
+
+    /** The hosts of another fleet that was rebuilt from the same earlier fleet. */
     String rebuiltSeparately = "";
+
+    /** The hosts of another fleet that shares no history with this one. */
     String unrelated = "";
+
+    /** Whether the metadata group has a quorum. */
     boolean hasQuorum = true;
 
     final Map<String, HostFence> fences = new HashMap<>();
@@ -54,10 +70,12 @@ final class ScriptedFleet implements Hosts {
     private final Map<String, HostPacket.Replica> replicas = new HashMap<>();
     private final List<GroupRecord> records = new ArrayList<>();
 
+    /** Records in the metadata that the cluster holds the group's name. */
     void recordOwner(ClusterId cluster, String voters) {
         records.add(new GroupRecord("g", cluster, false, 1, roster(voters), ""));
     }
 
+    /** Records in the metadata that the cluster exists, but does not hold the group's name. */
     void recordOrphan(ClusterId cluster, String voters) {
         records.add(new GroupRecord("g", cluster, true, 1, roster(voters), ""));
     }
@@ -65,11 +83,12 @@ final class ScriptedFleet implements Hosts {
     /** Records and runs a cluster, whose first voter leads. */
     void run(ClusterId cluster, String voters) {
         recordOwner(cluster, voters);
-        each(voters).forEach(host -> put(host, cluster, State.RUNNING, "", roster(voters)));
+        hostsIn(voters).forEach(host -> put(host, cluster, State.RUNNING, "", roster(voters)));
     }
 
+    /** Gives each of the hosts a replica of the cluster that is kept from running. */
     void fence(ClusterId cluster, String holders) {
-        each(holders).forEach(host -> put(host, cluster, State.STOPPED, "It is fenced.", List.of()));
+        hostsIn(holders).forEach(host -> put(host, cluster, State.STOPPED, "It is fenced.", List.of()));
     }
 
     void fail(ClusterId cluster, String host) {
@@ -83,11 +102,23 @@ final class ScriptedFleet implements Hosts {
     private void put(String host, ClusterId cluster, State state, String problem, List<RosterEntry> roster) {
         MemberId leader = roster.isEmpty() ? null : roster.get(0).server().id();
         replicas.put(
-                host, new HostPacket.Replica("g", state, problem, cluster, idOf(host), false, 1, 1, leader, roster, 1));
+                host,
+                new HostPacket.Replica(
+                        "g",
+                        state,
+                        problem,
+                        cluster,
+                        idOf(host),
+                        /* wantsNoVote= */ false,
+                        /* term= */ 1,
+                        /* commitIndex= */ 1,
+                        leader,
+                        roster,
+                        /* launch= */ 1));
     }
 
     GroupListing list() {
-        List<Fleet.HostState> states = each(hosts)
+        List<Fleet.HostState> states = hostsIn(hosts)
                 .map(host -> new Fleet.HostState(host, "", drained.contains(host), true, "ok"))
                 .toList();
         Fleet fleet = new Fleet(Optional.of(FLEET), Optional.of("a"), "", states, List.of());
@@ -99,9 +130,11 @@ final class ScriptedFleet implements Hosts {
 
     @Override
     public <T> CompletableFuture<T> call(String host, Request<T> request) {
-        return down.contains(host)
-                ? CompletableFuture.failedFuture(new NoLeaderException("No response."))
-                : CompletableFuture.completedFuture(request.responseType().cast(respond(host, request)));
+        if (down.contains(host)) {
+            return CompletableFuture.failedFuture(new NoLeaderException("No response."));
+        }
+        T response = request.responseType().cast(respond(host, request));
+        return CompletableFuture.completedFuture(response);
     }
 
     private Object respond(String host, Request<?> request) {
@@ -116,40 +149,41 @@ final class ScriptedFleet implements Hosts {
     }
 
     private HostInfo describe(String host) {
-        ClusterId fleet = (rebuiltSeparately + unrelated).contains(host) ? new ClusterId(8, 8) : FLEET;
+        boolean isInOtherFleet = rebuiltSeparately.contains(host) || unrelated.contains(host);
+        ClusterId fleet = isInOtherFleet ? new ClusterId(8, 8) : FLEET;
         Lineage lineage = Lineage.of(fleet, false, unrelated.contains(host) ? List.of() : PREDECESSORS);
         Optional<HostFence> fence = Optional.ofNullable(fences.get(host));
         int trashed = trash.containsKey(host) ? 1 : 0;
         HostDetails details = new HostDetails(
-                true,
-                1,
-                false,
+                /* supportsLedger= */ true,
+                /* metadataIndex= */ 1,
+                /* isController= */ false,
                 Origin.NONE,
                 fence,
-                "",
+                /* formerAddress= */ "",
                 unknown.contains(host),
-                true,
+                /* isEstablished= */ true,
                 trashed,
                 AccessStatus.OFF,
                 CallerScope.ADMINISTERS_FLEET);
         return new HostInfo(
                 host,
                 idOf(host),
-                1,
+                /* electionTimeoutMs= */ 1,
                 lineage,
-                true,
-                "",
+                /* isEnrolled= */ true,
+                /* problem= */ "",
                 hasQuorum,
-                each(hosts).toList(),
-                "",
-                "ok",
-                1,
-                9,
+                hostsIn(hosts).toList(),
+                /* zone= */ "",
+                /* condition= */ "ok",
+                /* replicas= */ 1,
+                /* freeSlots= */ 9,
                 Optional.of(details));
     }
 
     private static List<RosterEntry> roster(String voters) {
-        return each(voters)
+        return hostsIn(voters)
                 .map(host -> new RosterEntry(new Server(idOf(host), host), HostPacket.Role.VOTER))
                 .toList();
     }
@@ -158,7 +192,7 @@ final class ScriptedFleet implements Hosts {
         return new MemberId(1, host.charAt(0));
     }
 
-    private static Stream<String> each(String letters) {
+    private static Stream<String> hostsIn(String letters) {
         return letters.chars().mapToObj(Character::toString);
     }
 }
