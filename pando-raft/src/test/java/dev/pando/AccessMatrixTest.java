@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,14 +37,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends every packet, host request and metadata command as every kind of caller, over TLS. The types come from the code
- * and the expectations from this file, so a new type fails until it has both a rule and a row. The HTTP module has the
- * same test for routes.
+ * Sends every packet, host request and metadata command as every kind of caller, over TLS.
+ *
+ * <p>A <i>row</i> is a request together with the callers that may send it. Only the access decision is checked, so most
+ * ids and indexes in a request are arbitrary, and an admitted request may still fail. The types come from the code and
+ * the rows from this file, so a new type fails until it has both a rule and a row. The HTTP module has the same test
+ * for routes.
  */
 @Tag("real-clock")
 @Tag("slow")
 final class AccessMatrixTest {
-    /** Takes the pattern of the first team's groups. */
+    /** Each test replaces GROUPS with a pattern that covers the group under test. */
     private static final String POLICY = """
             grant cert:monitor monitor GROUPS
             grant cert:read read GROUPS
@@ -55,10 +57,11 @@ final class AccessMatrixTest {
             grant cert:ops admin *
             """;
 
+    /** The names in the callers' certificates. "none" has no grant, and "member" has a member's certificate. */
     private static final List<String> CALLERS =
             List.of("none", "other-admin", "monitor", "read", "write", "admin", "ops", "member");
 
-    // The callers that may send a request.
+    // Sets of callers that may send a request: names separated by spaces, in the order of CALLERS.
     private static final String NO_CLIENT = "";
     private static final String MEMBER = "member";
     private static final String FLEET_ADMIN = "ops " + MEMBER;
@@ -85,7 +88,9 @@ final class AccessMatrixTest {
     /** Follows each packet to a member, because not all have a response. A denial arrives before this one's response. */
     private static final Packet.Status MARKER = new Packet.Status(999, false);
 
+    /** Maps each packet, request or command to the callers that may send it. */
     private final Map<Object, String> rows = new LinkedHashMap<>();
+
     private GuardedServers servers;
 
     @BeforeEach
@@ -149,15 +154,18 @@ final class AccessMatrixTest {
         Set<String> forbidden = Set.of(NOT_FROM_CLIENTS.split("\\s+"));
         Map<Class<?>, Packet> samples = new LinkedHashMap<>();
         Samples.packets().values().forEach(sample -> samples.put(sample.getClass(), sample));
-        samples.values().stream()
-                .filter(sample -> sample instanceof HostPacket
-                        || forbidden.contains(sample.getClass().getSimpleName()))
-                .forEach(sample -> rows.put(sample, NO_CLIENT));
+        for (Packet sample : samples.values()) {
+            String type = sample.getClass().getSimpleName();
+            if (sample instanceof HostPacket || forbidden.contains(type)) {
+                rows.put(sample, NO_CLIENT);
+            }
+        }
         byte[] word = {'a'};
         rows.put(new Packet.Status(1, false), MONITOR);
         rows.put(new Packet.ReadIndex(1, false, false), READ);
         rows.put(new Packet.Query(1, WordCount.TYPE.id(), Packet.Query.Freshness.LOCAL, word), READ);
         rows.put(new Packet.OpenSession(1, 5, null, 60_000, false), READ);
+        // Only a member may forward a request to open its own session.
         rows.put(new Packet.OpenSession(1, 5, NO_MEMBER, 0, true), NO_CLIENT);
         rows.put(new Packet.CloseSession(5, 1, false), READ);
         rows.put(new Packet.Tail(1, 1, false, 1_024), READ);
@@ -168,6 +176,7 @@ final class AccessMatrixTest {
         rows.put(new Packet.ExportEntries(1, 1, 1), READ);
         rows.put(new Packet.Append(5, 1, 1, false, WordCount.TYPE.id(), List.of(word)), WRITE);
         rows.put(new Packet.Append(5, 1, 1, false, 0, List.of(word)), WRITE);
+        // Only a member may forward an append.
         rows.put(new Packet.Append(5, 1, 1, true, 0, List.of(word)), NO_CLIENT);
         rows.put(new Packet.Reconfigure(1, Reconfiguration.of(new Change.Remove(NO_MEMBER)), false), ADMIN);
         rows.put(new Packet.Reconfigure(1, Reconfiguration.of(new Change.Remove(NO_MEMBER)), true), ADMIN);
@@ -194,7 +203,8 @@ final class AccessMatrixTest {
     }
 
     private Operate operate(Operation operation) {
-        return new Operate(rows.size(), operation, "team-a-" + rows.size(), NO_CLUSTER, NO_MEMBER, List.of());
+        int uniqueId = rows.size();
+        return new Operate(uniqueId, operation, "team-a-" + uniqueId, NO_CLUSTER, NO_MEMBER, List.of());
     }
 
     private void addRequests(HostInfo host) {
@@ -246,7 +256,8 @@ final class AccessMatrixTest {
     }
 
     private void addGoal(Goal goal, String allowed) {
-        rows.put(new Command.Submit(-rows.size(), goal), allowed);
+        long uniqueToken = -rows.size();
+        rows.put(new Command.Submit(uniqueToken, goal), allowed);
     }
 
     private void assertRowsCover(Class<?> type) {
@@ -262,13 +273,23 @@ final class AccessMatrixTest {
     private void assertRows(BiFunction<String, Object, Boolean> admits) {
         List<String> mismatches = new ArrayList<>();
         rows.forEach((row, expected) -> {
-            String admitted =
-                    CALLERS.stream().filter(caller -> admits.apply(caller, row)).collect(Collectors.joining(" "));
+            String admitted = admittedCallers(row, admits);
             if (!admitted.equals(expected)) {
                 mismatches.add(row + " admits [" + admitted + "], not [" + expected + "]");
             }
         });
         assertThat(mismatches).isEmpty();
+    }
+
+    private static String admittedCallers(Object row, BiFunction<String, Object, Boolean> admits) {
+        List<String> admitted = new ArrayList<>();
+        for (String caller : CALLERS) {
+            boolean isAdmitted = admits.apply(caller, row);
+            if (isAdmitted) {
+                admitted.add(caller);
+            }
+        }
+        return String.join(" ", admitted);
     }
 
     private static boolean memberAdmits(Transport transport, String address, Packet packet) {

@@ -22,7 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Continues {@link ApplicationCallsTest} with the callbacks of logs, futures, hosts and fleets. */
+/**
+ * An application's callback may throw, which must affect only the subscription, call or group that it belongs to.
+ * Covers the callbacks of logs, futures, hosts and fleets. {@link ApplicationCallsTest} covers state machines and
+ * codecs.
+ */
 @Tag("real-clock")
 @Tag("slow")
 final class ApplicationCallbacksTest {
@@ -32,6 +36,7 @@ final class ApplicationCallbacksTest {
     @TempDir
     Path dir;
 
+    /** Returns the faults that throw. */
     static Stream<Fault> faults() {
         return Arrays.stream(Fault.values()).filter(fault -> fault != Fault.INTERRUPT_STATUS);
     }
@@ -105,17 +110,18 @@ final class ApplicationCallbacksTest {
 
         assertThat(atStart.signals).containsExactly("subscribe");
         assertThat(atEntry.signals).containsExactly("subscribe", "next");
-        assertThat(atEnd).allSatisfy(each -> assertThat(each.failed).succeedsWithin(RealClock.TIMEOUT));
+        assertThat(atEnd).allSatisfy(subscriber -> assertThat(subscriber.failed).succeedsWithin(RealClock.TIMEOUT));
     }
 
     @ParameterizedTest
     @MethodSource("faults")
     void continuationThatThrowsAffectsNoLaterCall(Fault fault) {
         HookedApplication application = new HookedApplication();
-        try (Member member = application.optionsFor("").dataDir(dir).start(LISTEN);
+        try (Member member = application.options().dataDir(dir).start(LISTEN);
                 PandoClient client = PandoClient.connect(member.self().address())) {
             for (Machine<Long, Long> machine :
                     List.of(member.machine(application.type), client.machine(application.type))) {
+                // Holds back the result until the failing continuation is attached.
                 CompletableFuture<Void> attached = new CompletableFuture<>();
                 application.arm("StateMachine.apply", attached::join);
                 CompletableFuture<Long> result = machine.submitAsync(1L);
@@ -182,7 +188,10 @@ final class ApplicationCallbacksTest {
         }
     }
 
-    /** Runs code in each callback, for the group that is named after that callback. */
+    /**
+     * Opens a host with two callbacks that run the given code: the options function does so for the group named
+     * "options", and the blocking predicate for the group named "predicate".
+     */
     private Host openHost(Runnable code) {
         Predicate<String> isBlocking = group -> {
             if (group.equals("predicate")) {
@@ -226,6 +235,7 @@ final class ApplicationCallbacksTest {
             groups.create(names, 2);
 
             for (Fault fault : faults().toList()) {
+                // Puts both leaders on one host, so that the rebalance has progress to report.
                 for (String name : names) {
                     Member member = all.get(0).member(name).orElseThrow();
                     member.transferLeadership(member.self().id());

@@ -22,7 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever a call into the application throws, it has the documented effect and no other. */
+/**
+ * Whatever a call into the application throws, it has the documented effect and no other. The table has a row for each
+ * hook of {@link HookedApplication}, and each row is tried with each {@link Fault}.
+ */
 @Tag("real-clock")
 final class ApplicationCallsTest {
     private static final String LISTEN = "127.0.0.1:0";
@@ -92,18 +95,28 @@ final class ApplicationCallsTest {
     private RaftOptions options;
     private Member member;
 
+    /** What an exception from a hook does. */
     enum Effect {
+        /** The member does not start. */
         FAILS_START,
+
+        /** The state machine halts. The member's other state machines keep working. */
         HALTS,
+
+        /** Only the call that reached the hook fails. */
         FAILS_CALL,
+
+        /** The call that reached the hook succeeds. */
         IGNORED
     }
 
+    /** An action that makes Pando call a hook. */
     interface Trigger {
         void run(ApplicationCallsTest test) throws Exception;
     }
 
     record Row(String hook, Effect effect, Trigger trigger) {
+        /** Returns the hook without its qualifier: "Codec.decode" for "Codec.decode command". */
         String method() {
             return hook.replaceFirst(" .*", "");
         }
@@ -119,7 +132,11 @@ final class ApplicationCallsTest {
         CHECKED,
         ERROR,
         THROWABLE,
+
+        /** Throws an exception whose {@code getMessage()} also throws. */
         UNPRINTABLE,
+
+        /** Returns normally, but leaves Pando's thread interrupted. */
         INTERRUPT_STATUS;
 
         void inject() {
@@ -183,10 +200,11 @@ final class ApplicationCallsTest {
                 .toList();
 
         assertThat(TABLE).map(Row::method).containsAll(hooks);
-        assertThat(Files.readString(Path.of("../docs/guide/application-code.md")))
-                .contains(hooks.stream()
-                        .map(hook -> hook.replaceFirst(".*[.]", "") + "`")
-                        .toList());
+        String guide = Files.readString(Path.of("../docs/guide/application-code.md"));
+        for (String hook : hooks) {
+            String methodName = hook.substring(hook.indexOf('.') + 1);
+            assertThat(guide).contains(methodName + "`");
+        }
     }
 
     @Tag("slow")
@@ -205,7 +223,7 @@ final class ApplicationCallsTest {
         Throwable thrown = catchThrowable(() -> row.trigger().run(this));
 
         assertThat(application.reached).succeedsWithin(RealClock.TIMEOUT);
-        application.arm("", () -> {});
+        application.disarm();
         if (effect == Effect.IGNORED) {
             assertThat(thrown).isNull();
         } else if (effect != Effect.HALTS) {
@@ -214,6 +232,7 @@ final class ApplicationCallsTest {
         if (effect == Effect.FAILS_START) {
             return;
         }
+        // The member's other state machine is never affected.
         assertThat(member.machine(WordCount.TYPE).submit("word")).isOne();
         if (effect == Effect.HALTS) {
             assertThat(member.readiness().state()).isEqualTo(Readiness.State.HALTED);

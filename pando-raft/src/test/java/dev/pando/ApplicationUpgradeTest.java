@@ -23,7 +23,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Versions and random seeds in restores, recoveries and fleets, on real disks and sockets. */
+/**
+ * The log records the version of each state machine, and the seed of its random numbers. A restored or recovered
+ * cluster must replay old commands with the recorded values, and get its own seed for new commands. A new group must
+ * start at a version that all its hosts support. Uses real disks and sockets.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class ApplicationUpgradeTest {
@@ -34,7 +38,10 @@ final class ApplicationUpgradeTest {
     @TempDir
     private Path dir;
 
-    /** Records a random id for each command. */
+    /**
+     * Appends an id of the form "v1 12345;" for each command: the version in effect and a random number. The command
+     * "unguarded" is accepted without a look at the version.
+     */
     private static final class Ids implements StateMachine<String, String> {
         private String ids = "";
 
@@ -64,12 +71,12 @@ final class ApplicationUpgradeTest {
         }
     }
 
-    private static RaftOptions code(int version) {
+    private static RaftOptions applicationAt(int version) {
         return Raft.options().segmentBytes(64 << 10).machine(TYPE.withVersion(version), Ids::new);
     }
 
     private RaftOptions options(String name, int version) {
-        return code(version).dataDir(dir.resolve(name)).electionTimeout(RealClock.ELECTION_TIMEOUT);
+        return applicationAt(version).dataDir(dir.resolve(name)).electionTimeout(RealClock.ELECTION_TIMEOUT);
     }
 
     /** Applies one command below protocol level 4 and one at version 1, and makes a backup. Returns the state. */
@@ -86,6 +93,9 @@ final class ApplicationUpgradeTest {
         }
     }
 
+    /**
+     * Checks that the member has replayed the state and has a new seed. Then returns a new id and closes the member.
+     */
     private String checkAndContinue(Member member, String state) throws IOException {
         try (member) {
             assertThat(member.machine(TYPE).read("")).isEqualTo(state);
@@ -162,14 +172,14 @@ final class ApplicationUpgradeTest {
                 .dataDir(dir.resolve(name))
                 .electionTimeout(RealClock.ELECTION_TIMEOUT)
                 .maxProtocolLevel(level)
-                .host(LISTEN, group -> code(version).maxProtocolLevel(level));
+                .host(LISTEN, group -> applicationAt(version).maxProtocolLevel(level));
     }
 
     @ParameterizedTest
     @CsvSource({"3, v0", "4, v1"})
     void groupOnMixedHostsStartsAtWhatAllSupport(int level, String version) {
-        try (Host newer = host("a", 4, 2);
-                Host older = host("b", level, 1);
+        try (Host newer = host("a", /* level= */ 4, /* version= */ 2);
+                Host older = host("b", level, /* version= */ 1);
                 PandoClient client =
                         PandoClient.connect(List.of(newer.address(), older.address()), RealClock.TIMEOUT)) {
             for (String group : List.of("first", "second")) {

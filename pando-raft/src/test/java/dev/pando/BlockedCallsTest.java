@@ -7,6 +7,7 @@ import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
@@ -17,7 +18,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Application code that blocks a real thread is named, interrupted, and kept from holding up the cluster. */
+/**
+ * Application code may block a member's thread indefinitely. The member must then report which call is blocked,
+ * transfer leadership, and interrupt the call when the member closes or the caller has gone.
+ */
 @Tag("real-clock")
 @Tag("slow")
 final class BlockedCallsTest {
@@ -61,12 +65,15 @@ final class BlockedCallsTest {
 
     @Test
     void leaderThatBlocksInApplySaysWhyAndTransfersLeadership() {
-        RaftOptions healthy = new HookedApplication().optionsFor("").dataDir(dir.resolve("second"));
-        try (Member first = options("").start(LISTEN);
+        RaftOptions healthy = new HookedApplication().options().dataDir(dir.resolve("second"));
+        try (Member first = options("StateMachine.apply").start(LISTEN);
                 Member second = healthy.join(LISTEN, first.self().address())) {
             CompletableFuture<Term> transferred = new CompletableFuture<>();
-            first.onTerm(term ->
-                    term.leader().filter(second.self()::equals).ifPresent(leader -> transferred.complete(term)));
+            first.onTerm(term -> {
+                if (term.leader().equals(Optional.of(second.self()))) {
+                    transferred.complete(term);
+                }
+            });
             application.arm("StateMachine.apply", release::join);
 
             CompletableFuture<Long> result = first.machine(application.type).submitAsync(7L);
@@ -81,9 +88,10 @@ final class BlockedCallsTest {
 
     @Test
     void leaveInterruptsABlockedCall() {
-        RaftOptions healthy = new HookedApplication().optionsFor("").dataDir(dir.resolve("healthy"));
+        RaftOptions healthy = new HookedApplication().options().dataDir(dir.resolve("healthy"));
         try (Member staying = healthy.start(LISTEN);
-                Member leaving = options("").join(LISTEN, staying.self().address())) {
+                Member leaving = options("StateMachine.apply")
+                        .join(LISTEN, staying.self().address())) {
             application.arm("StateMachine.apply", this::blockUntilInterrupted);
             CompletableFuture<?> unused = leaving.machine(application.type).submitAsync(1L);
             application.reached.join();
@@ -96,7 +104,9 @@ final class BlockedCallsTest {
 
     @Test
     void groupThatGetsNoThreadOfItsHostIsStuck() {
-        int threads = 17; // one, and those that replace blocked ones
+        // The host has one thread, and starts up to 16 more to replace blocked ones.
+        int maxThreads = 1 + 16;
+        int groupCount = maxThreads + 1;
         RaftOptions group = Raft.options().machine(WordCount.TYPE, () -> new WordCount() {
             @Override
             public Long apply(CommandContext context, String word) {
@@ -108,7 +118,7 @@ final class BlockedCallsTest {
                 .dataDir(dir)
                 .host(LISTEN, name -> group, HostOptions.defaults().threads(1))) {
             List<Member> members = new ArrayList<>();
-            for (int i = 0; i <= threads; i++) {
+            for (int i = 0; i < groupCount; i++) {
                 members.add(host.start("group-" + i));
             }
             CompletableFuture<String> starved = new CompletableFuture<>();
@@ -133,7 +143,11 @@ final class BlockedCallsTest {
             member.machine(application.type).submit(1L);
             application.arm(hook, this::blockUntilInterrupted);
             boolean isCommand = hook.equals("StateMachine.apply") || hook.startsWith("Codec");
-            result = isCommand ? member.machine(application.type).submitAsync(1L) : member.compactAsync();
+            if (isCommand) {
+                result = member.machine(application.type).submitAsync(1L);
+            } else {
+                result = member.compactAsync();
+            }
             application.reached.join();
         }
 
@@ -148,7 +162,7 @@ final class BlockedCallsTest {
 
     @Test
     void callThatIgnoresInterruptsIsNamedAndKeepsASuccessorOut() {
-        RaftOptions group = application.optionsFor("");
+        RaftOptions group = application.options();
         RaftOptions options = TestOptions.realClock().dataDir(dir);
         try (Host host = options.host(LISTEN, name -> group)) {
             Member blocked = host.start("blocked");
@@ -170,6 +184,7 @@ final class BlockedCallsTest {
         }
     }
 
+    /** A "member" or "client" caller cancels its read. With "disconnect", a client closes without cancelling. */
     @ParameterizedTest
     @CsvSource({
         "Read.run, member",
@@ -195,6 +210,7 @@ final class BlockedCallsTest {
             }
 
             assertThat(interrupted).succeedsWithin(RealClock.TIMEOUT);
+            // The interrupt must not reach the next command.
             application.arm(
                     "StateMachine.apply", () -> assertThat(Thread.interrupted()).isFalse());
             assertThat(member.machine(application.type).submit(2L)).isEqualTo(2);

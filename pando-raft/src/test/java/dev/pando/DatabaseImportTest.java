@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** State that no command has created reaches every member and backup, or is rejected. */
+/**
+ * An imported database, or files that a factory writes, are state that no command in the log has created. Such state
+ * must reach every member and backup, or be rejected.
+ */
 @Tag("real-clock")
 final class DatabaseImportTest {
     private static final String LISTEN = "127.0.0.1:0";
@@ -39,6 +42,7 @@ final class DatabaseImportTest {
         return options("unused").importDatabases(Map.of(TYPE, database), dir.resolve("import.backup"));
     }
 
+    /** Expects the first member to hold the sum 1,000, and adds 1 through a new member. */
     private void assertReachesAJoinerAndABackup(Member first) throws IOException {
         try (Member second = options("second").join(LISTEN, first.self().address())) {
             assertThat(second.machine(TYPE).submit(1L)).isEqualTo(1_001);

@@ -51,21 +51,23 @@ final class EntryLimitTest {
 
     @Test
     void aLimitIsLoweredOnlyAsFarAsTheLogCanStillBeSent() {
+        // A member can still send an entry that exceeds its limit by up to 4 MiB.
         int bytes = 5 << 20;
+        int lowestLimit = 1 << 20;
         long index;
         try (Member member = options("first", bytes).start(ANY_PORT)) {
             index = member.log().append(new byte[bytes]).index();
         }
 
         assertThatThrownBy(
-                        () -> options("first", (1 << 20) - 1).resume(ANY_PORT).close())
+                        () -> options("first", lowestLimit - 1).resume(ANY_PORT).close())
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageStartingWith("Entry " + index + " of the log in ")
                 .hasMessageEndingWith("until that entry is compacted. The data is unchanged.");
 
-        try (Member first = options("first", 1 << 20).resume(ANY_PORT);
-                Member second =
-                        options("second", 1 << 20).join(ANY_PORT, first.self().address());
+        try (Member first = options("first", lowestLimit).resume(ANY_PORT);
+                Member second = options("second", lowestLimit)
+                        .join(ANY_PORT, first.self().address());
                 PandoClient client = PandoClient.connect(second.self().address());
                 Listener tail = client.tail(index, true)) {
             assertThat(tail.next().payload()).hasSize(bytes);

@@ -25,14 +25,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Instances that a factory returns again, contested skips and diverged data, on real sockets and files. */
+/**
+ * A member must not serve state that may be wrong. Covers three sources of such state, on real sockets and files: a
+ * factory that returns an instance which has already applied entries, skipping a command that some member has applied,
+ * and data that has diverged from that of the other members.
+ */
 @Tag("real-clock")
 @Tag("slow")
 final class FaultyStateTest {
     private static final MachineType<Long, Long> SUM = new MachineType<>("sum", Codec.longs(), Codec.longs());
-    private static final String ANY = "127.0.0.1:0";
+    private static final String ANY_PORT = "127.0.0.1:0";
 
-    private final Sum bean = new Sum(0);
+    private final Sum sharedInstance = new Sum(0);
 
     @TempDir
     private Path dir;
@@ -70,18 +74,19 @@ final class FaultyStateTest {
         }
     }
 
-    private RaftOptions bare(String name) {
+    private RaftOptions withoutStateMachine(String name) {
         return TestOptions.realClock().segmentBytes(64 << 10).dataDir(dir.resolve(name));
     }
 
-    private RaftOptions held(String name) {
-        return bare(name).machine(SUM, () -> bean);
+    private RaftOptions withSharedInstance(String name) {
+        return withoutStateMachine(name).machine(SUM, () -> sharedInstance);
     }
 
-    private RaftOptions fresh(String name, long initial) {
-        return bare(name).machine(SUM, () -> new Sum(initial));
+    private RaftOptions withNewInstances(String name, long initial) {
+        return withoutStateMachine(name).machine(SUM, () -> new Sum(initial));
     }
 
+    /** Halts the state machine with the command -1, and returns that command's index. */
     private static long poison(Member member) {
         assertThatThrownBy(() -> member.machine(SUM).submit(-1L)).isInstanceOf(MachineHaltedException.class);
         return member.status().machines().orElseThrow().haltedIndex();
@@ -95,26 +100,27 @@ final class FaultyStateTest {
 
     @Test
     void usedInstanceWithoutASnapshotStaysHaltedAndSaysWhy() {
-        try (Member member = held("a").start(ANY)) {
+        try (Member member = withSharedInstance("a").start(ANY_PORT)) {
             member.machine(SUM).submit(100L);
             long index = poison(member);
 
             assertHalted(member, "a bug", "already applied entries");
             assertThatThrownBy(() -> member.skip(index)).isInstanceOf(IllegalArgumentException.class);
-            assertThat(bean.sum).isEqualTo(99);
+            assertThat(sharedInstance.sum).isEqualTo(99);
         }
     }
 
     @Test
     void snapshotResetsAUsedInstanceAfterAHaltAndARestart() {
-        try (Member member = held("a").start(ANY)) {
+        try (Member member = withSharedInstance("a").start(ANY_PORT)) {
             member.machine(SUM).submit(100L);
             member.compactAsync().join();
             member.machine(SUM).submit(100L);
-            member.skip(poison(member));
+            long failedIndex = poison(member);
+            member.skip(failedIndex);
             assertThat(member.machine(SUM).submit(1L)).isEqualTo(201);
         }
-        try (Member member = held("a").resume(ANY)) {
+        try (Member member = withSharedInstance("a").resume(ANY_PORT)) {
             assertThat(member.machine(SUM).read(0L)).isEqualTo(201);
         }
     }
@@ -122,45 +128,47 @@ final class FaultyStateTest {
     @Test
     void snapshotThatLacksTheStateMachineDoesNotResetItForAResumedMember() {
         MachineType<Long, Long> other = new MachineType<>("other", Codec.longs(), Codec.longs());
-        RaftOptions options = held("a").machine(other, () -> new Sum(0));
-        try (Member member = options.start(ANY)) {
+        RaftOptions options = withSharedInstance("a").machine(other, () -> new Sum(0));
+        try (Member member = options.start(ANY_PORT)) {
             member.machine(other).submit(1L);
             member.compactAsync().join();
             member.machine(SUM).submit(100L);
         }
-        try (Member member = options.resume(ANY)) {
+        try (Member member = options.resume(ANY_PORT)) {
             assertThat(member.machine(other).read(0L)).isOne();
             assertHalted(member, "already applied entries");
-            assertThat(bean.sum).isEqualTo(100);
+            assertThat(sharedInstance.sum).isEqualTo(100);
         }
     }
 
     @Test
     void backupIsReplayedIntoAnInstanceOnlyOnce() throws IOException {
         Path backup = dir.resolve("backup");
-        try (Member member = fresh("a", 0).start(ANY);
+        try (Member member = withNewInstances("a", 0).start(ANY_PORT);
                 PandoClient client = PandoClient.connect(member.self().address());
                 OutputStream out = Files.newOutputStream(backup)) {
             member.machine(SUM).submit(100L);
             client.backup(out);
         }
-        try (Member restored = held("b").restore(ANY, backup, 1_000)) {
+        try (Member restored = withSharedInstance("b").restore(ANY_PORT, backup, 1_000)) {
             assertThat(restored.machine(SUM).read(0L)).isEqualTo(100);
         }
 
-        assertThatThrownBy(() -> held("c").restore(ANY, backup, 1_000)).hasMessageContaining("already applied");
+        assertThatThrownBy(() -> withSharedInstance("c").restore(ANY_PORT, backup, 1_000))
+                .hasMessageContaining("already applied");
     }
 
     @Test
     void backupWhoseSnapshotIncludesASkippedCommandIsNotAdvanced() throws IOException {
         Path backup = dir.resolve("backup");
-        try (Member member = fresh("a", 0).start(ANY);
+        try (Member member = withNewInstances("a", 0).start(ANY_PORT);
                 PandoClient client = PandoClient.connect(member.self().address());
                 OutputStream out = Files.newOutputStream(backup)) {
             member.machine(SUM).submit(100L);
             member.compactAsync().join();
             client.backup(out);
         }
+        // Copies the backup, and adds an entry that skips the last command of its snapshot.
         Path withSkip = dir.resolve("with-skip");
         try (BackupReader reader = BackupReader.open(BackupReader.Source.of(backup));
                 OutputStream out = Files.newOutputStream(withSkip)) {
@@ -173,14 +181,17 @@ final class FaultyStateTest {
             writer.finish();
         }
 
-        assertThatThrownBy(() -> fresh("b", 0).restore(ANY, withSkip, 1_000).close())
+        assertThatThrownBy(() -> withNewInstances("b", 0)
+                        .restore(ANY_PORT, withSkip, 1_000)
+                        .close())
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining("its snapshot includes entry");
     }
 
     @Test
     void instanceThatTwoGroupsShareServesOnlyTheFirst() {
-        try (Host host = bare("host").host(ANY, name -> TestOptions.realClock().machine(SUM, () -> bean))) {
+        try (Host host = withoutStateMachine("host")
+                .host(ANY_PORT, name -> TestOptions.realClock().machine(SUM, () -> sharedInstance))) {
             Member first = host.start("first");
             first.machine(SUM).submit(100L);
             Member second = host.start("second");
@@ -194,15 +205,15 @@ final class FaultyStateTest {
     void commandThatAMemberIsStillApplyingIsNotSkipped() {
         CompletableFuture<Void> released = new CompletableFuture<>();
         Duration timeout = Duration.ofSeconds(2);
-        RaftOptions slow = bare("b").electionTimeout(timeout).machine(SUM, () -> new Sum(0) {
+        RaftOptions slow = withoutStateMachine("b").electionTimeout(timeout).machine(SUM, () -> new Sum(0) {
             @Override
             public Long apply(CommandContext context, Long number) {
                 released.join();
                 return number;
             }
         });
-        try (Member first = fresh("a", 0).electionTimeout(timeout).start(ANY);
-                Member second = slow.join(ANY, first.self().address())) {
+        try (Member first = withNewInstances("a", 0).electionTimeout(timeout).start(ANY_PORT);
+                Member second = slow.join(ANY_PORT, first.self().address())) {
             long index = poison(first);
             try {
                 assertThatThrownBy(() -> first.skip(index)).isInstanceOf(NotDoneException.class);
@@ -215,29 +226,30 @@ final class FaultyStateTest {
 
     @Test
     void commandThatAnEarlierProcessAppliedIsSkippedOnlyByForceAndWithoutItsRecord() throws IOException {
-        RaftOptions tolerant = bare("a").machine(SUM, () -> new Sum(0) {
+        RaftOptions tolerant = withoutStateMachine("a").machine(SUM, () -> new Sum(0) {
             @Override
             public Long apply(CommandContext context, Long number) {
                 return number;
             }
         });
-        try (Member member = tolerant.start(ANY)) {
+        try (Member member = tolerant.start(ANY_PORT)) {
             member.machine(SUM).submit(-1L);
         }
         for (int restarts = 0; restarts < 2; restarts++) {
-            try (Member member = fresh("a", 0).resume(ANY)) {
+            try (Member member = withNewInstances("a", 0).resume(ANY_PORT)) {
                 long index = haltedIndex(member);
                 assertThatThrownBy(() -> member.forceSkip(index)).hasMessageContaining("has applied it");
             }
         }
 
+        // The member records in this file what it has applied. Once the file is corrupt, the member cannot tell.
         Path record = dir.resolve("a/groups/0000000000000000/applied");
         assertThat(record)
                 .content()
                 .matches(
                         "pando-applied 1\ncluster \\w{32}\nmachine -?\\d+ \\d+\nceiling -?\\d+ \\d+\n(run .*\n)+crc \\w{8}\n");
         Files.writeString(record, "torn");
-        try (Member member = fresh("a", 0).resume(ANY);
+        try (Member member = withNewInstances("a", 0).resume(ANY_PORT);
                 PandoClient client = PandoClient.connect(member.self().address())) {
             long index = haltedIndex(member);
             assertThatThrownBy(() -> client.skip(index)).hasMessageContaining("may have applied");
@@ -252,11 +264,13 @@ final class FaultyStateTest {
 
     @Test
     void divergedDataIsRecoveredOnlyIfTheOperatorAcceptsIt() throws IOException {
-        try (Member first = fresh("a", 0).start(ANY);
-                Member second = fresh("b", 0).join(ANY, first.self().address());
-                Member odd = fresh("c", 7).join(ANY, first.self().address())) {
+        try (Member first = withNewInstances("a", 0).start(ANY_PORT);
+                Member second =
+                        withNewInstances("b", 0).join(ANY_PORT, first.self().address());
+                Member diverging =
+                        withNewInstances("c", 7).join(ANY_PORT, first.self().address())) {
             CompletableFuture<Void> halted = new CompletableFuture<>();
-            odd.onEvent(event -> {
+            diverging.onEvent(event -> {
                 if (event.kind() == MemberEvent.Kind.FAILURE) {
                     halted.complete(null);
                 }
@@ -269,13 +283,13 @@ final class FaultyStateTest {
             assertThatThrownBy(() -> OfflineBackup.write(data, OutputStream.nullOutputStream()))
                     .hasMessageContaining("has diverged");
         }
-        try (Recovery recovery = LocalRecovery.open(bare("c"))) {
+        try (Recovery recovery = LocalRecovery.open(withoutStateMachine("c"))) {
             assertThat(recovery.divergedMachines()).containsExactly("sum");
             assertThatThrownBy(recovery::run).hasMessageContaining("has diverged");
             recovery.acceptDivergedState();
             recovery.run();
         }
-        try (Member recovered = fresh("c", 7).resume(ANY)) {
+        try (Member recovered = withNewInstances("c", 7).resume(ANY_PORT)) {
             assertThat(recovered.machine(SUM).read(0L)).isEqualTo(107);
         }
     }

@@ -35,11 +35,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real-clock")
 @Tag("slow")
 final class FleetAccessTest {
+    private static final long CREATION_OF_B1 = 1;
+    private static final long CREATION_OF_A1 = 2;
+    private static final long NEXT_OPERATION = 3;
+
+    /** A policy in which team A has no role on its groups. */
     private static final String WITHOUT_A = """
             grant cert:ops admin *
             grant cert:b admin b-*/*
             grant cert:a monitor unused/*
             """;
+
     private static final String POLICY = WITHOUT_A + "grant cert:a admin a-*/*\n";
 
     @TempDir
@@ -47,16 +53,16 @@ final class FleetAccessTest {
 
     private GuardedServers servers;
     private List<Host> hosts;
-    private String first;
+    private String firstHost;
     private Groups ops;
     private PandoClient teamA;
 
-    /** Operation 1 creates the other team's group, and operation 2 team A's. */
+    /** Creates one group for each team. The fleet numbers these operations from 1. */
     @BeforeEach
     void start() {
         servers = new GuardedServers(folder);
         hosts = List.of(servers.host(POLICY), servers.host(POLICY));
-        first = hosts.get(0).address();
+        firstHost = hosts.get(0).address();
         ops = servers.connect("ops", hosts).groups();
         ops.create(List.of("b-1"), 2);
         teamA = servers.connect("a", hosts);
@@ -93,8 +99,8 @@ final class FleetAccessTest {
 
         assertThat(groups.ensure(List.of("a-1", "a-2"), 2)).containsExactly("a-2");
         assertThat(teamA.group("a-2").machine(WordCount.TYPE).submit("word")).isEqualTo(2);
-        groups.resume("a-2", first);
-        assertThat(groups.cancel(2)).isFalse();
+        groups.resume("a-2", firstHost);
+        assertThat(groups.cancel(CREATION_OF_A1)).isFalse();
         assertThat(groups.delete(List.of("a-1", "a-2"))).containsExactly("a-1", "a-2");
         assertThat(hosts)
                 .allSatisfy(host -> assertThat(host.status().access().denials()).isZero());
@@ -109,10 +115,12 @@ final class FleetAccessTest {
         assertThat(teamA.groups().operations())
                 .extracting(Fleet.Operation::subject)
                 .containsExactly("a-1");
-        assertThat(teamB.call(first, new Request.Read("", 1)).join().groups())
+        assertThat(teamB.call(firstHost, new Request.Read("", 1)).join().groups())
                 .extracting(GroupRecord::name)
                 .containsExactly("b-1");
-        assertThat(teamB.call(first, new Request.Inspect(List.of(), "")).join().replicas())
+        assertThat(teamB.call(firstHost, new Request.Inspect(List.of(), ""))
+                        .join()
+                        .replicas())
                 .extracting(HostPacket.Replica::group)
                 .containsExactly("b-1");
         assertDenied(listing::requireComplete, "'monitor' on */*");
@@ -124,9 +132,9 @@ final class FleetAccessTest {
         assertDenied(() -> teamA.group("b-1"), "'monitor' on b-1/");
         assertDenied(() -> teamA.group("b-absent"), "'monitor' on b-absent/");
         assertDenied(() -> teamA.groups().delete(List.of("a-1", "b-1")), "'admin' on b-1/*");
-        assertDenied(() -> teamA.groups().replace("b-1", first), "on b-1/");
-        assertDenied(() -> teamA.groups().follow(1), "'monitor' on */");
-        assertDenied(() -> teamA.groups().cancel(1), "'admin' on */*");
+        assertDenied(() -> teamA.groups().replace("b-1", firstHost), "on b-1/");
+        assertDenied(() -> teamA.groups().follow(CREATION_OF_B1), "'monitor' on */");
+        assertDenied(() -> teamA.groups().cancel(CREATION_OF_B1), "'admin' on */*");
         assertDenied(() -> servers.connect("none", hosts).groups().list(), "cert:none lacks the role 'monitor'");
         assertThat(ops.list().groups()).hasSize(2);
     }
@@ -160,7 +168,7 @@ final class FleetAccessTest {
         Machine<String, Long> lazy = teamA.lazyGroup("a-1").machine(WordCount.TYPE);
         assertDenied(() -> open.read("word"), "cert:a");
         assertDenied(() -> lazy.submit("word"), "cert:a");
-        assertDenied(() -> teamA.groups().follow(2), "cert:a");
+        assertDenied(() -> teamA.groups().follow(CREATION_OF_A1), "cert:a");
 
         hosts.forEach(host -> servers.setPolicy(host, POLICY));
         assertThat(open.submit("word")).isEqualTo(1);
@@ -169,17 +177,20 @@ final class FleetAccessTest {
 
     @Test
     void aTeamCannotUseAnotherTeamsUpload() throws IOException {
-        HostPacket.Upload upload = new HostPacket.Upload(5, 0, ByteBuffer.wrap(Files.readAllBytes(backUp())));
+        long uploadId = 5;
+        Path backup = backUp();
+        HostPacket.Upload upload = new HostPacket.Upload(uploadId, 0, ByteBuffer.wrap(Files.readAllBytes(backup)));
         HostRequests teamB = servers.requests("b");
-        servers.requests("a").upload(first, upload).join();
+        servers.requests("a").upload(firstHost, upload).join();
 
-        assertDenied(teamB.upload(first, upload));
-        assertDenied(teamB.call(first, new Request.Keep(5)));
-        assertDenied(
-                teamB.operate(first, new Operate(5, Operation.RESTORE, "b-2", ClusterId.UNKNOWN, null, List.of())));
-        Goal restore = Goal.restore(Map.of("b-2", new Goal.Upload(5, List.of(first), 0)), 1);
-        teamB.call(first, new Request.Commit(new Command.Submit(-5, restore))).join();
-        assertThat(ops.follow(3).message()).contains("the sender of the backup lacks the role");
+        assertDenied(teamB.upload(firstHost, upload));
+        assertDenied(teamB.call(firstHost, new Request.Keep(uploadId)));
+        assertDenied(teamB.operate(
+                firstHost, new Operate(uploadId, Operation.RESTORE, "b-2", ClusterId.UNKNOWN, null, List.of())));
+        Goal restore = Goal.restore(Map.of("b-2", new Goal.Upload(uploadId, List.of(firstHost), 0)), 1);
+        teamB.call(firstHost, new Request.Commit(new Command.Submit(-5, restore)))
+                .join();
+        assertThat(ops.follow(NEXT_OPERATION).message()).contains("the sender of the backup lacks the role");
     }
 
     @Test
@@ -188,21 +199,22 @@ final class FleetAccessTest {
         List<String> outside = List.of(servers.host(POLICY).address());
         HostRequests teamB = servers.requests("b");
         servers.requests("a")
-                .operate(first, new Operate(1, Operation.RESUME, "a-1", ofA, null, List.of()))
+                .operate(firstHost, new Operate(1, Operation.RESUME, "a-1", ofA, null, List.of()))
                 .join();
 
+        // Team B reuses the id of team A's request, and must not receive that request's result.
         Operate sameId = new Operate(1, Operation.LEAD, "b-2", ClusterId.UNKNOWN, null, List.of());
-        assertThatThrownBy(teamB.operate(first, sameId)::join).hasCauseInstanceOf(UnknownGroupException.class);
-        assertDenied(teamB.call(first, new Request.Commit(new Command.Assign("b-2", ofA, Set.of()))));
-        assertDenied(teamB.operate(first, new Operate(2, Operation.JOIN, "b-2", ClusterId.UNKNOWN, null, outside)));
+        assertThatThrownBy(teamB.operate(firstHost, sameId)::join).hasCauseInstanceOf(UnknownGroupException.class);
+        assertDenied(teamB.call(firstHost, new Request.Commit(new Command.Assign("b-2", ofA, Set.of()))));
+        assertDenied(teamB.operate(firstHost, new Operate(2, Operation.JOIN, "b-2", ClusterId.UNKNOWN, null, outside)));
     }
 
     @Test
     void anOlderClientReceivesAKnownExceptionAndCannotPassAsAHost() {
-        Hello older = new Hello(1, 3, HostRequests.FROM_HOST, null, null, 0, 0, 0);
+        Hello older = new Hello(/* minLevel= */ 1, /* maxLevel= */ 3, HostRequests.FROM_HOST, null, null, 0, 0, 0);
         Transport admin = servers.channels("a", Multiplexer.ADMIN);
 
-        Object response = GuardedServers.exchange(admin, first, older, any -> true, new HostPacket.Locate("b-1"));
+        Object response = GuardedServers.exchange(admin, firstHost, older, any -> true, new HostPacket.Locate("b-1"));
 
         assertThat(((HostPacket.Operated) response).exception()).isEqualTo(NotDoneException.class.getName());
     }
@@ -223,15 +235,15 @@ final class FleetAccessTest {
         String standalone = servers.host(POLICY).address();
         Request.Read directory = new Request.Read("", 100);
 
-        assertThat(callAsOlder("a", first, directory)).asString().contains("'monitor' on */");
+        assertThat(callAsOlder("a", firstHost, directory)).asString().contains("'monitor' on */");
         assertThat(callAsOlder("a", standalone, new Request.Describe()))
                 .asString()
                 .contains("'monitor' on */");
-        assertThat(sendAsOlder("a", first, new HostPacket.ListReplicas("")))
+        assertThat(sendAsOlder("a", firstHost, new HostPacket.ListReplicas("")))
                 .asString()
                 .contains("'monitor' on */");
-        assertThat(callAsOlder("a", first, new Request.Describe())).isInstanceOf(HostPacket.FleetMessage.class);
-        assertThat(callAsOlder("ops", first, directory)).isInstanceOf(HostPacket.FleetMessage.class);
+        assertThat(callAsOlder("a", firstHost, new Request.Describe())).isInstanceOf(HostPacket.FleetMessage.class);
+        assertThat(callAsOlder("ops", firstHost, directory)).isInstanceOf(HostPacket.FleetMessage.class);
     }
 
     private Object callAsOlder(String caller, String host, Request<?> request) {
@@ -239,7 +251,7 @@ final class FleetAccessTest {
     }
 
     private Object sendAsOlder(String caller, String host, HostPacket request) {
-        Hello older = new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0);
+        Hello older = new Hello(/* minLevel= */ 1, /* maxLevel= */ 3, ClusterId.UNKNOWN, null, null, 0, 0, 0);
         return GuardedServers.exchange(servers.channels(caller, Multiplexer.ADMIN), host, older, any -> true, request);
     }
 
@@ -250,9 +262,9 @@ final class FleetAccessTest {
         ClusterId cluster = teamA.group("a-1").status().cluster();
         Operate resume = new Operate(1, Operation.RESUME, "a-1", cluster, null, List.of());
 
-        assertThatThrownBy(requests.operate(first, resume)::join)
+        assertThatThrownBy(requests.operate(firstHost, resume)::join)
                 .hasCauseInstanceOf(OutcomeUnknownException.class)
                 .hasRootCauseInstanceOf(AccessDeniedException.class);
-        assertDenied(requests.operate(first, resume));
+        assertDenied(requests.operate(firstHost, resume));
     }
 }

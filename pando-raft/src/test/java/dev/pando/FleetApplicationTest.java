@@ -88,11 +88,14 @@ final class FleetApplicationTest {
                 Host b = ephemeral()) {
             Groups groups = hosts.groups(List.of(a, b));
             groups.create("first", 2);
-            boolean isA = a.fleet().orElseThrow().controller().orElseThrow().equals(a.address());
+            String controllerAddress = a.fleet().orElseThrow().controller().orElseThrow();
+            boolean isControlledByA = controllerAddress.equals(a.address());
+            Host controller = isControlledByA ? a : b;
+            Host survivor = isControlledByA ? b : a;
 
-            (isA ? a : b).close();
+            controller.close();
 
-            assertThat((isA ? b : a).start("second").group()).contains("second");
+            assertThat(survivor.start("second").group()).contains("second");
         }
     }
 
@@ -107,12 +110,11 @@ final class FleetApplicationTest {
             return Raft.options();
         });
         Groups groups = hosts.groups(List.of(controller, hanging));
-        assertThatThrownBy(() -> groups.withProgress(operation -> {
-                            hung.join();
-                            groups.cancel(operation.id());
-                        })
-                        .create("g", 2))
-                .hasMessageContaining("was cancelled");
+        Groups cancelling = groups.withProgress(operation -> {
+            hung.join();
+            groups.cancel(operation.id());
+        });
+        assertThatThrownBy(() -> cancelling.create("g", 2)).hasMessageContaining("was cancelled");
 
         groups.drain(hanging.address());
 

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,9 +29,7 @@ final class FleetImportTest {
         Files.writeString(database.resolve("sum"), "1000");
         OPTIONS.importDatabases(Map.of(TYPE, database), dir.resolve("import.backup"));
         try (LoopbackHosts hosts = new LoopbackHosts(dir)) {
-            List<Host> all = Stream.generate(() -> hosts.add("127.0.0.1:0", name -> OPTIONS))
-                    .limit(3)
-                    .toList();
+            List<Host> all = addThreeHosts(hosts, OPTIONS);
             PandoClient client = hosts.connect(all);
 
             for (long advanceIndexBy : List.of(0L, 1_000_000L)) {
@@ -52,9 +50,7 @@ final class FleetImportTest {
     void newGroupStartsFromTheFilesOfOneFactory() throws IOException {
         RaftOptions importing = withImport(Raft.options());
         try (LoopbackHosts hosts = new LoopbackHosts(dir)) {
-            List<Host> all = Stream.generate(() -> hosts.add("127.0.0.1:0", name -> importing))
-                    .limit(3)
-                    .toList();
+            List<Host> all = addThreeHosts(hosts, importing);
             PandoClient client = hosts.connect(all);
 
             client.groups().create("sum", 3);
@@ -73,9 +69,7 @@ final class FleetImportTest {
         RaftOptions after = withImport(before);
         List<String> addresses;
         try (LoopbackHosts hosts = new LoopbackHosts(dir)) {
-            List<Host> all = Stream.generate(() -> hosts.add("127.0.0.1:0", name -> before))
-                    .limit(3)
-                    .toList();
+            List<Host> all = addThreeHosts(hosts, before);
             hosts.groups(all).create("sum", 3);
             addresses = all.stream().map(Host::address).toList();
         }
@@ -93,13 +87,25 @@ final class FleetImportTest {
         }
     }
 
-    /** Adds a store whose factory imports another sum into each empty directory. */
+    private static List<Host> addThreeHosts(LoopbackHosts hosts, RaftOptions groupOptions) {
+        List<Host> added = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            added.add(hosts.add("127.0.0.1:0", name -> groupOptions));
+        }
+        return added;
+    }
+
+    /**
+     * Adds a store whose factory writes a different sum into each empty directory: 1,000, then 2,000, and so on. The
+     * replicas therefore agree only if they all start from the files of one of them.
+     */
     private static RaftOptions withImport(RaftOptions options) {
         AtomicLong imported = new AtomicLong();
         return options.machineInDirectory(TYPE, context -> {
             SumFile store = new SumFile(context);
             if (store.load() == 0) {
-                store.store(imported.addAndGet(1_000));
+                long initialSum = imported.addAndGet(1_000);
+                store.store(initialSum);
             }
             return store;
         });

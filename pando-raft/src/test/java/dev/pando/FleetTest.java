@@ -55,16 +55,17 @@ final class FleetTest {
         return groups.list().fleet().orElseThrow();
     }
 
+    private static CompletableFuture<Void> ensureInNewThread(Groups groups, List<String> names) {
+        return CompletableFuture.runAsync(() -> groups.ensure(names, 3), task -> new Thread(task).start());
+    }
+
     @Test
     void racingFirstCallersGetOneClusterPerNameAndOneAddressShowsEverything() {
         List<Host> six = hosts.add(6);
-        Stream.of(NAMES, NAMES.subList(6, 12))
-                .map(names -> {
-                    Groups groups = hosts.groups(six);
-                    return CompletableFuture.runAsync(() -> groups.ensure(names, 3), task -> new Thread(task).start());
-                })
-                .toList()
-                .forEach(CompletableFuture::join);
+        CompletableFuture<Void> allNames = ensureInNewThread(hosts.groups(six), NAMES);
+        CompletableFuture<Void> halfOfTheNames = ensureInNewThread(hosts.groups(six), NAMES.subList(6, 12));
+        allNames.join();
+        halfOfTheNames.join();
 
         PandoClient client = hosts.connect(six.subList(5, 6));
 
@@ -74,11 +75,17 @@ final class FleetTest {
                 .hasSize(6)
                 .filteredOn(Fleet.HostState::isVoter)
                 .hasSize(5);
-        assertThat(NAMES)
-                .allMatch(name -> client.group(name).append(new byte[1]).index() > 0);
-        assertThat(six.stream()
-                        .map(host -> host.startAsync("direct").handle((member, failure) -> failure))
-                        .toList())
+        for (String name : NAMES) {
+            assertThat(client.group(name).append(new byte[1]).index()).isPositive();
+        }
+
+        // All six hosts start a group of the same name at once, and only one succeeds.
+        List<CompletableFuture<Throwable>> failures = new ArrayList<>();
+        for (Host host : six) {
+            CompletableFuture<Member> started = host.startAsync("direct");
+            failures.add(started.handle((member, failure) -> failure));
+        }
+        assertThat(failures)
                 .map(CompletableFuture::join)
                 .filteredOn(Objects::nonNull)
                 .hasSize(5)
@@ -87,21 +94,21 @@ final class FleetTest {
 
     @Test
     void creationFinishesAfterItsCallerAndTheControllerAreGone() {
+        // No replica gets its options, and so none starts, until the caller has closed.
         CompletableFuture<RaftOptions> afterTheCaller = new CompletableFuture<>();
         List<Host> four = Stream.generate(() -> hosts.add("127.0.0.1:0", group -> afterTheCaller.join()))
                 .limit(4)
                 .toList();
         Groups groups = hosts.groups(four);
-        groups.rebalance();
+        groups.rebalance(); // operation 1, which forms the fleet
         String controller = fleetOf(groups).controller().orElseThrow();
         PandoClient caller = hosts.connect(four);
 
-        assertThatThrownBy(() -> caller.groups()
-                        .withProgress(operation -> {
-                            caller.close();
-                            afterTheCaller.complete(Raft.options());
-                        })
-                        .create(NAMES, 3))
+        Groups closingAtFirstProgress = caller.groups().withProgress(operation -> {
+            caller.close();
+            afterTheCaller.complete(Raft.options());
+        });
+        assertThatThrownBy(() -> closingAtFirstProgress.create(NAMES, 3))
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContaining("Operation 2 continues");
         four.stream().filter(host -> host.address().equals(controller)).forEach(Host::close);
@@ -122,9 +129,11 @@ final class FleetTest {
         });
         Groups groups = hosts.groups(List.of(host));
 
-        assertThatThrownBy(() -> groups.withProgress(operation -> cancelled.complete(groups.cancel(operation.id())))
-                        .create("g", 1))
-                .hasMessageStartingWith("Operation 1 was cancelled.");
+        Groups cancelling = groups.withProgress(operation -> {
+            boolean wasCancelled = groups.cancel(operation.id());
+            cancelled.complete(wasCancelled);
+        });
+        assertThatThrownBy(() -> cancelling.create("g", 1)).hasMessageStartingWith("Operation 1 was cancelled.");
 
         assertThat(groups.cancel(1)).isFalse();
         assertThat(host.member("g")).isEmpty();
@@ -146,10 +155,13 @@ final class FleetTest {
         groups.rebalance();
 
         assertThat(drained.groups()).isEmpty();
-        assertThat(fleetOf(groups).hosts()).contains(new Fleet.HostState(drained.address(), "", true, false, "ok"));
+        assertThat(fleetOf(groups).hosts())
+                .contains(
+                        new Fleet.HostState(drained.address(), "", /* isDrained= */ true, /* isVoter= */ false, "ok"));
         assertThatThrownBy(() -> groups.removeHost(drained.address())).hasMessageContaining("is running");
         groups.undrain(drained.address());
         groups.rebalance();
+        // 8 groups of 3 replicas are spread over 4 hosts.
         assertThat(drained.groups()).hasSize(6);
         groups.delete(NAMES);
         drained.close();
@@ -185,6 +197,7 @@ final class FleetTest {
     void fleetsWithGroupsMergeOnlyOnRequest() {
         hosts.use(TestOptions.shortElections()); // merging waits for election timeouts to pass
         List<Host> three = hosts.add(3);
+        // Each host forms its own fleet. The last two fleets use the same group name.
         for (int i = 0; i < 3; i++) {
             hosts.groups(List.of(three.get(i))).create(i == 0 ? "a" : "b", 1);
         }

@@ -30,7 +30,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Real servers with TLS and an access file each, and callers with named certificates, all of which it closes. */
+/**
+ * The fixture of the access control tests. It starts real members and hosts, each with TLS and its own access file, and
+ * connects to them as named callers. The caller "ann" has a certificate that a policy refers to as "cert:ann". Closing
+ * the fixture closes everything that it has opened.
+ */
 final class GuardedServers implements AutoCloseable {
     /** The caller that has a member's certificate. */
     static final String MEMBER = "member";
@@ -42,7 +46,7 @@ final class GuardedServers implements AutoCloseable {
     private final Map<String, Multiplexer> links = new HashMap<>();
     private final Map<Host, Path> policies = new HashMap<>();
 
-    /** The latest first. */
+    /** Closes what was opened, in reverse order. */
     private final List<Runnable> cleanup = new CopyOnWriteArrayList<>();
 
     private final EventLoop loop = newLoop();
@@ -99,6 +103,7 @@ final class GuardedServers implements AutoCloseable {
         return client;
     }
 
+    /** Returns the caller's transport for direct connections to a member. */
     Transport network(String caller) {
         return networks.computeIfAbsent(caller, name -> {
             Transport network =
@@ -108,6 +113,7 @@ final class GuardedServers implements AutoCloseable {
         });
     }
 
+    /** Returns the caller's transport to one group of a host. The groups share the caller's connection to that host. */
     Transport channels(String caller, String group) {
         Multiplexer link = links.computeIfAbsent(caller, name -> {
             Multiplexer created = Multiplexer.forClient(network(name), this::newLoop);
@@ -121,15 +127,17 @@ final class GuardedServers implements AutoCloseable {
         return new HostRequests(channels(caller, Multiplexer.ADMIN), loop);
     }
 
-    /** In place of the first response, runs the task and closes the channel. */
+    /** Like {@link #requests}, but loses the first response: its channel closes instead, and {@code onLoss} runs. */
     HostRequests requestsLosingAResponse(String caller, Runnable onLoss) {
         Transport channels = channels(caller, Multiplexer.ADMIN);
         AtomicBoolean isFirst = new AtomicBoolean(true);
+        // Stands in for Transport.connect(address, hello, handler).
         InvocationHandler connect = (proxy, method, arguments) -> {
             boolean loses = isFirst.getAndSet(false);
             ConnectionHandler handler = (ConnectionHandler) arguments[2];
-            return channels.connect(
-                    (String) arguments[0], (Hello) arguments[1], loses ? new Losing(handler, onLoss) : handler);
+            String address = (String) arguments[0];
+            Hello hello = (Hello) arguments[1];
+            return channels.connect(address, hello, loses ? new Losing(handler, onLoss) : handler);
         };
         Object lossy = Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Transport.class}, connect);
         return new HostRequests((Transport) lossy, loop);

@@ -10,17 +10,27 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** An application that implements every hook, and runs a test's code in one of them, once. */
+/**
+ * An application that lets a test throw or block inside any method that Pando calls.
+ *
+ * <p>Each such method is a <i>hook</i>, with a name such as "StateMachine.apply". A method with several uses has a
+ * qualifier, as in "Codec.decode command". A test {@linkplain #arm arms} one hook with code. That code runs once, on
+ * the thread that next calls the hook. Otherwise the state machine returns each command as its result.
+ */
 final class HookedApplication {
     /** The command that sets a deadline, and the query that has no result. */
     static final long WAIT = -1;
 
+    private static final String NO_HOOK = "";
+
     final MachineType<Long, Long> type =
             new MachineType<>("hooked", new HookedCodec("command"), new HookedCodec("result"));
     final QueryType<Long, Long> queries = new QueryType<>(new HookedCodec("query"), new HookedCodec("query result"));
+
+    /** Completes when an armed hook is first called, before the test's code runs. */
     final CompletableFuture<Void> reached = new CompletableFuture<>();
 
-    private final AtomicReference<String> armed = new AtomicReference<>("");
+    private final AtomicReference<String> armed = new AtomicReference<>(NO_HOOK);
     private volatile Runnable code = () -> {};
 
     void arm(String hook, Runnable inHook) {
@@ -28,13 +38,23 @@ final class HookedApplication {
         armed.set(hook);
     }
 
+    void disarm() {
+        arm(NO_HOOK, () -> {});
+    }
+
+    /** Called by each hook. If that hook is armed, disarms it and runs the test's code. */
     void hit(String hook) {
-        String before = armed.getAndUpdate(current -> current.equals(hook) ? "" : current);
+        String before = armed.getAndUpdate(current -> current.equals(hook) ? NO_HOOK : current);
         if (before.equals(hook)) {
             Runnable armedCode = code;
             reached.complete(null);
             armedCode.run();
         }
+    }
+
+    /** Returns options with a hooked state machine on the heap, and a {@link WordCount}. */
+    RaftOptions options() {
+        return optionsFor(NO_HOOK);
     }
 
     /** Returns options with a state machine of the kind that has this hook, and a {@link WordCount}. */
@@ -54,9 +74,11 @@ final class HookedApplication {
                 return true;
             });
         }
-        return hook.startsWith("FileStateMachine")
-                ? options.machineInDirectory(type, context -> new InFiles())
-                : options.machine(type, () -> new OnHeap(hook.startsWith("View")));
+        if (hook.startsWith("FileStateMachine")) {
+            return options.machineInDirectory(type, context -> new InFiles());
+        }
+        boolean hasView = hook.startsWith("View");
+        return options.machine(type, () -> new OnHeap(hasView));
     }
 
     private final class HookedCodec implements Codec<Long> {
@@ -74,6 +96,7 @@ final class HookedApplication {
 
         @Override
         public Long decode(byte[] bytes) {
+            // A command is decoded to validate its proposal, and again to apply it. Only the stack shows which.
             boolean isCheck = StackWalker.getInstance()
                     .walk(frames ->
                             frames.anyMatch(frame -> frame.getClassName().endsWith("CommandValidator")));

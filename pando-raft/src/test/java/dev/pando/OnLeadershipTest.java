@@ -56,6 +56,7 @@ final class OnLeadershipTest {
             slow.onLeadership(leadership -> terms.add(leadership.map(Leadership::term)));
             try {
                 fast.machine(TYPE).submit(1L);
+                // The slow member leads in two terms, but can apply the command only in the second.
                 elect(slow);
                 elect(fast);
                 elect(slow);
@@ -73,7 +74,8 @@ final class OnLeadershipTest {
         BlockingQueue<Boolean> leads = new LinkedBlockingQueue<>();
         try (Member member = options(() -> {}).start(LISTEN)) {
             member.onLeadership(leadership -> leads.add(leadership.isPresent()));
-            if (!leads.take()) {
+            boolean ledAtSubscription = leads.take();
+            if (!ledAtSubscription) {
                 assertThat(leads.take()).isTrue();
             }
         }

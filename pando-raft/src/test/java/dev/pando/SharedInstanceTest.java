@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Members may share an instance only if it has no state. */
+/** A factory may return the same state machine instance to several members, but only if it has no state. */
 @Tag("real-clock")
 final class SharedInstanceTest {
     private static final String LISTEN = "127.0.0.1:0";
@@ -65,6 +65,7 @@ final class SharedInstanceTest {
         }
     }
 
+    /** Returns one instance that hides its state in a lambda, and one that keeps it in a static field. */
     static Stream<StateMachine<Long, Long>> stateful() {
         return Stream.of(
                 new Calculator(new AtomicLong()::addAndGet, false),

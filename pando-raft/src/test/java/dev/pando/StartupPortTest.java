@@ -40,6 +40,7 @@ final class StartupPortTest {
             try (Member joined = options.join(ports.address(), other.self().address())) {
                 self = joined.self();
             }
+            // Without its vote file, the member has to be repaired before it starts.
             try (Stream<Path> files = Files.walk(folder)) {
                 Files.delete(
                         files.filter(file -> file.endsWith("vote")).findFirst().orElseThrow());

@@ -25,7 +25,9 @@ final class StoreCorruptionTest {
     @TempDir
     Path dir;
 
+    /** The instance that the factory created last. */
     private volatile SumFile instance;
+
     private final Semaphore rebuilds = new Semaphore(0);
 
     private RaftOptions options(Function<MachineContext, SumFile> factory) {
@@ -35,6 +37,7 @@ final class StoreCorruptionTest {
         });
     }
 
+    /** Makes each rebuild of the member's store release a permit of {@link #rebuilds}. */
     private Member watch(Member member) {
         member.onEvent(event -> {
             if (event.kind() == MemberEvent.Kind.MENDED && event.detail().contains("store")) {

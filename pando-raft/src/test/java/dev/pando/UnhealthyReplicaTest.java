@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Halted members on real sockets and files. */
+/**
+ * A replica whose state machine has halted must not replace a healthy one, and its log must stay bounded. Uses real
+ * sockets and files.
+ */
 @Tag("real-clock")
 @Tag("slow")
 final class UnhealthyReplicaTest {
@@ -53,8 +56,8 @@ final class UnhealthyReplicaTest {
 
     @Test
     void drainOntoAHaltedReplicaFailsWithTheCauseAndKeepsTheOldOne() {
-        try (Host old = host(false);
-                Host faulty = host(true);
+        try (Host old = host(/* fails= */ false);
+                Host faulty = host(/* fails= */ true);
                 PandoClient hosts = PandoClient.connect(old.address(), faulty.address())) {
             Member member = old.start("g");
             member.machine(FRAGILE).submit(new byte[1]);
@@ -71,8 +74,9 @@ final class UnhealthyReplicaTest {
 
     @Test
     void haltedFollowerCopiesTheLeadersSnapshot() throws Exception {
-        try (Member leader = options(false).dataDir(dir.resolve("a")).start("127.0.0.1:0");
-                Member halted = options(true)
+        try (Member leader =
+                        options(/* fails= */ false).dataDir(dir.resolve("a")).start("127.0.0.1:0");
+                Member halted = options(/* fails= */ true)
                         .dataDir(dir.resolve("b"))
                         .join("127.0.0.1:0", leader.self().address())) {
             CompletableFuture<Void> copied = new CompletableFuture<>();
@@ -82,6 +86,7 @@ final class UnhealthyReplicaTest {
                 }
             });
             leader.machine(FRAGILE).submit(new byte[1]);
+            // This entry is large enough to make the leader take a snapshot.
             leader.machine(OTHER).submit(new byte[1 << 20]);
 
             copied.get();
@@ -94,11 +99,12 @@ final class UnhealthyReplicaTest {
 
     @Test
     void clientIsRejectedAtTheLogLimitAndCanEndTheHalt() {
-        try (Member member = options(true).dataDir(dir).start("127.0.0.1:0");
+        try (Member member = options(/* fails= */ true).dataDir(dir).start("127.0.0.1:0");
                 PandoClient client = PandoClient.connect(member.self().address())) {
             assertThatThrownBy(() -> member.machine(FRAGILE).submit(new byte[1]))
                     .isInstanceOf(MachineHaltedException.class);
 
+            // The halted member cannot compact its log, which reaches its limit within these 6 MiB.
             assertThatThrownBy(() -> {
                         for (int i = 0; i < 6; i++) {
                             client.machine(OTHER).submit(new byte[1 << 20]);

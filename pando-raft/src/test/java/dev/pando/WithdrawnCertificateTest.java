@@ -48,8 +48,8 @@ final class WithdrawnCertificateTest {
 
     @AfterEach
     void close() throws Exception {
-        for (AutoCloseable each : opened) {
-            each.close();
+        for (AutoCloseable resource : opened) {
+            resource.close();
         }
     }
 
@@ -133,6 +133,7 @@ final class WithdrawnCertificateTest {
         Listener tail = caughtUpTail(client);
         String cause = "the peer rejected this side's certificate";
 
+        // The server stops trusting CLIENT_CA, which issued the client's certificate.
         TestAuthority.write(dir.resolve("a.ca"), CA.certificate());
 
         assertThatThrownBy(() -> readToEnd(tail)).hasMessageContaining(cause);
@@ -141,6 +142,7 @@ final class WithdrawnCertificateTest {
             assertThatThrownBy(() -> root.group("other").appendAsync(PAYLOAD).join())
                     .hasMessageContaining(cause);
         }
+        // Overwrites the client's files with a certificate that the server still trusts.
         issueClient(CA);
         assertThat(client.append(PAYLOAD).index()).isPositive();
     }
@@ -195,6 +197,7 @@ final class WithdrawnCertificateTest {
         AccessControl access = ((AccessControlled) first).accessControl();
 
         writePolicy("deny cert:b");
+        // A changed file applies once it has been read twice.
         access.refresh();
         access.refresh();
 

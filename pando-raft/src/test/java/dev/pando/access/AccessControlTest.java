@@ -16,14 +16,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Access decisions, their audit log, and reloading the policy file. {@link AccessControl#check} returns the message of
+ * a denial, or null if it allows the request.
+ */
 final class AccessControlTest {
     private static final Caller TEAM = new Caller(new Principal("cert:team", "a1", false), "host:1");
     private static final Caller MEMBER = new Caller(new Principal("cert:host", "b2", true), "host:2");
     private static final Permission PUT = Permission.onMachine(WRITE, "a", "map");
 
-    private final List<String> lines = new ArrayList<>();
+    private final List<String> auditLines = new ArrayList<>();
     private Instant now = Instant.parse("2030-01-01T00:00:00Z");
-    private final AuditLog audit = new AuditLog(() -> now, lines::add);
+    private final AuditLog audit = new AuditLog(() -> now, auditLines::add);
 
     @TempDir
     Path directory;
@@ -34,10 +38,11 @@ final class AccessControlTest {
 
     private AccessControl open(String policy) throws Exception {
         AccessControl control = AccessControl.byFile(AccessFile.open(save(policy)), audit);
-        lines.clear();
+        auditLines.clear();
         return control;
     }
 
+    /** A changed file applies only after two reads with the same content, because it may be half written. */
     private static void refreshTwice(AccessControl control) {
         control.refresh();
         control.refresh();
@@ -53,7 +58,7 @@ final class AccessControlTest {
     void denialNamesTheMissingRoleAndIsAudited() throws Exception {
         assertThat(open("grant cert:team read *").check(TEAM, "append", PUT))
                 .contains("cert:team lacks the role 'write' on a/map");
-        assertThat(lines).containsExactly("""
+        assertThat(auditLines).containsExactly("""
                 {"time":"2030-01-01T00:00:00Z","principal":"cert:team","serial":"a1","address":"host:1",\
                 "action":"append","resource":"a/map","role":"write","outcome":"denied"}""");
     }
@@ -81,7 +86,7 @@ final class AccessControlTest {
     @Test
     void auditModeLogsAMissingGrantButEnforcesTheDenyList() throws Exception {
         assertThat(open("mode audit").check(TEAM, "append", PUT)).isNull();
-        assertThat(lines).singleElement().asString().contains("would-deny");
+        assertThat(auditLines).singleElement().asString().contains("would-deny");
         assertThat(open("mode audit\ndeny cert:team").check(TEAM, "append", PUT))
                 .contains("withdrawn");
     }
@@ -91,10 +96,10 @@ final class AccessControlTest {
         AccessControl off = AccessControl.off(audit);
         off.check(TEAM, "append", PUT);
         off.check(TEAM, "compact", Permission.onEverything(ADMIN));
-        assertThat(lines).singleElement().asString().contains("compact", "allowed");
+        assertThat(auditLines).singleElement().asString().contains("compact", "allowed");
 
         open("audit writes\ngrant cert:team write *").check(TEAM, "append", PUT);
-        assertThat(lines).singleElement().asString().contains("append", "allowed");
+        assertThat(auditLines).singleElement().asString().contains("append", "allowed");
     }
 
     @Test
@@ -108,7 +113,7 @@ final class AccessControlTest {
         refreshTwice(control);
 
         assertThat(rechecks).containsExactly(false);
-        assertThat(lines)
+        assertThat(auditLines)
                 .singleElement()
                 .asString()
                 .contains("applied", control.status().hash());
@@ -131,7 +136,7 @@ final class AccessControlTest {
         Path file = save("deny cert:team\ngrnat");
         refreshTwice(control);
         refreshTwice(control);
-        assertThat(lines).singleElement().asString().contains("line 2", "rejected");
+        assertThat(auditLines).singleElement().asString().contains("line 2", "rejected");
 
         Files.delete(file);
         refreshTwice(control);
@@ -160,8 +165,13 @@ final class AccessControlTest {
 
         String message = open("mode enforce").check(caller, "append", PUT);
 
+        // Both texts are short, and consist of printable ASCII.
         assertThat(message).matches("[ -~]{1,500}");
-        assertThat(lines).singleElement().asString().matches("[ -~]{1,700}").contains("cert:\\\"\\u000a\\u001b[2J");
+        assertThat(auditLines)
+                .singleElement()
+                .asString()
+                .matches("[ -~]{1,700}")
+                .contains("cert:\\\"\\u000a\\u001b[2J");
     }
 
     @Test
@@ -171,23 +181,28 @@ final class AccessControlTest {
             control.check(TEAM, "append " + i, PUT);
         }
         control.check(new Caller(Principal.of("cert:other"), "host:3"), "append", PUT);
-        assertThat(lines)
+        // The two extra lines are a report of the first suppressed denial, and the other caller's denial.
+        assertThat(auditLines)
                 .hasSize(DenialBudget.PER_PRINCIPAL + 2)
                 .last()
                 .asString()
                 .contains("cert:other");
 
+        // A minute later, one line reports how many further denials were suppressed.
         now = now.plusSeconds(60);
         control.refresh();
-        assertThat(lines).last().asString().contains("\"count\":1799");
+        int suppressed = 2_000 - (DenialBudget.PER_PRINCIPAL + 1);
+        assertThat(auditLines).last().asString().contains("\"count\":" + suppressed);
 
+        // A flood from many principals reaches the overall limit.
         for (int i = 0; i < 2_000; i++) {
             control.check(new Caller(Principal.of("cert:" + i), "host:3"), "append", PUT);
         }
-        assertThat(lines).hasSize(DenialBudget.IN_ALL + 2);
+        assertThat(auditLines).hasSize(DenialBudget.IN_ALL + 2);
 
+        // The limits start again after an hour.
         now = now.plusSeconds(3_600);
         control.check(TEAM, "append", PUT);
-        assertThat(lines).last().asString().contains("cert:team");
+        assertThat(auditLines).last().asString().contains("cert:team");
     }
 }

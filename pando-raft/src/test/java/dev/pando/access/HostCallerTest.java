@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** How a host checks and audits a request that names several groups. */
 final class HostCallerTest {
     private final List<String> lines = new ArrayList<>();
     private final AuditLog audit = new AuditLog(InstantSource.system(), lines::add);

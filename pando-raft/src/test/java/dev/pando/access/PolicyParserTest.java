@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The syntax of an access file, and what its statements allow. */
 final class PolicyParserTest {
     private static final Principal TEAM = Principal.of("cert:team");
 
@@ -21,6 +22,10 @@ final class PolicyParserTest {
         return PolicyParser.parse("policy", text.getBytes(UTF_8));
     }
 
+    /**
+     * A pattern is GROUP or GROUP/MACHINE. In the second and third columns, * asks for a role on all groups or state
+     * machines, and '' for a role on at least one.
+     */
     @ParameterizedTest
     @CsvSource({
         "*,a,m,true",
@@ -98,6 +103,7 @@ final class PolicyParserTest {
 
     @Test
     void tokenIdentifiesItsHolderButItsDigestDoesNot() throws Exception {
+        // The SHA-256 digest of "abc".
         String digest = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
         Policy policy = parse("token scrape sha256:" + digest);
 

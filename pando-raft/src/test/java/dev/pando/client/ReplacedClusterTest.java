@@ -23,7 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A client that finds another cluster at its members' addresses, on virtual time. */
+/**
+ * A cluster may be wiped and another started at the same addresses. A client of the old cluster must then fail its
+ * calls, but not if only an outage coincides with one reused address. Runs on virtual time, with the fake members a, b
+ * and c.
+ */
 final class ReplacedClusterTest {
     private static final MachineType<String, String> ECHO = new MachineType<>("echo", Codec.strings(), Codec.strings());
 
@@ -36,9 +40,14 @@ final class ReplacedClusterTest {
         return client;
     }
 
+    /** Makes the member appear to have restarted as part of another cluster. */
     private static void replace(FakeMember member) {
         member.reportCluster(new ClusterId(8, 8));
         member.dropConnections();
+    }
+
+    private static void respondOnlyToPings(FakeMember member) {
+        member.script((connection, packet) -> !(packet instanceof Packet.Status));
     }
 
     private static CompletableFuture<?> query(ClientEngine client, boolean isAwaited) {
@@ -60,12 +69,12 @@ final class ReplacedClusterTest {
     @Test
     void replacingAllMembersFailsEachOpenCallAccordingToWhetherItMayHaveTakenEffect() {
         ClientEngine client = client("a:1");
-        world.a.script((connection, packet) -> !(packet instanceof Packet.Status));
+        respondOnlyToPings(world.a);
         List<CompletableFuture<?>> writes = List.of(
                 world.append(client, "sent"), client.runAdmin(AdminOperation.removal(world.c.id())), client.leave());
         List<CompletableFuture<?>> reads = List.of(
-                query(client, false),
-                query(client, true),
+                query(client, /* isAwaited= */ false),
+                query(client, /* isAwaited= */ true),
                 client.readIndex(seconds(60)),
                 client.export().call(id -> new Packet.ExportOpen(id, true), 0));
         List<Listener> tails = List.of(client.tail(1, true), client.tail(1, false), client.tailAfter(1, "a:1"));
@@ -102,7 +111,7 @@ final class ReplacedClusterTest {
         world.crash(world.a);
         world.b.rejectTemporarily(code);
         world.crash(world.c);
-        CompletableFuture<?> read = query(client, false);
+        CompletableFuture<?> read = query(client, /* isAwaited= */ false);
 
         world.pass(seconds(seconds));
         assertThat(read).isNotDone();
@@ -114,11 +123,11 @@ final class ReplacedClusterTest {
     @Test
     void leaderlessSurvivorKeepsOnlyTheStreamsThatItCanFinish() {
         ClientEngine client = client("a:1");
-        world.a.script((connection, packet) -> !(packet instanceof Packet.Status));
+        respondOnlyToPings(world.a);
         Listener following = client.tail(1, true);
         Listener finite = client.tail(1, false);
         CompletableFuture<?> download = client.export().call(id -> new Packet.ExportOpen(id, false), 0);
-        world.a.follow(null);
+        world.a.follow(null); // knows no leader
         replace(world.b);
         replace(world.c);
 
@@ -136,7 +145,7 @@ final class ReplacedClusterTest {
         world.crash(world.c);
         for (int outage = 0; outage < 4; outage++) {
             world.crash(world.a);
-            CompletableFuture<?> read = query(client, false);
+            CompletableFuture<?> read = query(client, /* isAwaited= */ false);
             world.pass(seconds(5));
             world.start(world.a);
             world.pass(seconds(5));
@@ -153,7 +162,7 @@ final class ReplacedClusterTest {
         replace(world.b);
         world.crash(world.a);
         world.crash(world.c);
-        CompletableFuture<?> read = query(client, false);
+        CompletableFuture<?> read = query(client, /* isAwaited= */ false);
 
         world.pass(seconds(120));
         world.start(world.a);

@@ -35,6 +35,7 @@ final class SlowClusterTest {
         return client;
     }
 
+    /** Checks that the client stays with member a for this long, and completes the call soon afterwards. */
     private void assertFailsOverAfter(int seconds, ClientEngine client, CompletableFuture<?> call) {
         world.pass(seconds(seconds) - 1);
         assertThat(client.member()).isEqualTo(world.a.id());
@@ -54,6 +55,7 @@ final class SlowClusterTest {
         assertThat(world.await(connected).id()).isEqualTo(world.a.id());
     }
 
+    /** An election timeout that is unknown (0) or shorter than a second counts as one second. */
     @ParameterizedTest
     @CsvSource({"0, 5", "100, 5", "20000, 100"})
     void stalledAppendFailsOverAfterFiveElectionTimeouts(int electionTimeoutMs, int seconds) {
@@ -79,6 +81,7 @@ final class SlowClusterTest {
         CompletableFuture<?> leave = client.leave();
         CompletableFuture<?> download = client.export().call(id -> new Packet.ExportOpen(id, true), 0);
 
+        // Ten election timeouts are 200 s.
         world.pass(seconds(199));
 
         assertThat(List.of(transfer, leave, download)).noneMatch(CompletableFuture::isDone);

@@ -3,8 +3,10 @@ package dev.pando.internal.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/** A {@link CallTracker} numbers the calls into a state machine, so that a blocked one can be timed and interrupted. */
 final class CallTrackerTest {
     private final CallTracker calls = new CallTracker();
 
@@ -31,8 +33,8 @@ final class CallTrackerTest {
         assertThat(calls.observe(1)).isNull();
 
         calls.run("sum", MachineCall.APPLY, () -> {
-            calls.observe(2_000_000_000L);
-            assertThat(calls.observe(9_000_000_000L).describe())
+            calls.observe(TimeUnit.SECONDS.toNanos(2));
+            assertThat(calls.observe(TimeUnit.SECONDS.toNanos(9)).describe())
                     .isEqualTo("State machine 'sum' has been in apply() for 7 s.");
         });
     }

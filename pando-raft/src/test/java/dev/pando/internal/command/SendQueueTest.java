@@ -6,6 +6,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/**
+ * An urgent command, such as the renewal of a lease, may overtake queued commands, but not those of its own thread.
+ * Each command here has a name and the number of its calling thread.
+ */
 class SendQueueTest {
     private final SendQueue<Command> queue = new SendQueue<>();
 
@@ -26,12 +30,20 @@ class SendQueueTest {
         }
     }
 
+    private static Command ordinary(String name, int caller) {
+        return new Command(name, caller, false);
+    }
+
+    private static Command urgent(String name, int caller) {
+        return new Command(name, caller, true);
+    }
+
     @Test
     void urgentCommandOvertakesOnlyOtherThreads() {
-        queue.add(new Command("put", 1, false));
-        queue.add(new Command("release", 1, true));
-        queue.add(new Command("renew", 2, true));
-        queue.addFirst(new Command("retry", 2, false));
+        queue.add(ordinary("put", 1));
+        queue.add(urgent("release", 1));
+        queue.add(urgent("renew", 2));
+        queue.addFirst(ordinary("retry", 2));
 
         assertThat(Stream.generate(queue::remove).limit(4).map(Command::name))
                 .containsExactly("retry", "renew", "put", "release");
@@ -40,29 +52,29 @@ class SendQueueTest {
 
     @Test
     void threadOvertakesAgainOnceItsCommandsAreSentOrWithdrawn() {
-        IntStream.rangeClosed(1, 4).forEach(caller -> queue.add(new Command("put", caller, false)));
-        queue.add(new Command("renew", 5, true));
-        queue.remove();
-
-        queue.remove();
-        queue.add(new Command("renew", 1, true));
-        queue.remove(new Command("put", 2, false));
-        queue.add(new Command("renew", 2, true));
+        IntStream.rangeClosed(1, 4).forEach(caller -> queue.add(ordinary("put", caller)));
+        queue.add(urgent("renew", 5));
+        queue.remove(); // thread 5's renewal
+        queue.remove(); // thread 1's put
+        queue.add(urgent("renew", 1));
+        queue.remove(ordinary("put", 2));
+        queue.add(urgent("renew", 2));
         queue.removeIf(command -> command.caller() == 3);
-        queue.add(new Command("renew", 3, true));
+        queue.add(urgent("renew", 3));
 
+        // The three renewals are ahead of thread 4's put.
         assertThat(queue).extracting(Command::caller).containsExactly(1, 2, 3, 4);
     }
 
     @Test
     void urgentFloodDoesNotStarveOtherCommands() {
-        queue.add(new Command("put", 1, false));
+        queue.add(ordinary("put", 1));
         for (int i = 0; i < SendQueue.MAX_OVERTAKES; i++) {
-            queue.add(new Command("renew", 2, true));
+            queue.add(urgent("renew", 2));
             assertThat(queue.remove().name()).isEqualTo("renew");
         }
 
-        queue.add(new Command("renew", 2, true));
+        queue.add(urgent("renew", 2));
 
         assertThat(queue.remove().name()).isEqualTo("put");
     }

@@ -10,6 +10,7 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** The fingerprint of an application's build depends on its code, and not on where it is installed. */
 final class BuildFingerprintTest {
     @Test
     void jarsDifferOnlyByTheirContent(@TempDir Path root) throws IOException {

@@ -9,8 +9,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 
+/** The random numbers that a state machine gets for a command, which must be the same on every member and release. */
 final class CommandRandomTest {
-    private final RandomGenerator random = CommandRandom.of(1, 2, 3, 4);
+    private final RandomGenerator random =
+            CommandRandom.of(/* seed= */ 1, /* index= */ 2, /* term= */ 3, /* machine= */ 4);
 
     /** Stored state depends on these values. */
     @Test
@@ -25,13 +27,20 @@ final class CommandRandomTest {
     @Test
     void neighbouringEntriesStateMachinesAndClustersShareNoNumber() {
         Set<Long> numbers = new HashSet<>();
-        for (int i = 0; i < 8_000; i++) {
-            CommandRandom.of(1 + (i & 1), i >> 3, (i >> 1) & 1, (i >> 2) & 1)
-                    .longs(20)
+        int generators = 8_000;
+        int numbersPerGenerator = 20;
+        // Tries every combination of two seeds, two terms, two state machines and 1,000 indexes.
+        for (int i = 0; i < generators; i++) {
+            long seed = 1L + i % 2;
+            long term = (i / 2) % 2;
+            int machine = (i / 4) % 2;
+            long index = i / 8;
+            CommandRandom.of(seed, index, term, machine)
+                    .longs(numbersPerGenerator)
                     .forEach(numbers::add);
         }
 
-        assertThat(numbers.size()).isEqualTo(160_000);
+        assertThat(numbers.size()).isEqualTo(generators * numbersPerGenerator);
     }
 
     @Test

@@ -26,6 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * The first failover in a JVM is slow, because its classes are not loaded yet. A {@link FailoverRehearsal} loads them
+ * in advance, and must leave no trace in logs, files or Flight Recorder events.
+ */
 @Tag("real-clock")
 @Tag("slow")
 final class FailoverRehearsalTest {
@@ -80,22 +84,7 @@ final class FailoverRehearsalTest {
         try (Member first = OPTIONS.dataDir(dir.resolve("1")).start(":0");
                 Member second = OPTIONS.dataDir(dir.resolve("2"))
                         .join(":0", first.self().address())) {
-            Process survivor = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:TieredStopAtLevel=1",
-                            "-XX:-UsePerfData",
-                            "-Xlog:class+load:stdout:none",
-                            "-Dorg.slf4j.simpleLogger.defaultLogLevel=trace",
-                            "-Dorg.slf4j.simpleLogger.showThreadName=true",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            Survivor.class.getName(),
-                            dir.resolve("3").toString(),
-                            second.self().address())
-                    .directory(workingDirectory.toFile())
-                    .redirectError(log.toFile())
-                    .start();
+            Process survivor = startSurvivor(second.self().address(), workingDirectory, log);
             try (BufferedReader output = survivor.inputReader()) {
                 assertThat(output.lines().anyMatch(line -> line.contains("rehearsed")))
                         .as(Files.readString(log))
@@ -107,6 +96,7 @@ final class FailoverRehearsalTest {
                 }
                 survivor.getOutputStream().close();
 
+                // The rest of the output lists the classes that were loaded after the rehearsal.
                 assertThat(output.lines().filter(line -> line.startsWith("dev.pando.")))
                         .hasSizeLessThan(MAX_LOADED_CLASSES);
                 assertThat(survivor.waitFor()).as(Files.readString(log)).isZero();
@@ -116,6 +106,27 @@ final class FailoverRehearsalTest {
         }
         assertThat(log).content().contains("is the leader").doesNotContain("pando-rehearsal");
         assertThat(workingDirectory).isEmptyDirectory();
+    }
+
+    /** Starts a {@link Survivor} in a new JVM, which prints the name of each class that it loads. */
+    private Process startSurvivor(String joinAddress, Path workingDirectory, Path log) throws IOException {
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        List<String> command = List.of(
+                java.toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:-UsePerfData",
+                "-Xlog:class+load:stdout:none",
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=trace",
+                "-Dorg.slf4j.simpleLogger.showThreadName=true",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Survivor.class.getName(),
+                dir.resolve("3").toString(),
+                joinAddress);
+        return new ProcessBuilder(command)
+                .directory(workingDirectory.toFile())
+                .redirectError(log.toFile())
+                .start();
     }
 
     /** Joins, reports the end of the rehearsal, appends when its input closes, and exits. */

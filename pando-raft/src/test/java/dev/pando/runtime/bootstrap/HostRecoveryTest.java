@@ -10,7 +10,12 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which groups host b recovers after the loss of x, y and z. Each letter is a host. */
+/**
+ * Which groups host b recovers after the loss of x, y and z. Each letter is a host, and each row a group.
+ *
+ * <p>KEEP: the group still has a majority. RECOVER: b recovers it. ELSEWHERE: another survivor does. SHARED: several
+ * voters survive, so the group is recovered only on request. "Outgoing" are the old voters of a joint configuration.
+ */
 final class HostRecoveryTest {
     @ParameterizedTest
     @CsvSource(textBlock = """

@@ -14,7 +14,12 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Any difference counts between members with the same code. Other members compare the fields that they share. */
+/**
+ * Members compare checksums of their results to detect divergence. Between members with the same code, any difference
+ * counts. Members with different code, as in an upgrade, compare only the JSON fields that they share.
+ *
+ * <p>The records below stand for two releases of a state machine class. JSON is written with single quotes.
+ */
 final class CodeComparisonTest {
     private static final Codec<?> MAPS = JsonCodec.of(Map.class);
     private static final String OLD = "{'a':1}";
@@ -24,6 +29,7 @@ final class CodeComparisonTest {
 
     record NewMachine() {}
 
+    /** Returns the checksums of a member whose state machine has produced these results. */
     private static ResultChecksums instance(Object machine, Codec<?> codec, String... results) {
         ResultFormat format = ResultFormat.of(new MachineType<>("m", Codec.longs(), codec));
         ResultChecksums checksums = new ResultChecksums("m", format, new MachineCode(machine, codec));
@@ -54,6 +60,7 @@ final class CodeComparisonTest {
         return compare(own, peer).isContradicting();
     }
 
+    /** Whether two state machines diverge if both return the first result, and then only one adds a JSON key. */
     private static boolean newKeyCounts(Object one, Object other, String firstResult) {
         return diverge(instance(one, MAPS, firstResult, OLD), instance(other, MAPS, firstResult, NEW));
     }

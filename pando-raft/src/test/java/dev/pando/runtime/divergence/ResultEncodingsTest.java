@@ -18,10 +18,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Another encoding is no divergence, and another result is one wherever that can be proven. */
+/**
+ * Members compare checksums of their results to detect divergence. During an upgrade, they may encode the same result
+ * differently, which must not count. A different result must count wherever the difference can be proven.
+ *
+ * <p>Each member here has one result that matters, and has rejected all other commands. JSON is written with single
+ * quotes.
+ */
 final class ResultEncodingsTest {
     private static final Codec<JsonNode> TREES = JsonCodec.of(JsonNode.class);
     private static final String REJECTED = "rejected";
+    private static final int RESULT_INDEX = 100;
 
     public record Receipt(long sum, List<Line> lines) {}
 
@@ -45,13 +52,13 @@ final class ResultEncodingsTest {
 
     private static final class NewBinary extends Binary {}
 
-    /** Returns an instance with a result at index 100, which is a checkpoint only if it is the last index. */
+    /** Returns the checksums of a member that has applied up to {@code lastIndex}, with the result at RESULT_INDEX. */
     private static ResultChecksums instance(Codec<?> codec, int version, String result, int lastIndex) {
         MachineType<?, ?> type = new MachineType<>("m", Codec.longs(), codec).withVersion(version);
         ResultChecksums checksums = new ResultChecksums("m", ResultFormat.of(type), null);
         byte[] encoded = result.replace('\'', '"').getBytes(UTF_8);
         for (int index = 1; index <= lastIndex; index++) {
-            if (index != 100 || result.equals(REJECTED)) {
+            if (index != RESULT_INDEX || result.equals(REJECTED)) {
                 checksums.add(index, ResultChecksums.REJECTED);
             } else {
                 checksums.add(index, 0, codec.resultChecksum(encoded), encoded);
@@ -60,19 +67,19 @@ final class ResultEncodingsTest {
         return checksums;
     }
 
-    private static ResultChecksums last(Codec<?> codec, String result) {
-        return instance(codec, 0, result, 100);
+    private static ResultChecksums withLastResult(Codec<?> codec, String result) {
+        return instance(codec, 0, result, RESULT_INDEX);
     }
 
-    private static ResultChecksums earlier(Codec<?> codec, String result) {
-        return instance(codec, 0, result, 200);
+    private static ResultChecksums withEarlierResult(Codec<?> codec, String result) {
+        return instance(codec, 0, result, 2 * RESULT_INDEX);
     }
 
     private static Packet.Checksums packetOf(ResultChecksums sender) {
         return sender.reportAfter(0).toPacket("m", 1, true);
     }
 
-    private static boolean finds(ResultChecksums own, ResultChecksums peer) {
+    private static boolean findsDivergence(ResultChecksums own, ResultChecksums peer) {
         return compare(own, peer).isContradicting();
     }
 
@@ -83,9 +90,10 @@ final class ResultEncodingsTest {
         return comparison;
     }
 
+    /** Whether the members diverge. Also checks that both reach the same verdict. */
     private static boolean diverge(ResultChecksums one, ResultChecksums other) {
-        assertThat(finds(other, one)).isEqualTo(finds(one, other));
-        return finds(one, other);
+        assertThat(findsDivergence(other, one)).isEqualTo(findsDivergence(one, other));
+        return findsDivergence(one, other);
     }
 
     @ParameterizedTest
@@ -105,10 +113,14 @@ final class ResultEncodingsTest {
     void otherJsonFieldsAreNoDivergence(String before, String after) {
         for (Codec<?> codec :
                 List.of(TREES, JsonCodec.of(WithMap.class), Jackson3Codec.of(Map.class), Codec.strings())) {
-            assertThat(diverge(last(codec, before), last(codec, after))).isFalse();
-            assertThat(diverge(earlier(codec, before), earlier(codec, after))).isFalse();
+            assertThat(diverge(withLastResult(codec, before), withLastResult(codec, after)))
+                    .isFalse();
+            assertThat(diverge(withEarlierResult(codec, before), withEarlierResult(codec, after)))
+                    .isFalse();
         }
-        assertThat(diverge(last(JsonCodec.of(Receipt.class), before), last(Jackson3Codec.of(NewReceipt.class), after)))
+        assertThat(diverge(
+                        withLastResult(JsonCodec.of(Receipt.class), before),
+                        withLastResult(Jackson3Codec.of(NewReceipt.class), after)))
                 .isFalse();
     }
 
@@ -123,46 +135,50 @@ final class ResultEncodingsTest {
             {'sum':1}          | rejected
             """)
     void otherJsonValuesAreADivergence(String one, String other) {
-        assertThat(diverge(last(TREES, one), last(TREES, other))).isTrue();
-        assertThat(diverge(earlier(TREES, one), earlier(TREES, other))).isTrue();
+        assertThat(diverge(withLastResult(TREES, one), withLastResult(TREES, other)))
+                .isTrue();
+        assertThat(diverge(withEarlierResult(TREES, one), withEarlierResult(TREES, other)))
+                .isTrue();
     }
 
     @Test
     void anyDifferenceCountsBetweenEqualRecordTypes() {
-        ResultChecksums one = earlier(JsonCodec.of(Receipt.class), "{'sum':1,'lines':[{'note':null}]}");
-        ResultChecksums other = earlier(Jackson3Codec.of(Receipt.class), "{'sum':1,'lines':[{'note':'x'}]}");
+        ResultChecksums one = withEarlierResult(JsonCodec.of(Receipt.class), "{'sum':1,'lines':[{'note':null}]}");
+        ResultChecksums other = withEarlierResult(Jackson3Codec.of(Receipt.class), "{'sum':1,'lines':[{'note':'x'}]}");
 
         assertThat(diverge(one, other)).isTrue();
     }
 
     @Test
     void sharedFieldsOfTheLastResultAreComparedBetweenReleases() {
-        ResultChecksums old = last(JsonCodec.of(Receipt.class), "{'sum':1}");
+        ResultChecksums old = withLastResult(JsonCodec.of(Receipt.class), "{'sum':1}");
 
-        assertThat(diverge(old, last(JsonCodec.of(NewReceipt.class), "{'sum':2,'currency':'EUR'}")))
+        assertThat(diverge(old, withLastResult(JsonCodec.of(NewReceipt.class), "{'sum':2,'currency':'EUR'}")))
                 .isTrue();
     }
 
     @Test
     void binaryResultsAreComparedOnlyWithTheSameCodecAndVersion() {
-        ResultChecksums own = last(new Binary(), "a");
+        ResultChecksums own = withLastResult(new Binary(), "a");
 
-        assertThat(diverge(own, last(new Binary(), "b"))).isTrue();
-        assertThat(diverge(own, last(new NewBinary(), "b"))).isFalse();
-        assertThat(compare(own, last(new NewBinary(), "b")).hasOtherEncoding()).isTrue();
-        assertThat(diverge(own, instance(new Binary(), 1, "b", 100))).isFalse();
-        assertThat(diverge(own, last(new NewBinary(), REJECTED))).isTrue();
+        assertThat(diverge(own, withLastResult(new Binary(), "b"))).isTrue();
+        assertThat(diverge(own, withLastResult(new NewBinary(), "b"))).isFalse();
+        assertThat(compare(own, withLastResult(new NewBinary(), "b")).hasOtherEncoding())
+                .isTrue();
+        assertThat(diverge(own, instance(new Binary(), /* version= */ 1, "b", RESULT_INDEX)))
+                .isFalse();
+        assertThat(diverge(own, withLastResult(new NewBinary(), REJECTED))).isTrue();
     }
 
     @Test
     void wrappedCodecsAreComparedLikeTheCodecsInside() {
-        ResultChecksums own = last(wrapped(new Binary()), "a");
+        ResultChecksums own = withLastResult(wrapped(new Binary()), "a");
 
-        assertThat(diverge(own, last(wrapped(new NewBinary()), "b"))).isFalse();
-        assertThat(diverge(own, last(new Binary(), "b"))).isTrue();
+        assertThat(diverge(own, withLastResult(wrapped(new NewBinary()), "b"))).isFalse();
+        assertThat(diverge(own, withLastResult(new Binary(), "b"))).isTrue();
         for (Codec<?> codec : List.of(TREES, JsonCodec.of(Receipt.class), Codec.longs(), Codec.strings())) {
-            assertThat(last(wrapped(codec), "a").format())
-                    .isEqualTo(last(codec, "a").format());
+            assertThat(withLastResult(wrapped(codec), "a").format())
+                    .isEqualTo(withLastResult(codec, "a").format());
         }
     }
 
@@ -172,27 +188,29 @@ final class ResultEncodingsTest {
 
     @Test
     void longsAreComparedBetweenVersions() {
-        assertThat(diverge(last(Codec.longs(), "a"), instance(Codec.longs(), 1, "b", 100)))
+        assertThat(diverge(
+                        withLastResult(Codec.longs(), "a"),
+                        instance(Codec.longs(), /* version= */ 1, "b", RESULT_INDEX)))
                 .isTrue();
     }
 
     @Test
     void olderPandoNeitherJudgesJsonNorIsJudgedByIt() {
-        ResultChecksums withoutStructure = last(Codec.longs(), "{'sum':1}");
+        ResultChecksums withoutStructure = withLastResult(Codec.longs(), "{'sum':1}");
         for (Codec<?> codec : List.of(JsonCodec.of(Receipt.class), Codec.strings())) {
-            ResultChecksums upgraded = last(codec, "{'sum':1,'currency':'EUR'}");
+            ResultChecksums upgraded = withLastResult(codec, "{'sum':1,'currency':'EUR'}");
 
-            assertThat(finds(upgraded, withoutStructure)).isFalse();
+            assertThat(findsDivergence(upgraded, withoutStructure)).isFalse();
             assertThat(compare(upgraded, withoutStructure).hasOtherEncoding()).isTrue();
             assertThat(packetOf(upgraded).machine()).isNotEqualTo("m");
             assertThat(ChecksumReport.machineOf(packetOf(upgraded))).isEqualTo("m");
         }
-        assertThat(packetOf(last(Codec.strings(), "text")).machine()).isEqualTo("m");
+        assertThat(packetOf(withLastResult(Codec.strings(), "text")).machine()).isEqualTo("m");
     }
 
     @Test
     void reportOfALongHistoryFitsIntoAPacket() {
-        ResultChecksums checksums = last(TREES, "{'sum':1}");
+        ResultChecksums checksums = withLastResult(TREES, "{'sum':1}");
         for (long index = 128; index < 20_000_000; index += 64) {
             checksums.add(index, 0);
         }
@@ -203,7 +221,7 @@ final class ResultEncodingsTest {
 
     @Test
     void truncatedOrTooDeepJsonHasNoStructure() {
-        ResultFormat format = last(TREES, "{}").format();
+        ResultFormat format = withLastResult(TREES, "{}").format();
         byte[] whole = "{\"a\\\"\": [1.5, true, {\"b\":null}, []]}".getBytes(UTF_8);
 
         assertThat(JsonStructure.of(whole, format)).isNotNull();

@@ -11,9 +11,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Which logs a shortage of disk space compacts. Sizes are in MiB. */
+/**
+ * Which logs a shortage of disk space compacts. The logs may use a quarter of the sum of their own size and the free
+ * space. Beyond half, compaction is urgent, and a log that awaits it accepts no entries. Sizes are in MiB.
+ */
 final class DiskBudgetTest {
+    /** The requested compactions, each written as the size of its log: "40", or "40 urgent". */
     private final List<String> compactions = new ArrayList<>();
+
     private long free;
     private long nowNanos;
     private final DiskBudget budget = new DiskBudget(
@@ -54,30 +59,30 @@ final class DiskBudgetTest {
         return IntStream.of(sizes).mapToObj(size -> new FakeLog(size, snapshot)).toList();
     }
 
-    private void checkWith(long freeNow) {
+    private void checkWithFreeSpace(long freeNow) {
         free = freeNow;
         budget.check();
     }
 
     @Test
     void theLargestLogsAreCompactedUntilTheRestFits() {
-        logs(1, 30, 40, 29, 1);
-        checkWith(300);
-        checkWith(-1);
+        logs(/* snapshot= */ 1, 30, 40, 29, 1);
+        checkWithFreeSpace(300); // the logs' 100 MiB are exactly a quarter
+        checkWithFreeSpace(-1); // the free space is unknown
         assertThat(compactions).isEmpty();
 
-        checkWith(120);
-        checkWith(120);
+        checkWithFreeSpace(120);
+        checkWithFreeSpace(120);
         assertThat(compactions).containsExactly("40", "30");
     }
 
     @Test
     void aLogIsPausedOnlyWhileItAwaitsAnUrgentCompaction() {
-        List<FakeLog> logs = logs(1, 100, 1);
-        checkWith(200);
+        List<FakeLog> logs = logs(/* snapshot= */ 1, 100, 1);
+        checkWithFreeSpace(200);
         assertThat(logs).noneMatch(log -> log.account.isPaused());
 
-        checkWith(50);
+        checkWithFreeSpace(50);
         assertThat(logs).extracting(log -> log.account.isPaused()).containsExactly(true, false);
 
         logs.get(0).size = 0;
@@ -87,10 +92,10 @@ final class DiskBudgetTest {
 
     @Test
     void noSnapshotIsTakenThatDoesNotFitOrFreesLittle() {
-        List<FakeLog> logs = new ArrayList<>(logs(90, 20, 20, 20, 20));
-        logs.addAll(logs(110, 50));
+        List<FakeLog> logs = new ArrayList<>(logs(/* snapshot= */ 90, 20, 20, 20, 20));
+        logs.addAll(logs(/* snapshot= */ 110, 50));
 
-        checkWith(100);
+        checkWithFreeSpace(100);
 
         assertThat(compactions).isEmpty();
         assertThat(logs).noneMatch(log -> log.account.isPaused());
@@ -99,14 +104,15 @@ final class DiskBudgetTest {
     @Test
     void aCompactionThatFreedNothingIsRetriedOnlyAfterGrowthOrWhenUrgent() {
         FakeLog log = new FakeLog(100, 1);
-        checkWith(200);
+        checkWithFreeSpace(200);
         log.account.finished(false);
+        // The log has to grow by a quarter, to 125 MiB.
         log.size = 124;
-        checkWith(200);
+        checkWithFreeSpace(200);
         log.size = 125;
-        checkWith(200);
+        checkWithFreeSpace(200);
         log.account.finished(false);
-        checkWith(100);
+        checkWithFreeSpace(100);
         log.account.finished(false);
 
         assertThat(compactions).containsExactly("100", "125", "125 urgent");
@@ -115,12 +121,12 @@ final class DiskBudgetTest {
 
     @Test
     void fourCompactionsRunAtOnceUnlessTheyHang() {
-        logs(1, 10, 10, 10, 10, 10, 10, 10, 10);
-        checkWith(10);
+        logs(/* snapshot= */ 1, 10, 10, 10, 10, 10, 10, 10, 10);
+        checkWithFreeSpace(10);
         assertThat(compactions).hasSize(4);
 
         nowNanos += TimeUnit.SECONDS.toNanos(5);
-        checkWith(10);
+        checkWithFreeSpace(10);
         assertThat(compactions).hasSize(8);
     }
 }

@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** When a process with a heap of 16 MiB warns that its state is too large, and which heap size it recommends. */
 final class HeapMonitorTest {
     private final HeapMonitor monitor = new HeapMonitor(16 << 20);
 
+    /**
+     * Reports the size of a member's state, and how much stored data it has loaded and has yet to load, all in MiB.
+     * Returns the warning, or null if there is none.
+     */
     private String update(String member, long state, long loaded, long remaining) {
         return monitor.update(member, new HeapMonitor.Load(state << 20, loaded << 20, remaining << 20));
     }
@@ -24,6 +29,8 @@ final class HeapMonitorTest {
     void theEstimateIncludesUnreadDataAndReplicasThatHaveNotStarted() {
         monitor.expect(2);
 
+        // 2 MiB of data became 10 MiB of state, so all 10 MiB will become 50, for each of the two replicas. The
+        // recommendation adds headroom to those 100 MiB.
         assertThat(update("a", 10, 2, 8)).contains("-Xmx232m");
     }
 }

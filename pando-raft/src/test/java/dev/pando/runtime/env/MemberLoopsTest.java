@@ -13,7 +13,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Uses real threads. */
+/**
+ * A task that leads to a log write may run on the writer's thread if that is idle, which saves a thread switch. It must
+ * neither wait for a busy writer nor be overtaken by later tasks. Uses real threads.
+ */
 @Tag("real-clock")
 final class MemberLoopsTest {
     private final Environment environment =

@@ -6,12 +6,14 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
+/** The result caches of a process share one limit. Each is guaranteed half of an equal share. */
 final class ResultBudgetTest {
     private static final long LIMIT = 120_000;
 
     private final ResultBudget budget = new ResultBudget(LIMIT);
     private final Queue<Runnable> tasks = new ArrayDeque<>();
 
+    /** A cache that tracks only its size. When the budget asks it to shrink, it queues a task that does so. */
     private final class Cache {
         final ResultBudget.Account account = budget.open(() -> tasks.add(() -> add(0)));
         long bytes;
@@ -38,6 +40,7 @@ final class ResultBudgetTest {
             assertThat(idle.bytes + slow.bytes + fast.bytes).isLessThanOrEqualTo(LIMIT);
         }
 
+        // Half of an equal share among three caches.
         assertThat(idle.bytes).isEqualTo(LIMIT / 6);
         assertThat((double) fast.bytes / slow.bytes).isBetween(1.9, 2.1);
     }

@@ -20,9 +20,9 @@ final class ApplierTest {
 
     /** Supports only reads of an index range. */
     private final LogStore store = (LogStore) Proxy.newProxyInstance(
-            LogStore.class.getClassLoader(), new Class<?>[] {LogStore.class}, (proxy, read, range) -> disk.stream()
-                    .filter(entry -> entry.index() >= (long) range[0] && entry.index() <= (long) range[1])
-                    .toList());
+            LogStore.class.getClassLoader(),
+            new Class<?>[] {LogStore.class},
+            (proxy, method, arguments) -> readFromDisk((long) arguments[0], (long) arguments[1]));
 
     private final Applier applier =
             new Applier(loop, loop, store, () -> durableIndex, applied::addAll, (failure, retry) -> {
@@ -31,6 +31,7 @@ final class ApplierTest {
 
     @Test
     void s16_entryOnDiskIsNotAppliedWhileItsReplacementIsBeingWritten() {
+        // Index 2 is committed in term 2, but the disk still has the entry of term 1 that it replaces.
         disk.addAll(List.of(entry(1, 1), entry(2, 1)));
         durableIndex = 1;
 
@@ -43,6 +44,12 @@ final class ApplierTest {
         applier.readAhead();
         loop.runUntil(2);
         assertThat(applied).isEqualTo(disk);
+    }
+
+    private List<LogEntry> readFromDisk(long firstIndex, long lastIndex) {
+        return disk.stream()
+                .filter(entry -> entry.index() >= firstIndex && entry.index() <= lastIndex)
+                .toList();
     }
 
     private static LogEntry entry(long index, long term) {

@@ -30,49 +30,59 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sends every packet that has a rule with every role, over TLS. {@link RemotePrincipalTest} covers the other packets. */
+/**
+ * {@link ClientRules} says which role a client needs for each packet. This test sends each such packet over TLS with
+ * each role, granted once on only the state machine "own" and once on everything. Only the access decision is checked,
+ * so the packets' contents are mostly arbitrary. {@link RemotePrincipalTest} covers the packets without a rule.
+ */
 @Tag("real-clock")
 @Tag("slow")
 final class ClientRulesTest {
     private static final MemberId OTHER = new MemberId(1, 2);
     private static final List<Case> CASES = List.of(
-            new Case(new Packet.Status(1, true), AccessRole.MONITOR, false),
-            new Case(new Packet.ReadIndex(1, false, true), AccessRole.READ, false),
-            new Case(new Packet.OpenSession(1, 2, null, 60_000, false), AccessRole.READ, false),
-            new Case(new Packet.CloseSession(3, 1, false), AccessRole.READ, false),
-            new Case(new Packet.TailCredit(1, 1), AccessRole.READ, false),
-            new Case(new Packet.TailCancel(1), AccessRole.READ, false),
-            new Case(new Packet.Query(1, 1, Packet.Query.Freshness.LOCAL, new byte[1]), AccessRole.READ, true),
-            new Case(new Packet.Tail(1, 1, false, 1), AccessRole.READ, true),
-            new Case(new Packet.ExportOpen(1, false), AccessRole.READ, true),
-            new Case(new Packet.ExportRead(1), AccessRole.READ, true),
-            new Case(new Packet.ExportEntries(1, 1, 1), AccessRole.READ, true),
-            new Case(new Packet.Append(3, 1, 1, false, 0, List.of(new byte[1])), AccessRole.WRITE, true),
-            new Case(new Packet.Retire(1, "own", true), AccessRole.ADMIN, false),
-            new Case(new Packet.Retire(1, "other", false), AccessRole.ADMIN, true),
+            new Case(new Packet.Status(1, true), AccessRole.MONITOR, Scope.OWN),
+            new Case(new Packet.ReadIndex(1, false, true), AccessRole.READ, Scope.OWN),
+            new Case(new Packet.OpenSession(1, 2, null, 60_000, false), AccessRole.READ, Scope.OWN),
+            new Case(new Packet.CloseSession(3, 1, false), AccessRole.READ, Scope.OWN),
+            new Case(new Packet.TailCredit(1, 1), AccessRole.READ, Scope.OWN),
+            new Case(new Packet.TailCancel(1), AccessRole.READ, Scope.OWN),
+            new Case(new Packet.Query(1, 1, Packet.Query.Freshness.LOCAL, new byte[1]), AccessRole.READ, Scope.ALL),
+            new Case(new Packet.Tail(1, 1, false, 1), AccessRole.READ, Scope.ALL),
+            new Case(new Packet.ExportOpen(1, false), AccessRole.READ, Scope.ALL),
+            new Case(new Packet.ExportRead(1), AccessRole.READ, Scope.ALL),
+            new Case(new Packet.ExportEntries(1, 1, 1), AccessRole.READ, Scope.ALL),
+            new Case(new Packet.Append(3, 1, 1, false, 0, List.of(new byte[1])), AccessRole.WRITE, Scope.ALL),
+            new Case(new Packet.Retire(1, "own", true), AccessRole.ADMIN, Scope.OWN),
+            new Case(new Packet.Retire(1, "other", false), AccessRole.ADMIN, Scope.ALL),
             new Case(
                     new Packet.Reconfigure(1, Reconfiguration.of(new Change.Remove(OTHER)), true),
                     AccessRole.ADMIN,
-                    true),
-            new Case(new Packet.Transfer(1, OTHER, true), AccessRole.ADMIN, true),
-            new Case(new Packet.Skip(1, 1), AccessRole.ADMIN, true),
-            new Case(new Packet.ForceSkip(1, 1), AccessRole.ADMIN, true),
-            new Case(new Packet.PostponeDeadline(1, 1, 1_000), AccessRole.ADMIN, true),
-            new Case(new Packet.Compact(1, 1), AccessRole.ADMIN, true),
-            new Case(new Packet.Leave(1), AccessRole.ADMIN, true));
+                    Scope.ALL),
+            new Case(new Packet.Transfer(1, OTHER, true), AccessRole.ADMIN, Scope.ALL),
+            new Case(new Packet.Skip(1, 1), AccessRole.ADMIN, Scope.ALL),
+            new Case(new Packet.ForceSkip(1, 1), AccessRole.ADMIN, Scope.ALL),
+            new Case(new Packet.PostponeDeadline(1, 1, 1_000), AccessRole.ADMIN, Scope.ALL),
+            new Case(new Packet.Compact(1, 1), AccessRole.ADMIN, Scope.ALL),
+            new Case(new Packet.Leave(1), AccessRole.ADMIN, Scope.ALL));
 
     private final TestAuthority authority = new TestAuthority("ca");
 
     @TempDir
     private Path dir;
 
-    /** @param needsAll whether the role on the state machine "own" is not enough */
-    private record Case(Packet packet, AccessRole role, boolean needsAll) {}
+    /** What a grant must cover: only the state machine "own", or all state machines. */
+    private enum Scope {
+        OWN,
+        ALL
+    }
+
+    private record Case(Packet packet, AccessRole role, Scope scope) {}
 
     @Test
     void everyRuleHasACase() {
-        List<Class<?>> tried =
-                CASES.stream().<Class<?>>map(each -> each.packet().getClass()).toList();
+        List<Class<?>> tried = CASES.stream()
+                .<Class<?>>map(testCase -> testCase.packet().getClass())
+                .toList();
 
         assertThat(Packet.class.getPermittedSubclasses())
                 .allSatisfy(type -> assertThat(ClientRules.of(type) != null).isEqualTo(tried.contains(type)));
@@ -95,11 +105,12 @@ final class ClientRulesTest {
             assertThat(admitted(member, "unlisted")).isEmpty();
             for (AccessRole role : AccessRole.values()) {
                 List<Case> ofRole = CASES.stream()
-                        .filter(each -> role.includes(each.role()))
+                        .filter(testCase -> role.includes(testCase.role()))
                         .toList();
-                assertThat(admitted(member, "own/" + role))
-                        .isEqualTo(
-                                ofRole.stream().filter(each -> !each.needsAll()).toList());
+                List<Case> ofOwnMachine = ofRole.stream()
+                        .filter(testCase -> testCase.scope() == Scope.OWN)
+                        .toList();
+                assertThat(admitted(member, "own/" + role)).isEqualTo(ofOwnMachine);
                 assertThat(admitted(member, "all/" + role)).isEqualTo(ofRole);
             }
         }
@@ -111,14 +122,14 @@ final class ClientRulesTest {
                 .build();
         List<Case> admitted = new ArrayList<>();
         try (Transport transport = new TcpTransport(options)) {
-            for (Case each : CASES) {
-                Exchange exchange = new Exchange(each.packet(), new CompletableFuture<>());
+            for (Case testCase : CASES) {
+                Exchange exchange = new Exchange(testCase.packet(), new CompletableFuture<>());
                 Connection connection =
                         transport.connect(member.self().address(), Hello.client(ClusterId.UNKNOWN), exchange);
                 boolean isDenied = exchange.isDenied().get(RealClock.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 connection.close();
                 if (!isDenied) {
-                    admitted.add(each);
+                    admitted.add(testCase);
                 }
             }
         }

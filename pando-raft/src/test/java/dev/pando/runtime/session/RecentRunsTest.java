@@ -8,6 +8,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A session remembers where its latest entries are in the log, so that it can respond to a retry. A <i>run</i> is a
+ * series of entries with consecutive sequence numbers and indexes in one term. {@link RecentRuns} stores runs
+ * compactly.
+ */
 final class RecentRunsTest {
     private final RecentRuns runs = new RecentRuns();
 
@@ -17,13 +22,13 @@ final class RecentRunsTest {
         List<Run> expected = new ArrayList<>();
         Run run = new Run(1, 0, 1, 1);
         for (int i = 0; i < 5_000; i++) {
+            // Counts and gaps of all magnitudes, and now and then a run that fills the whole window.
             int count = random.nextInt(100) == 0 ? Session.WINDOW : 1 << random.nextInt(9);
             long gap = 1L << random.nextInt(40);
-            run = new Run(
-                    run.lastSequence() + 1,
-                    count,
-                    run.firstIndex() + run.count() + gap,
-                    run.term() + random.nextInt(20) / 19);
+            boolean startsNewTerm = random.nextInt(20) == 19;
+            long term = startsNewTerm ? run.term() + 1 : run.term();
+            long firstIndex = run.firstIndex() + run.count() + gap;
+            run = new Run(run.lastSequence() + 1, count, firstIndex, term);
             runs.append(run.firstSequence(), count, run.firstIndex(), run.term());
             expected.add(run);
             long forgotten = run.lastSequence() - Session.WINDOW;
