@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class ClientStartTest {
     private static final String SERVER_CLASSES = String.join(
             "|",
-            "dev\\.pando\\.(runtime|http|fleet|micrometer|storage\\.[a-z]+|cli\\.(member|groups|certs))\\..*",
+            "dev\\.pando\\.(runtime|http|micrometer|storage\\.[a-z]+|cli\\.(member|groups|certs))\\..*",
+            "dev\\.pando\\.host\\.(runtime|agent|fleet)\\..*",
             ".*\\.(RaftCore|RaftOptions|MapMachine|CommandProvider)",
             "(org\\.eclipse|org\\.bouncycastle|io\\.micrometer)\\..*");
 
