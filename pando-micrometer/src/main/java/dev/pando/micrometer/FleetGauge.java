@@ -29,7 +29,7 @@ record FleetGauge(String name, String description, ToLongFunction<Fleet> value) 
                         fleet -> fleet.controller().filter(address::equals).isPresent() ? 1 : 0),
                 new FleetGauge(
                         "blocked",
-                        "1 if groups cannot be created, as without a controller, otherwise 0.",
+                        "1 if groups cannot be created, for example because there is no controller; otherwise 0.",
                         fleet -> fleet.problem().isEmpty() ? 0 : 1),
                 new FleetGauge("hosts", "Hosts of the fleet.", countHosts(host -> true)),
                 new FleetGauge("hosts.drained", "Hosts that are drained.", countHosts(HostState::isDrained)),

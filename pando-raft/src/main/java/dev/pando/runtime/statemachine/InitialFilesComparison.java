@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +41,7 @@ public final class InitialFilesComparison {
     private final EventLoop loop;
     private final HostedMachines machines;
     private final StateMachineRunner runner;
-    private final LongConsumer snapshotCopier;
+    private final SnapshotCopier snapshotCopier;
     private final Runnable publishHalts;
 
     /** The instances that the leader's checkpoint will replace. */
@@ -68,7 +67,7 @@ public final class InitialFilesComparison {
             EventLoop loop,
             HostedMachines machines,
             StateMachineRunner runner,
-            LongConsumer snapshotCopier,
+            SnapshotCopier snapshotCopier,
             Runnable publishHalts) {
         this.node = node;
         this.loop = loop;
@@ -236,7 +235,7 @@ public final class InitialFilesComparison {
             neededIndex = 0;
         } else {
             long minIndex = Math.max(neededIndex, runner.snapshots().coveredIndex() + 1);
-            node.loop().execute(() -> snapshotCopier.accept(minIndex));
+            node.loop().execute(() -> snapshotCopier.copySnapshot(minIndex));
         }
     }
 
