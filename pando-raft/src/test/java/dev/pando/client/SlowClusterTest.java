@@ -31,6 +31,7 @@ final class SlowClusterTest {
         world.cluster.members().forEach(member -> member.stateElectionTimeout(electionTimeoutMs));
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "first"));
+        // The script swallows each packet for which it returns true.
         world.a.script((connection, packet) -> !(packet instanceof Packet.Status));
         return client;
     }
@@ -100,8 +101,9 @@ final class SlowClusterTest {
     private ClientEngine clientBehindASlowLink() {
         world.a.stateElectionTimeout(400);
         ClientEngine client = world.connected(world.a);
-        world.network.bandwidth("client", "a", FakeMember.MAX_ENTRY_BYTES / 4);
-        world.network.bandwidth("a", "client", FakeMember.MAX_ENTRY_BYTES / 4);
+        long bytesPerSecond = FakeMember.MAX_ENTRY_BYTES / 4; // 4 s for the largest entry
+        world.network.bandwidth("client", "a", bytesPerSecond);
+        world.network.bandwidth("a", "client", bytesPerSecond);
         return client;
     }
 
@@ -118,11 +120,12 @@ final class SlowClusterTest {
     @Test
     void aSlowDownloadStaysOnItsConnection() {
         world.cluster.addData(1, FakeMember.MAX_ENTRY_BYTES);
-        BufferedListener tail = clientBehindASlowLink().tail(1, true);
+        BufferedListener tail = clientBehindASlowLink().tail(1, /* follow= */ true);
 
         world.pass(seconds(5));
 
         assertThat(tail.poll(Duration.ZERO).map(Entry::index)).contains(1L);
+        // One handshake is the client's, and one is for the tail's own connection.
         assertThat(world.cluster.members()).extracting(FakeMember::handshakes).containsExactly(2L, 0L, 0L);
     }
 }

@@ -31,7 +31,7 @@ public record Route(
                 rule,
                 query,
                 endpoint,
-                false,
+                /* isNumbered= */ false,
                 hasParameter(path) ? path.substring(0, path.indexOf('{')) : path,
                 hasParameter(path) ? path.substring(path.lastIndexOf('}') + 1) : "");
     }
@@ -42,6 +42,10 @@ public record Route(
         void handle(Exchange exchange);
     }
 
+    /**
+     * Returns a route with the access rule that {@link RouteRules} lists for it. If a query parameter selects the
+     * route's state machine, as {@code map} does, the route allows that parameter too.
+     */
     public static Route guarded(String method, String path, Endpoint endpoint, String... query) {
         Rule rule = RouteRules.of(method, path);
         List<String> allowed = new ArrayList<>(List.of(query));
@@ -49,6 +53,7 @@ public record Route(
         return new Route(method, path, rule, List.copyOf(allowed), endpoint);
     }
 
+    /** Returns a route that needs no authentication. */
     public static Route open(String method, String path, Endpoint endpoint) {
         return new Route(method, path, null, List.of(), endpoint);
     }

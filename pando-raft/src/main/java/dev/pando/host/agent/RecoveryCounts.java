@@ -19,13 +19,14 @@ public final class RecoveryCounts {
 
     /** @param replicas the host's replicas, without that of the metadata group */
     public static HostStatus.RecoveryState of(FleetAgent agent, List<ReplicaView> replicas) {
-        boolean isFenced = agent.resources.directory().fences().ofHost().isPresent();
+        boolean isHostFenced = agent.resources.directory().fences().ofHost().isPresent();
         // A fenced replica is listed as stopped, with the reason for the fence as its problem.
         List<Standing.Kind> fenced = replicas.stream()
                 .filter(replica -> replica.state() == HostedGroup.State.STOPPED
                         && !replica.problem().isEmpty())
                 .map(replica -> agent.host.standingOf(replica.group()).kind())
                 .toList();
+        // A pending replica waits for the metadata group to decide whether it may run.
         int pending = Collections.frequency(fenced, Standing.Kind.RECOVERED)
                 + Collections.frequency(fenced, Standing.Kind.UNREADABLE);
         int orphaned = Collections.frequency(fenced, Standing.Kind.ORPHAN);
@@ -41,6 +42,6 @@ public final class RecoveryCounts {
         List<TrashEntry> trash = agent.host.trashEntries();
         long trashBytes = trash.stream().mapToLong(TrashEntry::bytes).sum();
         return new HostStatus.RecoveryState(
-                isFenced, fenced.size(), pending, orphaned, (int) lost, (int) conflicts, trash.size(), trashBytes);
+                isHostFenced, fenced.size(), pending, orphaned, (int) lost, (int) conflicts, trash.size(), trashBytes);
     }
 }

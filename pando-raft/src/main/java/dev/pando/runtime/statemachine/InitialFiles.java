@@ -29,6 +29,10 @@ import java.util.Optional;
  *   <li>The state machine is used before the files can be shared. The member then only logs a warning.
  * </ul>
  *
+ * <p>Two protocol levels matter. From {@link FeatureLevel#CHECKPOINTS} (3) on, snapshots can include files. From
+ * {@link FeatureLevel#MACHINE_VERSIONS} (4) on, no member runs release 0.3, so every leader has the members agree on
+ * one origin before it adds a state machine to the catalog.
+ *
  * <p>The <em>catalog</em> is the list of state machines in the cluster's configuration. Runs on the state machine loop.
  */
 final class InitialFiles {
@@ -175,7 +179,7 @@ final class InitialFiles {
      */
     boolean afterBatch(HostedMachines machines) {
         boolean isAnyKept = false;
-        for (int i = pending.size() - 1; i >= 0; i--) { // backwards, because each branch removes the instance
+        for (int i = pending.size() - 1; i >= 0; i--) { // backwards, because halt() and keep() also shrink the list
             HostedMachine<?, ?> machine = pending.get(i);
             if (!machine.origin().hasFiles()) {
                 pending.remove(i); // restore() has replaced the state
@@ -221,6 +225,7 @@ final class InitialFiles {
                 && machines.catalogEntry(machine.id()) != null;
     }
 
+    /** Halts a state machine and drops its instance, which leads to {@link #forget}. */
     static void halt(HostedMachine<?, ?> machine, HostedMachines machines, String problem) {
         String remedy = " Give all members the factory that the cluster started with, and restart them."
                 + " Replace a member that halts again.";

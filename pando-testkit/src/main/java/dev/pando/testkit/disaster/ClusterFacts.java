@@ -86,6 +86,7 @@ final class ClusterFacts {
     boolean workedThroughout(long fromNanos, long untilNanos, Contacts contacts) {
         boolean workedAtStart = worksFromNanos <= fromNanos && worksUntilNanos > fromNanos;
         boolean workedNearEnd = worksUntilNanos > untilNanos - STOP_TOLERANCE_NANOS;
+        // since() is the start of two hosts' current contact. A start after the quorum ended shows a fault.
         boolean quorumStayedConnected =
                 lastQuorum.stream().allMatch(host -> contacts.since(host, lastQuorum.get(0)) <= worksUntilNanos);
         return workedAtStart && workedNearEnd && quorumStayedConnected && !isRewound();

@@ -15,6 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Members that start with the same list of peers bootstrap a cluster if none of them has data. But the cluster may
  * since have grown, so that members outside the list hold its majority. If the listed peers then lose their disks, they
  * must rejoin that cluster when it dials (connects to) them, and must not bootstrap a second one.
+ *
+ * <p>The first peer therefore bootstraps only after every peer has listened for 2.5 election timeouts (2.5 s here).
  */
 final class UnlistedMembersTest {
     private final List<SimulatedMachine> unlisted = new ArrayList<>();
@@ -59,11 +61,14 @@ final class UnlistedMembersTest {
         form(/* listed= */ 2, /* seed= */ 1);
         SimulatedMachine late = peers.machines.get(1);
         peers.machines.forEach(peers::wipe);
+
+        // A firewall hides the cluster from both peers, so the first peer listens without being dialled.
         cluster.resetConnections(first, unlisted);
         cluster.resetConnections(late, unlisted);
         peers.run(first);
         cluster.runFor(10_000);
 
+        // Both peers now run and are empty. The late peer's firewall opens about halfway through its 2.5 s.
         peers.run(late);
         cluster.runFor(1_200);
         unlisted.forEach(
@@ -113,6 +118,7 @@ final class UnlistedMembersTest {
         cluster.runFor(30_000);
         assertThat(peers.hasData(first)).isFalse();
 
+        // Without its last member, the old cluster stops dialling.
         peers.wipe(unlisted.get(1));
 
         peers.runAllUntilFormed();

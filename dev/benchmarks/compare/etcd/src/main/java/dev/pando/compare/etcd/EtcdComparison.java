@@ -14,7 +14,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Measures the systems in turn. Arguments: {@code http|clients DATA_DIR INSTALL_DIR}. */
+/**
+ * Measures etcd, and Pando on each JDK in {@code JAVA_HOMES}, in turn. A JVM speeds up as it runs, so throughput is
+ * measured both in a cold window, at the start of the load, and in a later warm one.
+ *
+ * <p>Arguments: {@code http|clients DATA_DIR INSTALL_DIR}.
+ */
 public final class EtcdComparison {
     private static final int ROUNDS = Integer.getInteger("rounds", 3);
     private static final int SECONDS = Integer.getInteger("seconds", 5);
@@ -90,6 +95,8 @@ public final class EtcdComparison {
         TimeUnit.SECONDS.sleep(SECONDS);
         results.put("idle RSS per member, MiB", cluster.meanRssMib());
         int leader = cluster.awaitLeader();
+
+        // Four runs follow each other. The first three end after SECONDS, halfway and warmAfter seconds of load.
         int warmAfter = SECONDS + secondsBetween(HTTP_WARM_AFTER_SECONDS);
         int halfway = Math.max(SECONDS + 1, warmAfter / 2);
         Wrk.Result cold = Wrk.run(cluster, leader, CONCURRENCY, SECONDS);

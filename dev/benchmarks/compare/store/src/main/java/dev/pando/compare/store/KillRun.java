@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * result must be the number of increments so far. So must each counter on each member, after every few kills.
  */
 final class KillRun {
+    /** The position of the joiner, after the voters. It is a read replica that is regularly wiped and joins again. */
     private static final int JOINER = 3;
+
     private static final int IN_FLIGHT = 256;
     private static final int KILLS_PER_CHECK = 5;
     private static final int COUNTERS = 64;
@@ -116,7 +118,7 @@ final class KillRun {
 
     private void check() throws Exception {
         for (Child member : members) {
-            member.call("read default"); // members catch up under load
+            member.call("read default"); // reads a column family, to make the member catch up under load
         }
         permits.acquire(IN_FLIGHT);
         if (failure != null) {
