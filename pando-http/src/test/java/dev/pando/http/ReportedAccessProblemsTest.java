@@ -75,6 +75,7 @@ class ReportedAccessProblemsTest {
     void aClientWatchesAgainOnceItsGrantReturnsUnlikeEtcd10131() {
         try (PandoClient client = connect("CN=app.example.com")) {
             ReplicatedMap map = ReplicatedMap.of(client, "a-map");
+            // The first policy has no grants at all. The second keeps the grant, but denies the client.
             for (String withdrawal : List.of("mode enforce", POLICY + "deny cert:app.example.com")) {
                 long version = map.put("k", VALUE);
                 CompletableFuture<?> ended = map.watch("k", version).nextAsync();

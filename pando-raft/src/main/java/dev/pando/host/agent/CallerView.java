@@ -28,6 +28,10 @@ import java.util.stream.Collectors;
  * The part of a fleet that one caller may see. With an access policy, teams share a fleet but must not learn of each
  * other's groups, so {@link FleetServer} passes its responses through this class. Runs on the fleet's loop.
  *
+ * <p>A policy in {@code mode audit} logs a request that lacks a grant, but lets it proceed. {@link HostCaller#may} and
+ * {@link HostCaller#sees} are then true without a grant, so listings hide nothing. The checks of a single operation use
+ * {@link HostCaller#isGranted}, which stays false, so that the missing grant is logged.
+ *
  * <p>A {@code reference} to an operation is either its public id, or the negative token that its submitter chose.
  */
 record CallerView(HostCaller caller) {
@@ -72,13 +76,19 @@ record CallerView(HostCaller caller) {
         return new Fleet(fleet.id(), fleet.controller(), fleet.problem(), fleet.hosts(), operations);
     }
 
-    /** Keeps only the records of recoveries and adoptions that concern visible groups. */
+    /** Keeps only the successions of visible groups: the records of which clusters a recovery or adoption replaced. */
     private Ledger filter(Ledger ledger, Metadata state) {
         Map<ClusterId, Succession> successions = new LinkedHashMap<>();
         state.allGroups()
                 .filter(group -> ledger.successions().containsKey(group.cluster()) && caller.sees(group.name()))
                 .forEach(group -> successions.put(group.cluster(), state.successionOf(group.cluster())));
-        return new Ledger(Set.of(), true, successions, ledger.lostHosts(), ledger.invitations(), ledger.origin());
+        return new Ledger(
+                /* tombstones= */ Set.of(),
+                /* hasEarlierDeletions= */ true,
+                successions,
+                ledger.lostHosts(),
+                ledger.invitations(),
+                ledger.origin());
     }
 
     /** Returns an operation that the caller may see. A denial does not name the operation's groups. */
@@ -92,7 +102,7 @@ record CallerView(HostCaller caller) {
         boolean isVisible =
                 isOwnAndEmptied || caller.isGranted(FLEET_MONITOR) || isLimitedTo(operation, this::hasRoleOn);
         if (!isVisible) {
-            caller.require("follow operation " + operation.id(), FLEET_MONITOR);
+            caller.require("follow operation " + operation.id(), FLEET_MONITOR); // throws, except in mode audit
         }
         return operation;
     }
@@ -103,7 +113,8 @@ record CallerView(HostCaller caller) {
      */
     Command.Cancel cancellation(Metadata state, long reference) {
         OperationRecord operation = state.operation(reference);
-        // Without groups, the check needs the admin role on the whole fleet, and a denial reveals no name.
+        // A denial must not name a group that is hidden from the caller. For such an operation, pass no groups:
+        // requireAdminOf then requires the admin role on the whole fleet.
         Set<String> groups = isLimitedTo(operation, this::hasRoleOn) ? groupsOf(operation) : Set.of();
         caller.requireAdminOf("cancel operation " + operation.id(), groups);
         return new Command.Cancel(caller.may(FLEET_ADMIN) ? reference : operation.token());

@@ -27,11 +27,14 @@ import org.jspecify.annotations.Nullable;
  * node, or {@link #VIA_CLIENT}. Runs on the simulation's thread.
  */
 public final class Traffic {
-    /** A low rate is enough, because a result shows all commands. */
+    /** A low rate is enough, because one read shows every command that the ledger has applied. */
     private static final int MAX_PER_SECOND = 6;
 
     private static final int MAX_PENDING_CLIENT_CALLS = 6;
+
+    /** How many of 1,000 calls go to the second ledger, {@link Ledger#SPARE}. */
     private static final int SPARE_PER_MILLE = 200;
+
     private static final int CLIENT_PER_MILLE = 300;
     private static final int TIMER_PER_MILLE = 100;
     private static final int MIN_REPORT_PER_MILLE = 100;
@@ -130,7 +133,8 @@ public final class Traffic {
     /**
      * Submits a new command, and checks its outcome.
      *
-     * @param affected a mask of the machines that mishandle the command until the next release
+     * @param affected a bit for each simulated computer that mishandles the command until the application's next
+     *     release
      */
     CompletableFuture<Statement> submit(@Nullable Node via, String ledger, Command.Kind kind, int affected) {
         lastId++;

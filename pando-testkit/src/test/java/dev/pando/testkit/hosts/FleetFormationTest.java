@@ -109,6 +109,7 @@ final class FleetFormationTest {
                 .run(Goal.creation(Goal.Kind.ENSURE, List.of(name), /* replicas= */ 3));
     }
 
+    /** Three hosts race to start the same group: two through their own API, and one for an older client. */
     @Test
     void ofDirectStartsAndAnOlderClientsStartOnlyOneSucceeds() {
         FleetScenario fleet = FleetScenario.formed(3, /* seed= */ 3);
@@ -124,7 +125,10 @@ final class FleetFormationTest {
         assertThat(fleet.holders("a")).hasSize(1);
     }
 
-    /** Group "a" names host 2 as a member. While that host is down, the fleet cannot know which other groups it has. */
+    /**
+     * A new fleet imports the groups that its hosts already run. Group "a" names host 2 as a member. While that host is
+     * down, the fleet cannot know which other groups it has, so any new name could be a duplicate.
+     */
     @Test
     void noNameIsCreatedUntilEveryHostThatGroupsNameIsImported() {
         FleetScenario fleet = FleetScenario.standalone(3, /* seed= */ 4);
@@ -132,6 +136,7 @@ final class FleetFormationTest {
         fleet.append(fleet.host(0), "a", "a");
         fleet.start(fleet.host(2), "b");
         fleet.host(2).kill();
+        // Form a fleet although host 2 does not respond.
         fleet.await(fleet.caller().client().enrol(List.of(), /* excusesDead= */ true));
 
         assertThat(fleet.failureOf(
@@ -169,6 +174,7 @@ final class FleetFormationTest {
         GroupHistory old = fleet.group(METADATA);
         assertThat(fleet.failureOf(fleet.caller().client().rebuild())).hasMessageContaining("needs no rebuild");
         List<SimulatedHost> lost = loseMetadataQuorum(fleet, "a");
+        // The rebuild replaces the old metadata group, so the simulation must let hosts delete its files.
         old.setStanding(GroupHistory.Standing.DELETED);
 
         fleet.await(fleet.caller().client().rebuild());
@@ -182,7 +188,11 @@ final class FleetFormationTest {
         fleet.assertIntact("a", "b", "c");
     }
 
-    /** Crashes three voters of the metadata group. One has a replica of the group, so that one survivor has none. */
+    /**
+     * Crashes three of the metadata group's five voters, in a fleet of six hosts, and returns the crashed hosts. Only
+     * one of them has a replica of {@code group}, which therefore keeps its quorum. Of the three surviving hosts, two
+     * have a replica, and the third has none.
+     */
     private static List<SimulatedHost> loseMetadataQuorum(FleetScenario fleet, String group) {
         Map<Boolean, List<SimulatedHost>> voters =
                 fleet.voters(METADATA).stream().collect(Collectors.partitioningBy(fleet.voters(group)::contains));

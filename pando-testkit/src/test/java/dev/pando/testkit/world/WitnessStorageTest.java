@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * results of the two full members differ, and no majority decides which is right.
  *
  * <p>A witness is a voter that stores the log and snapshots, but runs no state machine. The other members are full
- * members.
+ * members: {@code pair.first}, which leads at the start, and {@code pair.second}.
  *
  * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
  */
@@ -163,6 +163,7 @@ final class WitnessStorageTest {
                 .isEqualTo(member(pair.first).status().commitIndex() + 1);
     }
 
+    /** During a dispute, the leader's state may be the wrong one, so the witness does not copy its snapshots. */
     @Test
     void disputeHaltsNeitherFullMemberAndSuspendsCopiesUntilOneIsRemoved() {
         cluster.restart(pair.second, Build.DIVERGES);

@@ -122,7 +122,8 @@ final class ScriptedFleet implements Hosts {
                 .map(host -> new Fleet.HostState(host, "", drained.contains(host), true, "ok"))
                 .toList();
         Fleet fleet = new Fleet(Optional.of(FLEET), Optional.of("a"), "", states, List.of());
-        Ledger ledger = new Ledger(Set.of(), false, successions, List.of(), Map.of(), Origin.NONE);
+        Ledger ledger =
+                new Ledger(Set.of(), /* hasEarlierDeletions= */ false, successions, List.of(), Map.of(), Origin.NONE);
         Request.Directory directory = new Request.Directory(fleet, hasQuorum, records, Optional.of(ledger));
         Census census = Census.take(this, List.of("a"), host -> true).join();
         return Surveyor.survey(census, directory, Set.of()).join().listing(List.of());
