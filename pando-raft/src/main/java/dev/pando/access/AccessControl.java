@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The decisions come from an {@link AccessFile} or from the application's {@link Authorizer}. With neither,
  * everything is allowed. A credential is <i>withdrawn</i> if a {@code deny} line of the file names it.
+ *
+ * <p>If the file has {@code mode audit}, a request without a grant is logged but proceeds. A member's credential needs
+ * no grant. A withdrawn credential is rejected in every mode, even if it is a member's.
  */
 public final class AccessControl {
     /** How often the owner calls {@link #refresh}. A changed file applies within two intervals. */

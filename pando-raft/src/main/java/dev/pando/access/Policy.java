@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * The content of an access file: the roles that it grants, the tokens that it accepts, and the credentials that it
  * denies. {@link PolicyParser} creates it, and {@link AccessControl} decides by it. Immutable apart from a cache, and
  * thread-safe.
+ *
+ * <p>A policy has a mode. In {@code mode enforce}, a request without a grant is denied. In {@code mode audit}, it is
+ * logged but proceeds. The deny list applies in both.
  */
 public final class Policy implements Authorizer {
     static final String SERIAL_PREFIX = "serial:";

@@ -73,6 +73,7 @@ final class AccessControlTest {
                 .isFalse();
         assertThat(control.allows(TEAM.principal(), Permission.onMachine(READ, "", "map")))
                 .isFalse();
+        // The metadata group's name matches "*t", but is reserved.
         assertThat(control.allows(TEAM.principal(), Permission.onMachine(READ, "_fleet", "map")))
                 .isFalse();
     }

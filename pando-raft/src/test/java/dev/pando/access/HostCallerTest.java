@@ -26,6 +26,7 @@ final class HostCallerTest {
         caller.requireMember("step");
         caller.requireAdminOf("delete groups", shards);
 
+        // An audit line lists about 300 characters of group names, so the 100 names need only a few lines.
         assertThat(lines).hasSizeLessThan(10).allMatch(line -> line.contains("cert:a"));
         assertThat(String.join("", lines)).contains(shards);
     }

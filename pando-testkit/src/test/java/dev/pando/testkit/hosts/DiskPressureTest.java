@@ -17,6 +17,9 @@ import org.junit.jupiter.api.Test;
 /**
  * A host's disk may be far smaller than the logs that the compaction policy allows. The host must then compact early,
  * before the disk is full.
+ *
+ * <p>It compacts its largest logs once the logs take over a quarter of their own size plus the free space. A disk
+ * counts as full below 1 MiB of free space, until 2 MiB are free again.
  */
 final class DiskPressureTest {
     private static final int MIB = 1 << 20;
@@ -36,6 +39,7 @@ final class DiskPressureTest {
         groups.forEach(group -> scenario.grow(group));
     }
 
+    /** Sets the disk's capacity until the next call. Later writes use up the free bytes. */
     private static void leaveFree(SimulatedHost host, long bytes) {
         host.disk().setCapacity(host.disk().used() + bytes);
     }

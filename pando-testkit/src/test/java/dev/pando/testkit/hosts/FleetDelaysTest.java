@@ -55,6 +55,7 @@ final class FleetDelaysTest {
         FleetScenario fleet = selfHealing(6);
         SimulatedHost late = replicaHolder(fleet);
         SimulatedHost returning = fleet.othersThan(fleet.controller(), late).get(0);
+        // Two of six hosts are a third, which counts as an outage. No host is replaced while it lasts.
         late.crash();
         returning.crash();
         fleet.runFor(2 * REPLACE_AFTER_MS);

@@ -63,6 +63,7 @@ final class FleetPlacementTest {
         fleet.runUntil(() -> !target.runtime().groups().isEmpty(), 10_000, "the first move to begin");
 
         target.kill();
+        // A rebalance waits 20 election timeouts (20 s) for a failed host, so this restart comes in time.
         fleet.runFor(8_000);
         if (restarts) {
             fleet.restart(target);
@@ -71,6 +72,7 @@ final class FleetPlacementTest {
         List<String> warnings = fleet.awaitEnd(fleet.await(submitted)).warnings();
         if (restarts) {
             assertThat(warnings).isEmpty();
+            // Four groups of three replicas are spread evenly over four hosts.
             assertThat(target.runtime().groups()).hasSize(3);
             fleet.assertIntact("a", "b", "c", "d");
         } else {
@@ -129,6 +131,7 @@ final class FleetPlacementTest {
     @Test
     void controllerMovesNoReplicaWhileHalfOfTheHostsAreUnreachable() {
         FleetScenario fleet = selfHealing(6);
+        // Six hosts have five metadata voters, so three are a quorum. The other hosts stay cut off until heal().
         List<SimulatedHost> quorum = fleet.voters(METADATA).subList(0, 3);
         List<Configuration> before = configurations(fleet);
         fleet.othersThan(quorum.toArray(SimulatedHost[]::new)).forEach(fleet::cutOff);

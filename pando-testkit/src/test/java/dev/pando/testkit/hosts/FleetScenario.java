@@ -49,6 +49,9 @@ import java.util.stream.IntStream;
  * it), and gets a token that identifies the operation. The controller then performs the operation.
  *
  * <p>{@link #create} writes one entry to each new group: the group's name. {@link #assertIntact} checks that entry.
+ *
+ * <p>The hosts' election timeout is 1 s. A created group has three voters. The metadata group has three, or five in a
+ * fleet of five hosts or more.
  */
 final class FleetScenario extends HostScenario {
     static final String METADATA = GroupNames.METADATA;

@@ -89,6 +89,7 @@ final class FleetStuckReplicaTest {
     void rebalanceReturnsLeadershipOnlyAfterTheStall(int stuckHosts) {
         List<SimulatedHost> stuck = fleet.hosts().subList(0, stuckHosts);
         stuck.forEach(host -> setStores(STALL, host));
+        // The stall lasts until RECOVER. A replica counts as stuck after 5 s of it.
         fleet.runFor(10_000);
         List<Long> termsBefore = terms();
 
@@ -99,6 +100,7 @@ final class FleetStuckReplicaTest {
         assertThat(NAMES).map(fleet::awaitLeader).doesNotContainAnyElementsOf(stuck);
 
         stuck.forEach(host -> setStores(RECOVER, host));
+        // A replica still counts as recently slow for 30 s after it has recovered.
         fleet.runFor(40_000);
         fleet.run(FleetScenario.rebalance());
 

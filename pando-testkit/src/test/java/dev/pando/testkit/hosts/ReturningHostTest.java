@@ -101,6 +101,7 @@ final class ReturningHostTest {
                 : fleet.othersThan(fleet.controller()).get(0);
         SimulatedHost impostor = fleet.othersThan(original).get(2);
         HostRecord recorded = fleet.state().hosts().get(original.address());
+        // copyDisk() also kills the host.
         Map<Path, byte[]> files = fleet.copyDisk(original);
         fleet.restart(original);
         fleet.runFor(5_000);

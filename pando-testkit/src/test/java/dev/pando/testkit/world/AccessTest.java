@@ -371,6 +371,7 @@ final class AccessTest {
         cluster.cutOff(members.get(1), List.of(members.get(0), members.get(2)));
 
         grantOnly("a");
+        // A changed policy applies within two refreshes, which are 1 s apart.
         cluster.runFor(2_000);
         assertThat(requester.responses())
                 .extracting(response -> ((Packet.Refused) response).requestId())

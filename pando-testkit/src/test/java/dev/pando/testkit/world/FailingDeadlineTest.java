@@ -192,7 +192,7 @@ final class FailingDeadlineTest {
         assertThatThrownBy(() -> member(first).postponeDeadlineAsync(index, DELAY))
                 .hasMessageContaining("already postponed until");
 
-        // This much later, the same delay no longer counts as a retry.
+        // A request with the same delay counts as a retry for only 60 s.
         cluster.runFor(65_000);
         assertThat(postponeAsClient(index, hour).toString()).contains("already postponed until");
     }

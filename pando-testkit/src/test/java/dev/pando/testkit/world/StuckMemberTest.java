@@ -16,6 +16,9 @@ import org.junit.jupiter.api.Test;
 /**
  * A state machine can report that its store stalls writes, as RocksDB does when its compaction falls behind. If the
  * stall lasts, the member counts as stuck: it is not ready, and leads only if no voter would do better.
+ *
+ * <p>A member is slow after 2.5 s of a stall, and stuck after 5 s. A break reduces that time, but does not reset it. A
+ * member that was slow in the last 30 s does not take over from a healthy or stuck leader.
  */
 final class StuckMemberTest {
 
@@ -45,7 +48,10 @@ final class StuckMemberTest {
         return machine;
     }
 
-    /** Stalls exactly these members, which may be none. Then submits a command, and lets time pass. */
+    /**
+     * Stalls exactly these members, which may be none. Then submits a command, and lets time pass. The stall outlasts
+     * this call, until {@link #stalled} changes again.
+     */
     private void stallFor(long millis, SimulatedMachine... machines) {
         stalled.clear();
         stalled.addAll(List.of(machines));

@@ -159,6 +159,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
     void healthyMemberJoinsWithoutWaitingForAPeriodicComparison() {
         SimulatedMachine joiner = startJoining(Build.USUAL, /* isReplica= */ false);
 
+        // The periodic comparison of results runs once a second, so this limit is shorter than its interval.
         cluster.runUntil(joiner::isReady, 700, "the join");
     }
 

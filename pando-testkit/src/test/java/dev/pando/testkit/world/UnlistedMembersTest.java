@@ -138,6 +138,7 @@ final class UnlistedMembersTest {
         cluster.runFor(5_000);
 
         // The listed member responds late, which gives the old cluster time to dial first.
+        // The pause ends just within the 3 s that the empty peer waits for a response.
         listed.pauseFor(Duration.ofMillis(2_950).toNanos());
         empty.run(failure -> {
             throw failure;

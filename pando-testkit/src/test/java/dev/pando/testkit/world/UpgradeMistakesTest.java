@@ -87,6 +87,8 @@ final class UpgradeMistakesTest {
     }
 
     private void submitNewCommandUnderLoad() {
+        // Members compare checksums of their results once a second. At 20 ms per command, the load covers one
+        // comparison before the new command, and two after it.
         runLoad(70);
         submit("new");
         runLoad(120);

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class WitnessLeadershipTest {
 
+    /** A member's timer ticks 20 times per election timeout, which is 1 s here. */
     private static final long TICK_MS = 50;
 
     @ParameterizedTest
@@ -38,6 +39,7 @@ final class WitnessLeadershipTest {
         long term = member(pair.first).status().term();
 
         pair.first.kill();
+        // A killed process closes its connections, so the followers do not wait for an election timeout.
         pair.cluster.runUntil(() -> leads(pair.second), 100, "the failover");
 
         assertThat(member(pair.second).status().term()).isEqualTo(term + 1);

@@ -25,6 +25,9 @@ import org.junit.jupiter.api.Test;
  * members: {@code pair.first}, which leads at the start, and {@code pair.second}.
  *
  * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
+ *
+ * <p>A witness cannot check the snapshots that it copies. The leader approves an index only after the full members have
+ * had 2.5 s to compare their results up to it.
  */
 @Tag("slow")
 final class WitnessStorageTest {

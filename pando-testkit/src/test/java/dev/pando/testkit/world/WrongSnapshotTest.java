@@ -22,6 +22,9 @@ import org.junit.jupiter.api.Test;
  * join may make it serve that state.
  *
  * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
+ *
+ * <p>Members compare their results once a second. The first repair is due after 5 s, and each further one waits four
+ * times as long.
  */
 final class WrongSnapshotTest extends BuildsScenario {
 
