@@ -67,7 +67,7 @@ final class WitnessRecoveryTest {
         first.compactAsync().join();
         Member second = closeLater(optionsOn("b", "b", sums.options()).join("b:1", "a:1"));
         Member witness = closeLater(optionsOn("w", "w", WITNESS).join("w:1", "a:1"));
-        second.close();
+        second.close(); // the next command can now commit only if the witness stores it
         first.machine(Sums.TYPE).submit(4L);
         assertThat(witness.log().firstIndex()).isGreaterThan(1);
         witness.close();

@@ -4,7 +4,10 @@ import static dev.pando.mutants.SourceModule.RAFT;
 
 import java.util.List;
 
-/** Mutants of what keeps a recovered cluster without hosts and its predecessor from both serving. */
+/**
+ * A recovery creates a new cluster from one member's data. The old cluster, its predecessor, may return, and only one
+ * of the two may keep serving. These mutants break the code that handles this for members that do not run in hosts.
+ */
 final class ClusterRecoveryMutants {
     private ClusterRecoveryMutants() {}
 

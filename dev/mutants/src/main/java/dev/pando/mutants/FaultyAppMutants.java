@@ -5,7 +5,7 @@ import static dev.pando.mutants.SourceModule.STORAGE;
 
 import java.util.List;
 
-/** Mutants of what keeps a faulty application and its operator from changing committed results. */
+/** Mutants of the code that keeps a faulty application and its operator from changing committed results. */
 final class FaultyAppMutants {
     private FaultyAppMutants() {}
 

@@ -26,16 +26,16 @@ final class AtomicFiles {
 
     /** Creates a file that only its owner could ever read. Never replaces a file. */
     static void createKey(Path file, String pem) throws IOException {
-        write(file, pem.getBytes(US_ASCII), OWNER_ONLY, false);
+        write(file, pem.getBytes(US_ASCII), OWNER_ONLY, /* replaces= */ false);
     }
 
-    /** Creates or replaces a file. */
-    static void writeCertificate(Path file, String pem) throws IOException {
-        write(file, pem.getBytes(US_ASCII), READABLE, true);
+    /** Creates or replaces a file that holds no secret, such as a certificate. */
+    static void writePublic(Path file, String text) throws IOException {
+        write(file, text.getBytes(US_ASCII), READABLE, /* replaces= */ true);
     }
 
     static void replaceKey(Path file, String pem) throws IOException {
-        write(file, pem.getBytes(US_ASCII), OWNER_ONLY, true);
+        write(file, pem.getBytes(US_ASCII), OWNER_ONLY, /* replaces= */ true);
     }
 
     static void copyKey(Path source, Path target) throws IOException {
@@ -49,7 +49,7 @@ final class AtomicFiles {
     /** Leaves an identical target alone, so that it keeps the owner and permissions that the operator gave it. */
     private static void copy(Path source, Path target, String permissions) throws IOException {
         if (!Files.exists(target) || Files.mismatch(source, target) >= 0) {
-            write(target, Files.readAllBytes(source), permissions, true);
+            write(target, Files.readAllBytes(source), permissions, /* replaces= */ true);
         }
     }
 

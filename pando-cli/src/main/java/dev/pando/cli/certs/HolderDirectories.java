@@ -55,7 +55,7 @@ record HolderDirectories(TlsDirectory originals) {
         }
         Path ignoreFile = root().resolve(".gitignore");
         if (!Files.exists(ignoreFile)) { // a repository that ignores DIR must not pick up the copied keys
-            AtomicFiles.writeCertificate(ignoreFile, "*\n");
+            AtomicFiles.writePublic(ignoreFile, "*\n");
         }
         TlsDirectory own = new TlsDirectory(root().resolve(files.name()));
         Pair copies = new Pair(own.path(), files.name());
@@ -83,7 +83,7 @@ record HolderDirectories(TlsDirectory originals) {
             serials.add(serial);
         }
         if (canWrite(serialsRoot())) {
-            AtomicFiles.writeCertificate(serialsFile(files), String.join("\n", serials) + "\n");
+            AtomicFiles.writePublic(serialsFile(files), String.join("\n", serials) + "\n");
         }
         return serials;
     }

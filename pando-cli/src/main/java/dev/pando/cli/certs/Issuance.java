@@ -162,7 +162,7 @@ final class Issuance {
             AtomicFiles.createKey(authorityKey, authority.key() + authority.certificate());
         }
         if (!Files.exists(directory.authorities())) {
-            AtomicFiles.writeCertificate(directory.authorities(), authority.certificate());
+            AtomicFiles.writePublic(directory.authorities(), authority.certificate());
         }
         List<Outcome> outcomes = new ArrayList<>();
         Action action = isNewAuthority ? Action.CREATED : Action.KEPT;
@@ -186,7 +186,7 @@ final class Issuance {
             AtomicFiles.createKey(files.key(), change.key());
         }
         if (change.certificate() != null) {
-            AtomicFiles.writeCertificate(files.certificate(), change.certificate());
+            AtomicFiles.writePublic(files.certificate(), change.certificate());
         }
         Path own = holders.update(files);
         X509CertificateHolder written = certificateOf(files);

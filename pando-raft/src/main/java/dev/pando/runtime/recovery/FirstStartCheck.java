@@ -24,6 +24,7 @@ public final class FirstStartCheck {
             addresses.addAll(resources.hints());
             addresses.removeIf(node.advertised()::equals);
         }
+        // A survey without addresses finds nothing, so the check passes.
         Decision decision = new Decision(node, resources, ancestry, onSuccess);
         new PredecessorSurvey(node, resources.environment().transport(), ancestry.descent(), decision).start(addresses);
     }
@@ -32,6 +33,7 @@ public final class FirstStartCheck {
             implements PredecessorSurvey.Observer {
         @Override
         public void onFound(PredecessorSurvey survey, String address, ClusterId predecessor) {
+            // Only the recoveries since this member last ran count. Their predecessors are the "unchecked" ones.
             if (isAlive(survey, predecessor) && ancestry.uncheckedPredecessors().contains(predecessor)) {
                 Displacement.stop(node, resources, predecessor);
             }

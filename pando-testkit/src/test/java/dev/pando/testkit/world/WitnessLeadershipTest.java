@@ -24,7 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>A witness is a voter that stores the log and snapshots, but runs no state machine. The other members are full
  * members.
  *
- * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
+ * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands. The
+ * tests check A, and {@link WitnessedPair#writeTwoSnapshotsWorth} writes only to B. A member's {@code sources} are the
+ * hosts from which it has fetched snapshots.
  */
 @Tag("slow")
 final class WitnessLeadershipTest {

@@ -146,6 +146,8 @@ public final class MetadataGroup {
     /**
      * Tries a short linearizable read, and returns whether {@link #state} is now current. Without a known leader it
      * returns false at once, unless the replica has just started and may be about to find one.
+     *
+     * <p>It also returns false if a merge has dissolved this fleet, because the other fleet takes over its records.
      */
     public CompletableFuture<Boolean> confirm() {
         long uptimeNanos = async.loop().nanoTime() - startNanos;
@@ -174,16 +176,20 @@ public final class MetadataGroup {
     }
 
     /**
-     * Submits a command that changes which cluster owns a name, and then a command without effect.
+     * Submits a command that changes which cluster owns a group name, and then a command without effect. Returns true
+     * if the first command succeeds, even if the second fails.
      *
      * <p>A log stores the fact that an entry is committed only together with a later entry. Without the second command,
      * a host that restarts without a quorum would not apply the decision, and a fleet that is rebuilt from that host
-     * would lose it. {@link Command.Upgrade} serves as the second command, because the ledger exists already.
+     * would lose it.
+     *
+     * <p>The second command is {@link Command.Upgrade}, which creates the fleet's {@link Ledger} of past deletions and
+     * recoveries. It changes nothing here, because only a fleet that has a ledger makes such decisions.
      */
     public CompletableFuture<Boolean> decide(Command.OfLedger decision) {
         return submit(decision)
                 .thenCompose(done -> Async.succeeds(submit(new Command.Upgrade())))
-                .thenApply(isFollowed -> true);
+                .thenApply(ignored -> true);
     }
 
     /** Describes the fleet as this replica knows it. Called by any thread. */

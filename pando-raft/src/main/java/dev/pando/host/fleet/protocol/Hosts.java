@@ -10,8 +10,9 @@ import dev.pando.internal.loop.Async;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends requests to hosts by address. Clients and hosts each have an implementation, so the same survey code runs in
- * both. The futures complete on the caller's event loop. If the host throws an exception, the future fails with it.
+ * Sends requests to hosts by address. Clients and hosts each have an implementation, so both can query a fleet's
+ * hosts with the same code. The futures complete on the caller's event loop. If the host throws an exception, the
+ * future fails with it.
  */
 public interface Hosts {
 

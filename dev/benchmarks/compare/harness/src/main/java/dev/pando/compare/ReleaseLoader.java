@@ -7,7 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** Loads Pando from a release's jars, with its own copy of the adapter. The harness is shared. Thread-safe. */
+/**
+ * Loads Pando from a release's jars, so that one JVM can compare that release with the current build.
+ *
+ * <p>The adapter is the code through which the benchmark harness calls Pando. This loader defines its own copy of the
+ * adapter, which therefore calls the release. Both versions share the harness. Thread-safe.
+ */
 final class ReleaseLoader extends URLClassLoader {
     ReleaseLoader(Path jars, Class<?> adapter) throws IOException {
         super(new URL[] {adapter.getProtectionDomain().getCodeSource().getLocation()}, adapter.getClassLoader());
