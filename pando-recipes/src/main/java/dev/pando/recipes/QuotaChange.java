@@ -5,7 +5,8 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * A change of a recipe's quota. Needs protocol level 3.
+ * A command that changes a recipe's size limit, its {@link Quota}. A recipe stores a default quota, and an explicit one
+ * that overrides the default. Needs protocol level 3.
  *
  * @param isDefault whether it changes the default quota, and not the explicit one
  * @param bytes the quota, or {@link #UNSET}

@@ -94,7 +94,8 @@ final class Reconciler {
 
     /**
      * @param changed the groups whose replicas may have changed since the last call
-     * @param former see {@link Claims#submitForgotten}
+     * @param former the state of this host's previous replica of the metadata group ({@link FormerMetadata}). It may
+     *     list groups that the fleet has forgotten
      */
     CompletableFuture<?> run(Collection<String> changed, Metadata former) {
         long removals = group.state().removals();
@@ -130,8 +131,10 @@ final class Reconciler {
     }
 
     /**
-     * Fences the replicas to which the metadata objects. {@link Screening} usually does that first, but ignores
-     * metadata that seems older than a replica's standing. The linearizable read here overrules any standing.
+     * Fences (keeps stopped) the replicas whose cluster is an orphan, was replaced, or shares its name with another
+     * owner. {@link Screening} usually does that first, but ignores metadata that seems older than the host's own
+     * record of who owns the name, the {@link Standing}. This method reads the metadata linearizably, so it can
+     * overrule that record.
      */
     private CompletableFuture<?> fenceContested(List<ReplicaView> replicas) {
         List<ReplicaView> contested = replicas.stream()
@@ -147,6 +150,7 @@ final class Reconciler {
         });
     }
 
+    /** Returns the metadata's reason to fence a replica, unless the replica is fenced already. */
     private Optional<Standing> objectionTo(ReplicaView replica) {
         return Objections.recorded(group.state(), replica.group(), replica.cluster())
                 .filter(objection -> !host.standingOf(replica.group()).isFenced());
@@ -280,21 +284,25 @@ final class Reconciler {
 
     /**
      * Moves an obsolete replica to the trash, from which an operator can get it back. Its files are deleted at once
-     * only if the deletion of its group is still in flight, or if the replica has never served.
+     * only if the deletion of its group is still in flight, or if the group was deleted and the replica is still
+     * starting.
      */
     private CompletableFuture<?> remove(ReplicaView replica, Metadata state, boolean wasInContact) {
         if (!state.isDeleted(replica.group(), replica.cluster())) {
             return host.trash(replica, "The replica was removed from its group while this host was out of contact.");
         }
         boolean isBeingDeleted = state.isBeingDeleted(replica.cluster());
-        boolean isRecorded = state.hasTombstone(replica.cluster());
-        boolean isAbandoned = replica.state() == HostedGroup.State.STARTING && (isRecorded || wasInContact);
+        // Without a tombstone, the deletion is only inferred from the cluster's absence in the metadata. That is wrong
+        // if the metadata was restored from an old disk, so a host that was out of contact does not rely on it.
+        boolean hasTombstone = state.hasTombstone(replica.cluster());
+        boolean isDeletionTrusted = hasTombstone || wasInContact;
+        boolean isAbandoned = replica.state() == HostedGroup.State.STARTING && isDeletionTrusted;
         if (isBeingDeleted || isAbandoned) {
             return host.purge(replica);
         }
         return host.trash(
                 replica,
-                isRecorded
+                hasTombstone
                         ? "The group was deleted while this host was out of contact."
                         : "The fleet's metadata no longer lists the group.");
     }

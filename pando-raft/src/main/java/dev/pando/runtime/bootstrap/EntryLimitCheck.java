@@ -18,7 +18,10 @@ import java.util.List;
  * largest entry, and fails the start in that case. Runs on the thread that starts the member.
  */
 final class EntryLimitCheck {
-    /** By how much a stored entry may exceed a lowered limit: half of what a frame allows for a batch. */
+    /**
+     * By how much a stored entry may exceed a lowered limit. A frame holds 8 MiB more than the limit, so such an entry
+     * can still be sent.
+     */
     private static final int TOLERATED_BYTES = 4 << 20;
 
     private static final int READ_BYTES = 1 << 20;

@@ -63,6 +63,7 @@ final class ExpectedClusterTest {
 
     @Test
     void replacedFilesOfTheSameClusterAreDeleted() {
+        // Tells the simulator's checks that b is expected to lose its data.
         shared.history().damaged(b.machine());
         scenario.await(b.runtime().replace("g", List.of(a.address())));
 

@@ -19,7 +19,10 @@ public sealed interface Command {
     /** The commands that a client may send. */
     sealed interface OfClient extends Command {}
 
-    /** The commands that need protocol level 4, because they use the {@link Ledger}. */
+    /**
+     * The commands that use the {@link Ledger}, the part of the metadata that records deletions and recoveries. They
+     * need protocol level 4.
+     */
     sealed interface OfLedger extends Command {}
 
     /** Records an operation. A retry has the same token, and is ignored. A deletion frees its names at once. */
@@ -32,8 +35,8 @@ public sealed interface Command {
     record Undrain(String host) implements OfClient {}
 
     /**
-     * Makes the controller enrol the host at an address. If the fleet lists that address already, the command has an
-     * effect only if the id is given and differs from the recorded one.
+     * Lists a host that has yet to report its replicas, so that the controller enrols it. If the address is listed
+     * already, its host must enrol again only if {@code id} is given and differs from the recorded one.
      */
     record Expect(String host, @Nullable MemberId id) implements OfClient {}
 
@@ -100,18 +103,23 @@ public sealed interface Command {
     /** Starts the ledger. */
     record Upgrade() implements OfLedger {}
 
-    /** The second command of a rebuilt fleet. It starts the ledger, and takes over the predecessor's names. */
+    /**
+     * Follows {@link Init} in a fleet that replaces one whose metadata group has lost its quorum. It starts the ledger,
+     * and takes over the group names of the old fleet, the predecessor.
+     */
     record Rebuild(Origin origin, Metadata predecessor) implements OfLedger {}
 
     /** Records clusters that a host has and the fleet does not know. */
     record Import(List<Claim> claims) implements OfLedger {}
 
     /**
-     * A cluster's claim to its name.
+     * A cluster that a host asks the fleet to record. {@link NameChanges#decide} makes it an owner of its group name,
+     * or an orphan, which keeps its data but does not serve.
      *
      * @param mayHaveOwned whether clients may have used the cluster under this name
-     * @param succession {@link Succession#NONE} unless the cluster was recovered
-     * @param deposed the name's owner as the host saw it, if that is a predecessor and has lost its quorum
+     * @param succession the clusters that this one has replaced, for example in a recovery; or {@link Succession#NONE}
+     * @param deposed the name's current owner, if this cluster replaces it and the host saw it without a quorum. It
+     *     becomes an orphan if this cluster gets the name
      */
     record Claim(GroupRecord group, boolean mayHaveOwned, Succession succession, Optional<GroupRecord> deposed) {}
 
@@ -126,7 +134,11 @@ public sealed interface Command {
      */
     record Invite(String host, ClusterId fleet) implements OfClient, OfLedger {}
 
-    /** Sets {@link Origin#isCopy}, if this is the named fleet and its rebuild was not confirmed. */
+    /**
+     * Records whether this fleet was rebuilt from a copy of a data directory whose original still runs in the old fleet
+     * (see {@link Origin}). It is ignored if {@code fleet} is another fleet, or if an operator has confirmed the
+     * rebuild with {@link Invite}.
+     */
     record MarkCopy(ClusterId fleet, boolean isCopy) implements OfClient, OfLedger {}
 
     /** Like {@link Dissolve}, for a merge that an operator has requested. */
