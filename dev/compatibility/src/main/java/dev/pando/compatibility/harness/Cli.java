@@ -26,9 +26,11 @@ public final class Cli {
     static Cli start(Sandbox sandbox, Build build) throws IOException {
         Path patches = sandbox.path("cli-patch-" + build.name());
         PatchedClasses.write(build, build.mainClass(), patches, Cli::redirectExit);
-        return new Cli(sandbox.program(build, List.of(patches), CliRunner.class, List.of(build.mainClass())));
+        Child runner = sandbox.program(build, List.of(patches), CliRunner.class, List.of(build.mainClass()));
+        return new Cli(runner);
     }
 
+    /** Replaces calls of {@code System.exit} with {@link CliRunner#exit}, so that the process outlives a command. */
     private static void redirectExit(MethodNode method) {
         for (AbstractInsnNode instruction : method.instructions) {
             if (instruction instanceof MethodInsnNode call
@@ -49,7 +51,8 @@ public final class Cli {
             }
             line = process.line();
         }
-        return new Outcome(Integer.parseInt(line.substring(CliRunner.EXITED.length())), lines);
+        int exitCode = Integer.parseInt(line.substring(CliRunner.EXITED.length()));
+        return new Outcome(exitCode, lines);
     }
 
     /** Returns a command's output; fails unless it exits with 0. */

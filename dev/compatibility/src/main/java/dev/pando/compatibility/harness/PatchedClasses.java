@@ -10,7 +10,10 @@ import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/** Writes changed copies of a build's classes, for the overrides of {@link Sandbox#program}. */
+/**
+ * Some checks must change the behaviour of a build that is already compiled. This class writes a modified copy of one
+ * of its classes to a directory, which {@link Sandbox#program} then puts before the build on the class path.
+ */
 public final class PatchedClasses {
     private PatchedClasses() {}
 

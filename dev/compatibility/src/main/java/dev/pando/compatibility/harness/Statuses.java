@@ -6,7 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 public final class Statuses {
     private Statuses() {}
 
-    /** Whether the protocol level has risen as far as it does without a command that needs more. */
+    /**
+     * Returns whether the protocol level has reached the level to which upgraded members raise it by themselves. The
+     * level rises further only when a command needs that.
+     */
     public static boolean isAtDefaultLevel(JsonNode status) {
         return status.required("protocolLevel").asInt() >= RunningMember.CATALOG_LEVEL;
     }

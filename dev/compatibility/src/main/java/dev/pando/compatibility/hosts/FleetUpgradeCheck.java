@@ -2,16 +2,21 @@ package dev.pando.compatibility.hosts;
 
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
+import dev.pando.compatibility.harness.RunningHost;
 import dev.pando.compatibility.harness.Sandbox;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Upgrades a fleet of the release while clients of both builds write. One host goes first with the protocol level held,
- * and is rolled back. A new host of each build then joins and takes over a drained host's replicas, and finally all are
- * upgraded. At each stage, one build's CLI changes groups on hosts of the other. The {@link RecoveryRules} must apply
- * once the last host is upgraded.
+ * Upgrades a fleet from a release to the current build while clients of both builds write.
+ *
+ * <p>First, one host is upgraded and rolled back. Its protocol level is held at the release's, which keeps the rollback
+ * possible. Next, a new host of each build joins and takes over the replicas of a drained host. Finally, all hosts are
+ * upgraded, after which the {@link RecoveryRules} must apply.
+ *
+ * <p>At each stage, one build's CLI changes groups on hosts of the other build. In the calls of {@link LoadedHosts}, a
+ * leading number is a host's position, and the first build is usually the one whose CLI is used.
  */
 public final class FleetUpgradeCheck implements Check {
     @Override
@@ -24,24 +29,27 @@ public final class FleetUpgradeCheck implements Check {
         LoadedHosts hosts = LoadedHosts.start(sandbox, release, current);
         hosts.awaitFleet(current, LoadedHosts.SIZE);
         String fleet = hosts.fleetId(release);
-        String held = "--max-protocol-level=" + hosts.protocolLevel();
+        String holdLevel = "--max-protocol-level=" + hosts.protocolLevel();
         Path releasedBackup = hosts.backUp(release);
         hosts.createAndDeleteCopy(current, release);
 
-        hosts.restart(0, release, current, held);
+        hosts.restart(0, /* cli= */ release, /* build= */ current, holdLevel);
         hosts.awaitFleet(current, LoadedHosts.SIZE);
         hosts.createAndDeleteCopy(release, current);
-        hosts.restart(0, current, release);
+        hosts.restart(0, /* cli= */ current, /* build= */ release);
 
         // The host that was restarted or added last leads, so each build sends snapshots to the other.
-        hosts.replaceInFleet(1, current, hosts.launchEmpty(current, held, hosts.joinOption()));
-        hosts.restoreAndCompare(release, hosts.backUp(current));
-        hosts.replaceInFleet(2, release, hosts.launchEmpty(release, hosts.joinOption()));
+        RunningHost currentHost = hosts.launchEmpty(current, holdLevel, hosts.joinOption());
+        hosts.replaceInFleet(1, current, currentHost);
+        Path currentBackup = hosts.backUp(current);
+        hosts.restoreAndCompare(release, currentBackup);
+        RunningHost releasedHost = hosts.launchEmpty(release, hosts.joinOption());
+        hosts.replaceInFleet(2, release, releasedHost);
 
         RecoveryRules rules = new RecoveryRules(hosts, sandbox, release, current);
         for (int i = 0; i < LoadedHosts.SIZE; i++) {
             rules.expectNotInForce();
-            hosts.restart(i, release, current);
+            hosts.restart(i, /* cli= */ release, /* build= */ current);
             hosts.awaitFleet(current, LoadedHosts.SIZE);
             hosts.createAndDeleteCopy(release, current);
             hosts.createAndDeleteCopy(current, release);

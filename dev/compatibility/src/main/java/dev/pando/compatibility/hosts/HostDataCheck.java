@@ -20,12 +20,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Passes a host's directory from the release to the current build and back, each time after a simulated power loss.
- * Both builds then change groups. For a release without fleets, that forms one, which imports the groups, and whose
- * directory the release must reject. A later release must open it.
+ * Checks that each build replays the other's journal. A host makes its groups' appends durable in one shared journal,
+ * and fsyncs their log segments only later, at a checkpoint.
  *
- * <p>SIGKILL alone leaves every write in the page cache, so a build that ignored the journal would pass. The check
- * therefore also undoes the last writes to the segments, after which only the journal has them.
+ * <p>The check passes a host's directory from the release to the current build and back, each time after a simulated
+ * power loss. SIGKILL alone leaves every write in the page cache, so a build that ignored the journal would pass. The
+ * check therefore also undoes the last writes to the segments, after which only the journal has them.
+ *
+ * <p>Finally, the check creates and deletes a group on the current build, which forms a fleet if there is none yet. A
+ * release without fleets must then reject the directory. A later release must open it.
  */
 public final class HostDataCheck implements Check {
     private static final List<String> GROUPS = List.of("orders", "users");
@@ -60,33 +63,33 @@ public final class HostDataCheck implements Check {
             sandbox.cli(release).runSuccessfully("groups", "create", via, TIMEOUT, "--replicas=1", group);
         }
         createAndDelete(sandbox.cli(release), sandbox.cli(release), via);
-        List<String> held = new ArrayList<>(ONE_SEGMENT);
-        held.add("--max-protocol-level=" + host.protocolLevel(GROUPS.get(0)));
+        List<String> withLevelHeld = new ArrayList<>(ONE_SEGMENT);
+        withLevelHeld.add("--max-protocol-level=" + host.protocolLevel(GROUPS.get(0)));
         host.process().terminate(); // the restart empties the journal
         host = RunningHost.launch(sandbox, release, host.data(), host.address(), ONE_SEGMENT);
 
         Map<String, List<String>> acknowledged = new HashMap<>();
         List<String> problems = new ArrayList<>();
-        append(host, acknowledged);
+        appendToEachGroup(host, acknowledged);
         Build writer = release;
         for (Build reader : List.of(current, release)) {
-            appendAndLosePower(sandbox, writer, host, held, acknowledged);
+            appendAndLosePower(sandbox, writer, host, withLevelHeld, acknowledged);
             sandbox.cli(reader).runSuccessfully("verify", host.data().toString());
-            host = RunningHost.launch(sandbox, reader, host.data(), host.address(), held);
-            append(host, acknowledged);
+            host = RunningHost.launch(sandbox, reader, host.data(), host.address(), withLevelHeld);
+            appendToEachGroup(host, acknowledged);
             compare(host, acknowledged).forEach(problem -> problems.add("build " + reader.name() + ", " + problem));
             writer = reader;
         }
 
         host.process().terminate();
-        host = RunningHost.launch(sandbox, current, host.data(), host.address(), held);
+        host = RunningHost.launch(sandbox, current, host.data(), host.address(), withLevelHeld);
         createAndDelete(sandbox.cli(current), sandbox.cli(release), via);
-        append(host, acknowledged);
+        appendToEachGroup(host, acknowledged);
         compare(host, acknowledged).forEach(problem -> problems.add("in a fleet, " + problem));
         host.process().kill();
         if (release.isAtLeast("0.3")) {
-            host = RunningHost.launch(sandbox, release, host.data(), host.address(), held);
-            append(host, acknowledged); // a restarted replica serves only what it knows to be committed
+            host = RunningHost.launch(sandbox, release, host.data(), host.address(), withLevelHeld);
+            appendToEachGroup(host, acknowledged); // a restarted replica serves only what it knows to be committed
             compare(host, acknowledged).forEach(problem -> problems.add("after the rollback, " + problem));
         } else {
             host.expectRejectedStart(sandbox, release, "host-identity.*format");
@@ -111,24 +114,25 @@ public final class HostDataCheck implements Check {
         RunningHost host = running;
         Path markFile = host.data().resolve("journal/mark");
         for (int checkpoints = 0; checkpoints < MAX_CHECKPOINTS; checkpoints++) {
-            byte[] mark = Files.readAllBytes(markFile);
+            byte[] markBefore = Files.readAllBytes(markFile);
             Map<Path, byte[]> segments = readSegments(host);
             for (int i = 0; i < JOURNALED_APPENDS; i++) {
-                append(host, acknowledged);
+                appendToEachGroup(host, acknowledged);
             }
             host.process().kill();
-            if (Arrays.equals(mark, Files.readAllBytes(markFile))) {
+            boolean tookCheckpoint = !Arrays.equals(markBefore, Files.readAllBytes(markFile));
+            if (!tookCheckpoint) {
                 undoWrites(segments);
                 return;
             }
             // The checkpoint has fsynced the segments, so a power loss could not undo these appends.
             host = RunningHost.launch(sandbox, build, host.data(), host.address(), options);
-            append(host, acknowledged);
+            appendToEachGroup(host, acknowledged);
         }
         throw new IOException(host.process().describe("keeps taking checkpoints, which leave nothing to replay"));
     }
 
-    /** Skips a fleet's metadata group, which writes at times of its own. */
+    /** Returns the content of each log segment, except those of the metadata group, which writes at any time. */
     private static Map<Path, byte[]> readSegments(RunningHost host) throws IOException {
         Map<Path, byte[]> segments = new HashMap<>();
         Path replicas = host.data().resolve("replicas");
@@ -156,8 +160,8 @@ public final class HostDataCheck implements Check {
         }
     }
 
-    /** Appends one entry to each group. */
-    private static void append(RunningHost host, Map<String, List<String>> acknowledged)
+    /** Appends one entry to each group, and records it under the group's name as a line of "index payload". */
+    private static void appendToEachGroup(RunningHost host, Map<String, List<String>> acknowledged)
             throws IOException, InterruptedException {
         for (String group : GROUPS) {
             List<String> entries = acknowledged.computeIfAbsent(group, unused -> new ArrayList<>());

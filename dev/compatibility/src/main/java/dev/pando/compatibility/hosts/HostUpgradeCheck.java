@@ -9,9 +9,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Upgrades three standalone hosts of the release while clients of both builds write. One host goes first with the protocol level
- * held, exchanges replicas with hosts of the release, and is rolled back. Then all are upgraded and form a fleet,
- * which the release's CLI administers without knowing of fleets.
+ * Upgrades three hosts of a release without fleets, while clients of both builds write.
+ *
+ * <p>First, one host of the current build exchanges replicas with hosts of the release, and is rolled back. Its
+ * protocol level is held at the release's, which keeps the rollback possible. Then all hosts are upgraded and form a
+ * fleet, which the release's CLI administers without knowing of fleets.
+ *
+ * <p>In the calls of {@link LoadedHosts}, a leading number is a host's position, and the first build is usually the one
+ * whose CLI is used.
  */
 public final class HostUpgradeCheck implements Check {
     @Override
@@ -23,20 +28,23 @@ public final class HostUpgradeCheck implements Check {
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         LoadedHosts hosts = LoadedHosts.start(sandbox, release, current);
         int level = hosts.protocolLevel();
-        String held = "--max-protocol-level=" + level;
+        String holdLevel = "--max-protocol-level=" + level;
         Path releasedBackup = hosts.backUp(release);
 
         // The host that was restarted or added last leads, so each build sends snapshots to the other.
-        hosts.drain(0, release, hosts.launchEmpty(current, held));
-        hosts.restoreAndCompare(release, hosts.backUp(current));
-        hosts.drain(1, release, hosts.launchEmpty(release));
-        hosts.restart(0, release, current, held, hosts.peersOption());
+        RunningHost currentHost = hosts.launchEmpty(current, holdLevel);
+        hosts.drain(0, release, currentHost);
+        Path currentBackup = hosts.backUp(current);
+        hosts.restoreAndCompare(release, currentBackup);
+        RunningHost releasedHost = hosts.launchEmpty(release);
+        hosts.drain(1, release, releasedHost);
+        hosts.restart(0, /* cli= */ release, /* build= */ current, holdLevel, hosts.peersOption());
         hosts.expectUpgradeDemanded(current, List.of(1, 2));
         hosts.expectOneClusterForEachGroup(current);
-        hosts.restart(0, current, release);
+        hosts.restart(0, /* cli= */ current, /* build= */ release);
 
         for (int i = 0; i < LoadedHosts.SIZE; i++) {
-            hosts.restart(i, current, current, hosts.peersOption());
+            hosts.restart(i, /* cli= */ current, /* build= */ current, hosts.peersOption());
         }
         hosts.awaitFleet(current, LoadedHosts.SIZE);
         hosts.awaitDefaultLevel();
@@ -47,7 +55,8 @@ public final class HostUpgradeCheck implements Check {
         hosts.drain(2, release, joined);
         int writes = hosts.stopLoadAndCompare(release);
         hosts.createAndDeleteCopy(release, current);
-        hosts.restoreAndCompare(release, hosts.backUp(release));
+        Path fleetBackup = hosts.backUp(release);
+        hosts.restoreAndCompare(release, fleetBackup);
         hosts.restoreAndCompare(current, releasedBackup);
         hosts.expectOneClusterForEachGroup(release);
         return new Result(

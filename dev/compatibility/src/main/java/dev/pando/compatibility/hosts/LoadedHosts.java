@@ -21,9 +21,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Three host processes with a sharded map, to which a client of each build writes continuously, and an idle group with
- * a compacted log. Writes are lines of "version value". A parameter named {@code cli} is the build whose CLI performs an
- * operation. A wrong result throws.
+ * The hosts that {@link HostUpgradeCheck} and {@link FleetUpgradeCheck} upgrade: three processes, identified by their
+ * positions 0 to 2. They run a sharded map, to which a client of each build writes continuously, and an idle group with
+ * a compacted log.
+ *
+ * <p>Each acknowledged write is recorded as a line of "version value", to be compared with what the hosts store. A
+ * parameter named {@code cli} is the build whose CLI performs an operation. A method that sees a wrong result throws an
+ * {@link IOException}, which fails the check.
  */
 final class LoadedHosts {
     static final int SIZE = 3;
@@ -94,7 +98,8 @@ final class LoadedHosts {
 
     /** Moves a host's replicas to an empty host, which takes its position. */
     void drain(int position, Build cli, RunningHost empty) throws IOException, InterruptedException {
-        RunningHost drained = hosts.set(position, empty);
+        RunningHost drained = hosts.get(position);
+        hosts.set(position, empty);
         pando(cli, "groups", "drain", drained.address());
         drained.process().terminate();
         followAndLead(hosts.get(position));
@@ -137,13 +142,15 @@ final class LoadedHosts {
     void expectUpgradeDemanded(Build cli, List<Integer> positions) throws IOException, InterruptedException {
         Child create = expectRejectedCreate(cli, hosts.get(0), COPY, "upgrade");
         for (int i = 0; i < SIZE; i++) {
-            if (create.errorOutput().contains(hosts.get(i).address()) != positions.contains(i)) {
+            boolean isNamed = create.errorOutput().contains(hosts.get(i).address());
+            boolean needsUpgrade = positions.contains(i);
+            if (isNamed != needsUpgrade) {
                 throw new IOException(create.describe("named the wrong hosts of " + List.of(addresses())));
             }
         }
     }
 
-    /** Checks that a CLI that knows only an empty host cannot give an imported name a second cluster. */
+    /** Checks that the CLI cannot create the idle group again, even through a host that has no replica of it. */
     void expectNameTaken(Build cli, RunningHost empty) throws IOException, InterruptedException {
         expectRejectedCreate(cli, empty, IDLE_GROUP, "already");
     }
@@ -159,7 +166,8 @@ final class LoadedHosts {
             throws IOException, InterruptedException {
         Child create = sandbox.pando(
                 cli, List.of("groups", "create", group, "--replicas=1", "--timeout=1m", "--via=" + via.address()));
-        if (!create.awaitFailure().toLowerCase(Locale.ROOT).contains(expected)) {
+        String error = create.awaitFailure().toLowerCase(Locale.ROOT);
+        if (!error.contains(expected)) {
             throw new IOException(create.describe("failed without mentioning '" + expected + "'"));
         }
         return create;
@@ -216,20 +224,24 @@ final class LoadedHosts {
         for (RunningHost host : hosts) {
             List<JsonNode> entries = new ArrayList<>();
             for (String group : groups) {
-                String cursor = "";
-                do {
-                    JsonNode page = host.http().getJson("/groups/" + group + "/keys?limit=1000" + cursor);
-                    page.required("entries").forEach(entries::add);
-                    cursor = page.required("more").asBoolean()
-                            ? "&after="
-                                    + entries.get(entries.size() - 1)
-                                            .required("key")
-                                            .asText()
-                            : "";
-                } while (!cursor.isEmpty());
+                entries.addAll(readAllEntries(host, group));
             }
             expect(groups + " on " + host.data().getFileName(), writes, entries);
         }
+    }
+
+    private static List<JsonNode> readAllEntries(RunningHost host, String group)
+            throws IOException, InterruptedException {
+        String route = "/groups/" + group + "/keys?limit=1000";
+        List<JsonNode> entries = new ArrayList<>();
+        JsonNode page = host.http().getJson(route);
+        page.required("entries").forEach(entries::add);
+        while (page.required("more").asBoolean()) {
+            String lastKey = entries.get(entries.size() - 1).required("key").asText();
+            page = host.http().getJson(route + "&after=" + lastKey);
+            page.required("entries").forEach(entries::add);
+        }
+        return entries;
     }
 
     private static void expect(String source, List<String> writes, List<JsonNode> entries) throws IOException {
@@ -257,6 +269,7 @@ final class LoadedHosts {
         }
     }
 
+    /** Lets the host replicate writes, then makes it the leader of every group, and waits for more writes. */
     private void followAndLead(RunningHost host) throws IOException, InterruptedException {
         awaitWrites();
         for (String group : GROUPS) {
@@ -295,6 +308,7 @@ final class LoadedHosts {
         return RunningHost.launch(sandbox, build, data, listen, all);
     }
 
+    /** Runs a CLI command against the hosts, and returns its output. The command must succeed. */
     String pando(Build cli, String... command) throws IOException, InterruptedException {
         return sandbox.cli(cli).runSuccessfully(throughAllHosts(command).toArray(String[]::new));
     }
@@ -313,7 +327,9 @@ final class LoadedHosts {
     }
 
     private Path newDirectory(String kind) {
-        return sandbox.path(kind + "-" + directories++);
+        Path directory = sandbox.path(kind + "-" + directories);
+        directories++;
+        return directory;
     }
 
     private static List<String> concat(List<String> first, String... more) {

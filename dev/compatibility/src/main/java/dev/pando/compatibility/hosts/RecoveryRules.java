@@ -15,10 +15,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Checks from when an upgraded fleet follows the rules that need its ledger. A wrong result throws. */
+/**
+ * Checks that a fleet starts to apply its recovery rules exactly when its last host is upgraded. The rules need the
+ * ledger, a part of the fleet's metadata that releases before 0.4 lack; see docs/internals/disasters.md.
+ *
+ * <p>{@link FleetUpgradeCheck} calls this class. A wrong result throws an {@link IOException}.
+ */
 record RecoveryRules(LoadedHosts hosts, Sandbox sandbox, Build release, Build current) {
     private static final String DELETED_GROUP = "deleted";
+    /** The position of the host that is stopped and returns. */
     private static final int RETURNING = LoadedHosts.SIZE - 1;
+
     private static final long POLL_MS = 200;
 
     /**
@@ -30,12 +37,20 @@ record RecoveryRules(LoadedHosts hosts, Sandbox sandbox, Build release, Build cu
 
     /** Checks that a fleet with a host of a release without a ledger rejects a command that needs one. */
     void expectNotInForce() throws IOException, InterruptedException {
-        if (!release.isAtLeast("0.4") && adoptOwnCluster().exitCode() == 0) {
+        if (release.isAtLeast("0.4")) {
+            return;
+        }
+        Cli.Outcome adoption = adoptOwnCluster();
+        if (adoption.exitCode() == 0) {
             throw new IOException("`groups adopt` succeeded before all hosts were upgraded.");
         }
     }
 
-    /** A host misses a deletion, and returns with a needless recovery of a group that the release has created. */
+    /**
+     * Stops a host, deletes one group meanwhile, and runs {@code recover} on the host's replica of another group, which
+     * is still healthy on the other hosts. When the host returns, it must move the deleted replica to its trash. It
+     * must keep the recovered replica as an orphan, which no longer serves the group's name. Both must stay readable.
+     */
     void expectInForce() throws IOException, InterruptedException {
         await("`groups adopt` to succeed", () -> adoptOwnCluster().exitCode() == 0);
         hosts.pando(release, "groups", "create", DELETED_GROUP);
@@ -61,7 +76,9 @@ record RecoveryRules(LoadedHosts hosts, Sandbox sandbox, Build release, Build cu
         hosts.restoreAndCompare(current, exported);
     }
 
-    /** Changes nothing, because the cluster has the name already. */
+    /**
+     * Runs {@code groups adopt}, which needs the ledger. It changes nothing, because it names the group's own cluster.
+     */
     private Cli.Outcome adoptOwnCluster() throws IOException, InterruptedException {
         String cluster = hosts.host(0).status(IDLE_GROUP).required("clusterId").asText();
         return hosts.tryPando(current, "groups", "adopt", IDLE_GROUP, "--cluster", cluster, "--yes");

@@ -11,13 +11,17 @@ import java.util.List;
  * host's address, and that number.
  */
 public final class AwaitFleet {
+    private static final int MIN_VOTERS = 3;
+
     private static final long POLL_MS = 100;
 
     private AwaitFleet() {}
 
     public static void main(String[] args) throws InterruptedException {
-        try (PandoClient client = PandoClient.connect(List.of(args[0]), Duration.ofSeconds(60))) {
-            while (!isComplete(client.groups().list(), Integer.parseInt(args[1]))) {
+        String address = args[0];
+        int size = Integer.parseInt(args[1]);
+        try (PandoClient client = PandoClient.connect(List.of(address), Duration.ofSeconds(60))) {
+            while (!isComplete(client.groups().list(), size)) {
                 Thread.sleep(POLL_MS);
             }
         }
@@ -25,12 +29,15 @@ public final class AwaitFleet {
 
     private static boolean isComplete(GroupListing listing, int size) {
         Fleet fleet = listing.fleet().orElse(null);
-        System.err.println(fleet);
-        return fleet != null
-                && fleet.problem().isEmpty()
-                && fleet.hosts().size() == size
-                && fleet.hosts().stream().allMatch(host -> host.condition().equals("ok"))
-                && fleet.hosts().stream().filter(Fleet.HostState::isVoter).count() >= Math.min(size, 3)
-                && listing.groups().stream().noneMatch(GroupListing.Group::isOrphan);
+        System.err.println(fleet); // explains a timeout
+        if (fleet == null || !fleet.problem().isEmpty()) {
+            return false;
+        }
+        boolean areAllHealthy =
+                fleet.hosts().stream().allMatch(host -> host.condition().equals("ok"));
+        long voters = fleet.hosts().stream().filter(Fleet.HostState::isVoter).count();
+        boolean hasEnoughVoters = voters >= Math.min(size, MIN_VOTERS);
+        boolean areGroupsImported = listing.groups().stream().noneMatch(GroupListing.Group::isOrphan);
+        return fleet.hosts().size() == size && areAllHealthy && hasEnoughVoters && areGroupsImported;
     }
 }

@@ -6,6 +6,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.reflect.Method;
 
 /**
  * Runs one CLI command for each line of standard input, whose words are separated by tabs. Argument: the CLI's main
@@ -24,9 +25,11 @@ public final class CliRunner {
         PrintStream out = System.out;
         PrintStream err = System.err;
         for (String command = commands.readLine(); command != null; command = commands.readLine()) {
-            System.setErr(err); // each command wraps the stream
+            System.setErr(err); // removes the wrapper that the previous command installed
             exitCode = 0;
-            Class.forName(args[0]).getMethod("main", String[].class).invoke(null, (Object) command.split("\t", -1));
+            String[] words = command.split("\t", -1);
+            Method cliMain = Class.forName(args[0]).getMethod("main", String[].class);
+            cliMain.invoke(null, (Object) words);
             out.println();
             out.println(EXITED + exitCode);
         }

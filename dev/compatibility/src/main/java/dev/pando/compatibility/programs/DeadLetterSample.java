@@ -25,8 +25,12 @@ final class DeadLetterSample implements RecipeSample {
             queue.limitDeliveries(1);
         }
         byte[] item = StoredData.payload(round);
-        items.add(line(queue.offer(item), item));
-        queue.giveBack(queue.take(HOUR_MS).orElseThrow().token());
+        long id = queue.offer(item);
+        items.add(line(id, item));
+
+        // Giving the item back after its only permitted delivery makes it a dead letter.
+        long token = queue.take(HOUR_MS).orElseThrow().token();
+        queue.giveBack(token);
     }
 
     @Override

@@ -40,7 +40,8 @@ final class FilesSample implements RecipeSample {
     public void write(Member member, int round) {
         for (int i = 0; i < FILES_PER_ROUND; i++) {
             byte[] content = StoredData.payload(files.size());
-            files.add(line(member.machine(TYPE).submit(content), content));
+            String name = member.machine(TYPE).submit(content);
+            files.add(line(name, content));
         }
     }
 
@@ -63,7 +64,8 @@ final class FilesSample implements RecipeSample {
         public String apply(CommandContext context, byte[] content) {
             String name = "part-" + context.index();
             try {
-                Files.write(Files.createDirectories(directory.resolve(PARTS)).resolve(name), content);
+                Path parts = Files.createDirectories(directory.resolve(PARTS));
+                Files.write(parts.resolve(name), content);
                 Files.write(
                         directory.resolve(LIST), List.of(name), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             } catch (IOException e) {
@@ -77,8 +79,8 @@ final class FilesSample implements RecipeSample {
             List<String> lines = new ArrayList<>();
             try {
                 for (String name : Files.readAllLines(directory.resolve(LIST))) {
-                    lines.add(line(
-                            name, Files.readAllBytes(directory.resolve(PARTS).resolve(name))));
+                    byte[] content = Files.readAllBytes(directory.resolve(PARTS).resolve(name));
+                    lines.add(line(name, content));
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -92,8 +94,9 @@ final class FilesSample implements RecipeSample {
             Path parts = Files.createDirectory(empty.resolve(PARTS));
             Set<Path> immutable = new HashSet<>();
             for (String name : Files.readAllLines(directory.resolve(LIST))) {
-                immutable.add(Files.createLink(
-                        parts.resolve(name), directory.resolve(PARTS).resolve(name)));
+                Path original = directory.resolve(PARTS).resolve(name);
+                Path link = Files.createLink(parts.resolve(name), original);
+                immutable.add(link);
             }
             return () -> immutable;
         }

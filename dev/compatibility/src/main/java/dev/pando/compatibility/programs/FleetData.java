@@ -23,11 +23,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Writes or reads a fleet of four hosts in this process, and prints what it records. Arguments: {@code write} or
- * {@code read}, and the scenario's directory.
+ * A program that checks whether one build can read a fleet that another build has stored. It runs the hosts in this
+ * process, and prints the fleet's hosts, operations and groups. The writer's and the reader's output must be equal.
+ * Arguments: {@code write} or {@code read}, and the scenario's directory.
  *
- * <p>The writer leaves a snapshot of the metadata group and commands after it. One host is drained, and the reader does
- * not start it, so only the metadata knows its zone. Another host is down while a group is deleted, and must delete its
+ * <p>The writer leaves a snapshot of the metadata group and commands after it. Host d is drained, and the reader does
+ * not start it, so only the metadata knows its zone. Host c is down while a group is deleted, and must delete its
  * replica when the reader starts it.
  */
 public final class FleetData {
@@ -70,14 +71,14 @@ public final class FleetData {
         groups.create(List.of("orders", DELETED), REPLICAS);
         putOwnName(client, "orders");
         putOwnName(client, DELETED);
-        groups.drain(addresses.get(REPLICAS));
+        groups.drain(addresses.get(HOSTS.indexOf("d")));
         awaitVoters(groups, addresses.subList(0, REPLICAS));
         groups.delete(List.of(DELETED));
         forceMetadataSnapshot(groups);
 
         groups.create(List.of("users", DELETED_LATE), REPLICAS);
         putOwnName(client, "users");
-        hosts.get(REPLICAS - 1).close();
+        hosts.get(HOSTS.indexOf("c")).close();
         groups.delete(List.of(DELETED_LATE));
         StoredData.reportAndAwaitKill(describe(client));
     }
@@ -114,13 +115,16 @@ public final class FleetData {
 
     /** Waits until the fleet has a controller, and exactly these hosts are healthy voters of its metadata group. */
     private static void awaitVoters(Groups groups, List<String> addresses) throws InterruptedException {
-        StoredData.await("the voters " + addresses, () -> groups.list().fleet().stream()
+        StoredData.await("the voters " + addresses, () -> healthyVoters(groups).equals(Set.copyOf(addresses)));
+    }
+
+    private static Set<String> healthyVoters(Groups groups) {
+        return groups.list().fleet().stream()
                 .filter(fleet -> fleet.problem().isEmpty())
                 .flatMap(fleet -> fleet.hosts().stream())
                 .filter(host -> host.isVoter() && host.condition().equals("ok"))
                 .map(Fleet.HostState::address)
-                .collect(Collectors.toSet())
-                .equals(Set.copyOf(addresses)));
+                .collect(Collectors.toSet());
     }
 
     /** No method compacts the metadata group, so this fills its log by deleting names that do not exist. */

@@ -9,11 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * In each round, a new client holds a lock of its own and waits for a shared one, both through its session. A session
- * that lets a lease expire loses its places in all queues. The reader therefore expires one holder after another, and
- * sees from the remaining waiters which session each holder and waiter has.
+ * Checks that stored locks remember the client session of each holder and waiter, which the reader cannot query.
+ *
+ * <p>In each round, a new client holds a lock of its own and waits for a shared one, both through its session. A
+ * session that lets a lease expire loses its places in all queues. The reader therefore lets one holder's lease after
+ * another expire. Each time, exactly that client must disappear from the shared lock's waiters.
  */
 final class LockSessionSample implements RecipeSample {
+    private static final long SHORTEST_LEASE_MS = 1;
+
     private static final String NAME = "session-locks";
     private static final String SHARED = "shared";
     private static final String OWN_PREFIX = "own-";
@@ -37,7 +41,8 @@ final class LockSessionSample implements RecipeSample {
         String owner = "client-" + round;
         String own = OWN_PREFIX + round;
         long token = locks.acquire(own, owner, HOUR, HOUR).orElseThrow().token();
-        if (!locks.renew(own, token, HOUR_MS)) { // the first lease is short
+        boolean isRenewed = locks.renew(own, token, HOUR_MS); // the first lease is short
+        if (!isRenewed) {
             throw new IllegalStateException("The lock " + own + " expired before its first renewal.");
         }
         holders.add(holderLine(own, owner, token));
@@ -63,7 +68,7 @@ final class LockSessionSample implements RecipeSample {
         List<String> lines = new ArrayList<>(List.of(waitersLine(waiters(locks))));
         for (LockStatus own : locks.list(OWN_PREFIX, null, MAX_LOCKS)) {
             lines.add(holderLine(own.name(), own.holder().owner(), own.holder().token()));
-            locks.renew(own.name(), own.holder().token(), 1);
+            locks.renew(own.name(), own.holder().token(), SHORTEST_LEASE_MS);
             StoredData.await(
                     own.name() + " to expire", () -> locks.holder(own.name()).isEmpty());
             lines.add(waitersLine(waiters(locks)));

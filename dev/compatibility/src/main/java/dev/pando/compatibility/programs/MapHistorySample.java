@@ -13,7 +13,9 @@ import java.util.List;
 /** Transactions on a map that has been watched, so that its snapshots include the history of changes. */
 final class MapHistorySample implements RecipeSample {
     private static final String NAME = "watched";
+    /** The key that is written before all transactions. The reader watches from this key's version. */
     private static final String FIRST_KEY = "first";
+
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final List<String> changes = new ArrayList<>();
@@ -36,7 +38,7 @@ final class MapHistorySample implements RecipeSample {
         changes.add(line(version, key, value));
     }
 
-    /** Snapshots include only the changes after a map's first watch. */
+    /** Watches the map briefly, because snapshots include only the changes after a map's first watch. */
     private static void persistHistory(ReplicatedMap map) {
         long version = map.put(FIRST_KEY, new byte[0]);
         try (MapSubscription<MapValue> watch = map.watch(FIRST_KEY, version)) {
@@ -56,15 +58,14 @@ final class MapHistorySample implements RecipeSample {
     public List<String> read(Member member) {
         ReplicatedMap map = ReplicatedMap.of(member, NAME);
         List<String> lines = new ArrayList<>();
-        try (MapSubscription<MapValue> watch =
-                map.watchPrefix("", map.get(FIRST_KEY).orElseThrow().version())) {
-            for (long left = map.size() - 1; left > 0; left--) {
+        long startVersion = map.get(FIRST_KEY).orElseThrow().version();
+        try (MapSubscription<MapValue> watch = map.watchPrefix("", startVersion)) {
+            long transactions = map.size() - 1; // each added one key beside FIRST_KEY
+            for (long i = 0; i < transactions; i++) {
                 MapEvent<MapValue> event = watch.next(TIMEOUT).orElseThrow();
                 for (MapEvent.Change<MapValue> change : event.changes()) {
-                    lines.add(line(
-                            event.version(),
-                            change.key(),
-                            change.value().orElseThrow().bytes()));
+                    byte[] value = change.value().orElseThrow().bytes();
+                    lines.add(line(event.version(), change.key(), value));
                 }
             }
         }

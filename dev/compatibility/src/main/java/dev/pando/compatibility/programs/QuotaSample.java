@@ -29,7 +29,9 @@ final class QuotaSample implements RecipeSample {
 
     @Override
     public RaftOptions register(RaftOptions options) {
-        return ReplicatedLock.register(ReplicatedQueue.register(ReplicatedMap.register(options, MAP), QUEUE), LOCKS);
+        RaftOptions withMap = ReplicatedMap.register(options, MAP);
+        RaftOptions withQueue = ReplicatedQueue.register(withMap, QUEUE);
+        return ReplicatedLock.register(withQueue, LOCKS);
     }
 
     @Override
@@ -61,7 +63,8 @@ final class QuotaSample implements RecipeSample {
     @Override
     public List<String> read(Member member) {
         List<String> lines = new ArrayList<>(observe(member));
-        lines.add(defaultLine(ReplicatedMap.of(member, MAP).quota().reset().quotaBytes()));
+        Usage afterReset = ReplicatedMap.of(member, MAP).quota().reset();
+        lines.add(defaultLine(afterReset.quotaBytes()));
         return lines;
     }
 
@@ -69,28 +72,37 @@ final class QuotaSample implements RecipeSample {
         ReplicatedMap map = ReplicatedMap.of(member, MAP);
         ReplicatedQueue queue = ReplicatedQueue.of(member, QUEUE);
         ReplicatedLock locks = ReplicatedLock.of(member, LOCKS);
-        return List.of(
-                line(MAP, map.quota(), size -> {
-                    map.put(PROBE, new byte[size]);
-                    map.remove(PROBE);
-                }),
-                line(QUEUE, queue.quota(), size -> {
-                    queue.offer(new byte[size]);
-                    queue.done(queue.take(HOUR_MS).orElseThrow().token());
-                }),
-                line(LOCKS, locks.quota(), size -> {
-                    LockAttempt attempt = locks.tryLock(PROBE, "o".repeat(size), HOUR_MS);
-                    locks.unlock(PROBE, attempt.holder().token());
-                }));
+        String mapLine = measure(MAP, map.quota(), size -> probeMap(map, size));
+        String queueLine = measure(QUEUE, queue.quota(), size -> probeQueue(queue, size));
+        String locksLine = measure(LOCKS, locks.quota(), size -> probeLocks(locks, size));
+        return List.of(mapLine, queueLine, locksLine);
     }
 
-    private static String line(String name, Quota quota, IntConsumer writeAndUndo) {
+    private static void probeMap(ReplicatedMap map, int size) {
+        map.put(PROBE, new byte[size]);
+        map.remove(PROBE);
+    }
+
+    private static void probeQueue(ReplicatedQueue queue, int size) {
+        queue.offer(new byte[size]);
+        long token = queue.take(HOUR_MS).orElseThrow().token();
+        queue.done(token);
+    }
+
+    private static void probeLocks(ReplicatedLock locks, int size) {
+        String owner = "o".repeat(size);
+        LockAttempt attempt = locks.tryLock(PROBE, owner, HOUR_MS);
+        locks.unlock(PROBE, attempt.holder().token());
+    }
+
+    private static String measure(String name, Quota quota, IntConsumer writeAndUndo) {
         Usage usage = quota.usage();
+        int largestSize = largestAdmitted(writeAndUndo);
         return "%s: %d of %d bytes, default %b, admits a size of %d"
-                .formatted(
-                        name, usage.bytes(), usage.quotaBytes(), usage.isDefaultQuota(), largestAdmitted(writeAndUndo));
+                .formatted(name, usage.bytes(), usage.quotaBytes(), usage.isDefaultQuota(), largestSize);
     }
 
+    /** Finds the largest write that the quota admits, by binary search. */
     private static int largestAdmitted(IntConsumer writeAndUndo) {
         int admitted = 0;
         int rejected = QUOTA_BYTES;

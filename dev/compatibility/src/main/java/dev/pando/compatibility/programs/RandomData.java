@@ -17,10 +17,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes or reads the state of a state machine that stores random numbers, and prints it. Arguments: an action and the
- * scenario's directory.
+ * A program that checks whether {@code context.random()} returns the same numbers when another build replays a command.
+ * Its state machine stores those numbers.
+ *
+ * <p>Arguments: an action and the scenario's directory. The action {@code write} submits commands and prints their
+ * numbers. Each other action opens the data or its backup in a different way, and must print the same numbers.
  */
 public final class RandomData {
+    private static final long INDEX_ADVANCE = 1_000;
+
     private static final MachineType<String, String> TYPE = new MachineType<>("ids", Codec.strings(), Codec.strings());
     private static final int COMMANDS = 20;
 
@@ -54,30 +59,32 @@ public final class RandomData {
     }
 
     public static void main(String[] arguments) throws IOException {
+        String action = arguments[0];
         Path directory = Path.of(arguments[1]);
         Path backup = directory.resolve("backup");
         RaftOptions options =
                 StoredData.options(StoredData.dataDirectory(directory)).machine(TYPE, Ids::new);
-        RaftOptions elsewhere = options.dataDir(directory.resolve(arguments[0]));
-        switch (arguments[0]) {
+        RaftOptions elsewhere = options.dataDir(directory.resolve(action));
+        switch (action) {
             case "write" -> write(options.start(StoredData.LISTEN), backup);
             case "read" -> print(options.resume(StoredData.LISTEN));
             case "restore" -> print(elsewhere.restore(StoredData.LISTEN, backup));
-            case "restore-advanced" -> print(elsewhere.restore(StoredData.LISTEN, backup, 1_000));
+            case "restore-advanced" -> print(elsewhere.restore(StoredData.LISTEN, backup, INDEX_ADVANCE));
             case "recover" -> {
                 try (Recovery recovery = options.recovery()) {
                     recovery.run();
                 }
                 print(options.resume(StoredData.LISTEN));
             }
-            default -> throw new IllegalArgumentException("Unknown action: " + arguments[0]);
+            default -> throw new IllegalArgumentException("Unknown action: " + action);
         }
     }
 
     private static void write(Member member, Path backup) throws IOException {
         List<String> acknowledged = new ArrayList<>();
         for (int i = 0; i < COMMANDS; i++) {
-            acknowledged.add(member.machine(TYPE).submit("").strip());
+            String id = member.machine(TYPE).submit("");
+            acknowledged.add(id.strip());
         }
         StoredData.backUp(member, backup);
         StoredData.reportAndAwaitKill(acknowledged);

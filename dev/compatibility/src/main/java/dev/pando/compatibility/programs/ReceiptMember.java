@@ -21,8 +21,11 @@ import java.util.function.LongFunction;
 
 /**
  * A member of an application whose second release adds a field to a JSON result and declares a version. Arguments: the
- * release (1 or 2), {@code start}, {@code join} or {@code resume}, the data directory, the address to listen on, and for
- * a join a member's address. Prints its address, and then one line for each request on standard input.
+ * release (1 or 2), {@code start}, {@code join} or {@code resume}, the data directory, the address to listen on, and
+ * for a join a member's address. Prints its address, and then one line for each request on standard input.
+ *
+ * <p>Every request submits a command. After that, {@code compare} gives the members time to compare their results, and
+ * {@code await-version} waits until the second release's version is active.
  */
 public final class ReceiptMember {
     /** Members compare results once a second, and nothing tells when they have found no difference. */
@@ -60,7 +63,8 @@ public final class ReceiptMember {
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        if (arguments[0].equals("1")) {
+        boolean isFirstRelease = arguments[0].equals("1");
+        if (isFirstRelease) {
             run(new MachineType<>("sum", Codec.longs(), JsonCodec.of(Receipt.class)), Receipt::new, arguments);
         } else {
             MachineType<Long, NewReceipt> type =
@@ -72,12 +76,7 @@ public final class ReceiptMember {
     private static <R> void run(MachineType<Long, R> type, LongFunction<R> receipt, String[] arguments)
             throws IOException, InterruptedException {
         RaftOptions options = StoredData.options(Path.of(arguments[2])).machine(type, () -> new Sum<>(receipt));
-        try (Member member =
-                switch (arguments[1]) {
-                    case "start" -> options.start(arguments[3]);
-                    case "join" -> options.join(arguments[3], arguments[4]);
-                    default -> options.resume(arguments[3]);
-                }) {
+        try (Member member = open(options, arguments)) {
             System.out.println(member.self().address());
             BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
             for (String request = requests.readLine(); request != null; request = requests.readLine()) {
@@ -90,6 +89,16 @@ public final class ReceiptMember {
                 System.out.println("done");
             }
         }
+    }
+
+    private static Member open(RaftOptions options, String[] arguments) {
+        String action = arguments[1];
+        String listen = arguments[3];
+        return switch (action) {
+            case "start" -> options.start(listen);
+            case "join" -> options.join(listen, arguments[4]);
+            default -> options.resume(listen);
+        };
     }
 
     private static int activeVersion(Member member) {

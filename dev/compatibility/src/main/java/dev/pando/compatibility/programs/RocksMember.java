@@ -36,11 +36,13 @@ public final class RocksMember {
     }
 
     private static Member open(RaftOptions options, String[] args) {
-        return switch (args[0]) {
-            case "start" -> options.start(args[2]);
-            case "join" -> options.join(args[2], args[3]);
-            case "resume" -> options.resume(args[2]);
-            default -> throw new IllegalArgumentException("Unknown action: " + args[0]);
+        String action = args[0];
+        String listen = args[2];
+        return switch (action) {
+            case "start" -> options.start(listen);
+            case "join" -> options.join(listen, args[3]);
+            case "resume" -> options.resume(listen);
+            default -> throw new IllegalArgumentException("Unknown action: " + action);
         };
     }
 

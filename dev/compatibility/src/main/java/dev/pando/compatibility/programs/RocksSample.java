@@ -44,7 +44,8 @@ final class RocksSample implements RecipeSample {
         for (int i = 0; i < COMMANDS_PER_ROUND; i++) {
             commands++;
             byte[] value = StoredData.payload((int) commands);
-            values.add(valueLine(member.machine(TYPE).submit(value), value));
+            long index = member.machine(TYPE).submit(value);
+            values.add(valueLine(index, value));
             if (commands % DELETE_INTERVAL == 0) {
                 values.remove(0);
             }
@@ -83,7 +84,9 @@ final class RocksSample implements RecipeSample {
             batch.family(TOTALS).put(COUNT, Codec.longs().encode(count));
             batch.put(Codec.longs().encode(context.index()), value);
             if (count % DELETE_INTERVAL == 0) {
-                batch.delete(batch.scan(null, null).findFirst().orElseThrow().getKey());
+                byte[] oldestKey =
+                        batch.scan(null, null).findFirst().orElseThrow().getKey();
+                batch.delete(oldestKey);
             }
             return context.index();
         }

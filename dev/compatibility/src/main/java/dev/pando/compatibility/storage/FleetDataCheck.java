@@ -12,7 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Has the release run a fleet and be killed, then compares the fleet that the current build resumes. */
+/**
+ * Checks that the current build resumes a fleet that the release has stored. The release runs {@link FleetData} and is
+ * killed. The current build must then verify each host's directory, and report the same hosts, groups and operations.
+ */
 public final class FleetDataCheck implements Check {
     @Override
     public boolean appliesTo(Build release) {

@@ -17,7 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Runs one build's commands, and adds their JSON fields and any unexpected exit code to its surface. */
+/**
+ * A later build must keep every JSON field and exit code of a release's CLI. This class runs one build's commands, and
+ * records their JSON fields and any unexpected exit code in a {@link Surface}: the names that the build offers to
+ * users.
+ */
 final class CommandRecorder {
     /** The commands whose first argument is a subcommand. */
     private static final Set<String> PARENTS = Set.of("groups", "queue", "counter");
@@ -63,7 +67,7 @@ final class CommandRecorder {
         return run(expectedExitCode, all.toArray(String[]::new));
     }
 
-    /** Like {@link #run}, for a use of a command that has output of its own, and so is recorded under another name. */
+    /** Like {@link #run}, but records the fields under {@code name}. Use it if a flag changes what a command prints. */
     JsonNode runAs(String name, int expectedExitCode, String... arguments) throws IOException, InterruptedException {
         Cli cli = sandbox.cli(build);
         Cli.Outcome outcome = cli.run(List.of(arguments));
@@ -94,6 +98,10 @@ final class CommandRecorder {
         return "exited with " + exitCode + " instead of " + expected;
     }
 
+    /**
+     * Records the fields of each line that is a JSON object. Returns the last object, or a missing node if there is
+     * none.
+     */
     private JsonNode addObjects(String name, List<String> lines) throws IOException {
         JsonNode last = MissingNode.getInstance();
         for (String line : lines) {

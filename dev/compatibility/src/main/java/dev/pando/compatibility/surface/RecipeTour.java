@@ -5,8 +5,19 @@ import dev.pando.compatibility.harness.Child;
 import dev.pando.compatibility.harness.RunningMember;
 import java.io.IOException;
 
-/** Visits the commands, routes and metrics of locks, elections, queues, counters and quotas, on one member. */
+/**
+ * Uses the commands, routes and metrics of locks, elections, queues, counters and quotas on one member, so that their
+ * names and JSON fields are recorded in the build's {@link Surface} and can be compared with another build's.
+ *
+ * <p>Each HTTP call gives the expected status, the route, the value for the route's <code>{}</code>, and the body. Each
+ * CLI call gives the expected exit code and the arguments.
+ */
 final class RecipeTour {
+    private static final int EXIT_OK = 0;
+    private static final int EXIT_NOT_FOUND = 8;
+    private static final int EXIT_CONFLICT = 9;
+    private static final int EXIT_QUOTA_EXCEEDED = 10;
+
     /** Nothing expires during the tour. */
     private static final String LEASE = "\"leaseMs\": 3600000";
 
@@ -42,22 +53,22 @@ final class RecipeTour {
         http.json(204, "POST /locks/{}/renew", "printer", renewal(token));
         http.call(200, "GET /locks", "", "");
         http.call(200, "GET /locks/{}", "printer", "");
-        pando(0, "locks");
-        pando(9, "unlock", "printer", Long.toString(token.asLong() + 1));
-        holdBriefly(9, "printer");
+        pando(EXIT_OK, "locks");
+        pando(EXIT_CONFLICT, "unlock", "printer", Long.toString(token.asLong() + 1));
+        holdBriefly(EXIT_CONFLICT, "printer");
         http.json(204, "POST /locks/{}/release", "printer", field("token", token));
-        holdBriefly(0, "printer");
+        holdBriefly(EXIT_OK, "printer");
         token = http.json(200, "POST /locks/{}/acquire", "printer", CLAIM).path("token");
-        pando(0, "unlock", "printer", token.asText());
+        pando(EXIT_OK, "unlock", "printer", token.asText());
     }
 
     private void visitElections() throws IOException, InterruptedException {
-        pando(8, "elect", "reports");
+        pando(EXIT_NOT_FOUND, "elect", "reports");
         JsonNode token =
                 http.json(200, "POST /elections/{}/campaign", "reports", CLAIM).path("token");
         http.json(204, "POST /elections/{}/renew", "reports", renewal(token));
         http.call(200, "GET /elections/{}", "reports", "");
-        pando(0, "elect", "reports");
+        pando(EXIT_OK, "elect", "reports");
         http.json(204, "POST /elections/{}/resign", "reports", field("token", token));
     }
 
@@ -79,10 +90,12 @@ final class RecipeTour {
         http.call(200, "GET /queues/{}", "jobs", "");
         http.call(200, "GET /queues/{}/dead-letters", "jobs", "");
         http.json(204, "POST /queues/{}/requeue", "jobs", field("id", id));
-        http.json(204, "POST /queues/{}/done", "jobs", field("token", take()));
+        token = take();
+        http.json(204, "POST /queues/{}/done", "jobs", field("token", token));
 
         id = offer("{\"payloadBase64\": \"/wA=\"}");
-        http.json(204, "POST /queues/{}/give-back", "jobs", field("token", take()));
+        token = take();
+        http.json(204, "POST /queues/{}/give-back", "jobs", field("token", token));
         http.json(204, "POST /queues/{}/discard", "jobs", field("id", id));
         http.json(204, "POST /queues/{}/take", "jobs", "{" + LEASE + "}");
     }
@@ -97,20 +110,22 @@ final class RecipeTour {
     }
 
     private void visitQueueCommands() throws IOException, InterruptedException {
-        pando(8, "queue", "take");
-        pando(0, "queue", "limit", "1");
-        String id = pando(0, "queue", "offer", "text").path("id").asText();
-        String token = pando(0, "queue", "take", "--ttl=1h").path("token").asText();
-        pando(0, "queue", "renew", token, "--ttl=1h");
-        pando(0, "queue", "give-back", token);
-        pando(0, "queue", "status");
-        pando(0, "queue", "dead-letters");
-        pando(0, "queue", "requeue", id);
-        pando(0, "queue", "done", take().asText());
+        pando(EXIT_NOT_FOUND, "queue", "take");
+        pando(EXIT_OK, "queue", "limit", "1");
+        String id = pando(EXIT_OK, "queue", "offer", "text").path("id").asText();
+        String token = pando(EXIT_OK, "queue", "take", "--ttl=1h").path("token").asText();
+        pando(EXIT_OK, "queue", "renew", token, "--ttl=1h");
+        pando(EXIT_OK, "queue", "give-back", token);
+        pando(EXIT_OK, "queue", "status");
+        pando(EXIT_OK, "queue", "dead-letters");
+        pando(EXIT_OK, "queue", "requeue", id);
+        token = take().asText();
+        pando(EXIT_OK, "queue", "done", token);
 
-        id = pando(0, "queue", "offer", "text").path("id").asText();
-        pando(0, "queue", "give-back", take().asText());
-        pando(0, "queue", "discard", id);
+        id = pando(EXIT_OK, "queue", "offer", "text").path("id").asText();
+        token = take().asText();
+        pando(EXIT_OK, "queue", "give-back", token);
+        pando(EXIT_OK, "queue", "discard", id);
     }
 
     private void visitCounters() throws IOException, InterruptedException {
@@ -118,19 +133,19 @@ final class RecipeTour {
         http.json(204, "POST /counters/{}/compare-and-set", "visits", "{\"expected\": 1, \"value\": 2}");
         http.call(200, "GET /counters", "", "");
         http.call(200, "GET /counters/{}", "visits", "");
-        pando(0, "counter", "add", "1");
-        pando(0, "counter", "set", "4", "--if-value=3");
-        pando(9, "counter", "set", "4", "--if-value=3");
-        pando(0, "counter", "get");
+        pando(EXIT_OK, "counter", "add", "1");
+        pando(EXIT_OK, "counter", "set", "4", "--if-value=3");
+        pando(EXIT_CONFLICT, "counter", "set", "4", "--if-value=3");
+        pando(EXIT_OK, "counter", "get");
     }
 
     private void visitQuotas() throws IOException, InterruptedException {
         http.json(200, "PUT /quota", "", "{\"quotaBytes\": 1}");
         http.call(200, "GET /quota", "", "");
         http.call(507, "PUT /map/{}", "key", "value");
-        pando(10, "put", "key", "value");
-        pando(0, "quota");
-        pando(0, "status");
+        pando(EXIT_QUOTA_EXCEEDED, "put", "key", "value");
+        pando(EXIT_OK, "quota");
+        pando(EXIT_OK, "status");
         http.call(200, "GET /status", "", "");
         http.visitMetrics();
         http.call(200, "DELETE /quota", "", "");

@@ -20,11 +20,14 @@ import java.util.List;
 /**
  * Takes a cluster with TLS from 0.3 to an enforced access policy, by the steps in docs/operations/security.md. A
  * permitted client of the release writes throughout, and its first failed write fails the check.
+ *
+ * <p>There are three client certificates: {@code admin} administers the cluster, {@code app} is the permitted client,
+ * and {@code other} has no grant.
  */
 public final class AccessUpgradeCheck implements Check {
     private static final int SIZE = 3;
     private static final int WRITES_PER_STEP = 40;
-    private static final int ACCESS_DENIED = 12;
+    private static final int EXIT_ACCESS_DENIED = 12;
 
     @Override
     public boolean appliesTo(Build release) {
@@ -60,13 +63,16 @@ public final class AccessUpgradeCheck implements Check {
             writePolicy("audit");
             restartAll(load, List.of("resume", "--access-file", policy.toString()));
             awaitMode(load, "audit");
-            expect(putAsOther(release) == 0, "mode audit rejected a client without a grant");
+            int auditedExitCode = putAsOther(release);
+            expect(auditedExitCode == 0, "mode audit rejected a client without a grant");
             expect(isAudited("other", "would-deny"), "mode audit did not log the client without a grant");
 
             writePolicy("enforce");
             awaitMode(load, "enforce");
-            expect(putAsOther(release) != 0, "the release's client wrote without a grant");
-            expect(putAsOther(current) == ACCESS_DENIED, "the current client did not report a denial");
+            int releaseExitCode = putAsOther(release);
+            expect(releaseExitCode != 0, "the release's client wrote without a grant");
+            int currentExitCode = putAsOther(current);
+            expect(currentExitCode == EXIT_ACCESS_DENIED, "the current client did not report a denial");
             for (RunningMember member : members) {
                 makeLeader(load, member);
             }
@@ -81,7 +87,14 @@ public final class AccessUpgradeCheck implements Check {
 
         /** Starts the members, and returns the permitted client. */
         private Child startRelease() throws IOException, InterruptedException {
-            sandbox.cli(release).runSuccessfully("certs", "127.0.0.1", "--client", "admin,app,other", "--out", tls(""));
+            sandbox.cli(release)
+                    .runSuccessfully(
+                            "certs",
+                            "127.0.0.1",
+                            "--client",
+                            "admin,app,other",
+                            "--out",
+                            tlsDirectory().toString());
             for (int i = 0; i < SIZE; i++) {
                 List<String> command = i == 0
                         ? List.of("start")
@@ -97,7 +110,8 @@ public final class AccessUpgradeCheck implements Check {
         private RunningMember launch(Build build, Path data, String listen, List<String> command)
                 throws IOException, InterruptedException {
             List<String> arguments = new ArrayList<>(command);
-            arguments.addAll(List.of("--map", Load.MAP_NAME, "--tls-dir", tls("")));
+            arguments.addAll(
+                    List.of("--map", Load.MAP_NAME, "--tls-dir", tlsDirectory().toString()));
             return RunningMember.launch(sandbox, build, data, listen, arguments);
         }
 
@@ -142,6 +156,7 @@ public final class AccessUpgradeCheck implements Check {
             }
         }
 
+        /** Checks that the release rejects the access file, so that a rollback cannot silently end access control. */
         private void expectNoOpenRollback() throws IOException, InterruptedException {
             RunningMember member = members.get(0);
             member.process().terminate();
@@ -184,7 +199,11 @@ public final class AccessUpgradeCheck implements Check {
         }
 
         private String tls(String file) {
-            return sandbox.path("pando-tls").resolve(file).toString();
+            return tlsDirectory().resolve(file).toString();
+        }
+
+        private Path tlsDirectory() {
+            return sandbox.path("pando-tls");
         }
 
         private void expect(boolean condition, String problem) {

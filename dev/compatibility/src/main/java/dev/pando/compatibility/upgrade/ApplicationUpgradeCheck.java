@@ -15,6 +15,10 @@ import java.util.List;
  * their results differ in a field. The release's CLI must work throughout, and back up the upgraded cluster.
  */
 public final class ApplicationUpgradeCheck implements Check {
+    // The releases of the application, as ReceiptMember takes them.
+    private static final String OLD_APPLICATION = "1";
+    private static final String NEW_APPLICATION = "2";
+
     private static final int MEMBERS = 3;
 
     @Override
@@ -27,21 +31,23 @@ public final class ApplicationUpgradeCheck implements Check {
         List<Child> members = new ArrayList<>();
         List<String> addresses = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
+            String action = i == 0 ? "start" : "join";
             List<String> arguments =
-                    new ArrayList<>(List.of("1", i == 0 ? "start" : "join", data(sandbox, i), RunningMember.ANY_PORT));
+                    new ArrayList<>(List.of(OLD_APPLICATION, action, data(sandbox, i), RunningMember.ANY_PORT));
             arguments.addAll(addresses);
-            members.add(sandbox.program(release, ReceiptMember.class, arguments));
-            addresses.add(members.get(i).line());
-            request(members.get(i), "write");
+            Child member = sandbox.program(release, ReceiptMember.class, arguments);
+            String address = member.line();
+            members.add(member);
+            addresses.add(address);
+            request(member, "write");
         }
         for (int i = MEMBERS - 1; i >= 0; i--) {
             members.get(i).finishSuccessfully();
-            members.set(
-                    i,
-                    sandbox.program(
-                            current, ReceiptMember.class, List.of("2", "resume", data(sandbox, i), addresses.get(i))));
-            members.get(i).line();
-            request(members.get(i), "compare");
+            List<String> arguments = List.of(NEW_APPLICATION, "resume", data(sandbox, i), addresses.get(i));
+            Child upgraded = sandbox.program(current, ReceiptMember.class, arguments);
+            members.set(i, upgraded);
+            upgraded.line(); // the member prints its address once it has resumed
+            request(upgraded, "compare");
             for (Child member : members) {
                 request(member, "write");
             }

@@ -32,8 +32,9 @@ public final class LockUpgradeCheck implements Check {
     @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         LoadedCluster cluster = LoadedCluster.start(sandbox, release, new MapWorkload("--locks", "locks"));
-        List<Contest> contests = List.of(
-                startContest(sandbox, cluster, release, current), startContest(sandbox, cluster, current, release));
+        Contest heldByRelease = startContest(sandbox, cluster, release, current);
+        Contest heldByCurrent = startContest(sandbox, cluster, current, release);
+        List<Contest> contests = List.of(heldByRelease, heldByCurrent);
 
         cluster.rollTo(current, List.of());
         List<String> problems = new ArrayList<>(cluster.stopLoadAndCompare());
@@ -42,7 +43,7 @@ public final class LockUpgradeCheck implements Check {
                 awaitWaiter(member, contest);
             }
             contest.holder().terminate();
-            long token = token(contest.waiter());
+            long token = awaitToken(contest.waiter());
             if (token <= contest.token()) {
                 problems.add(contest.lock() + " passed from token " + contest.token() + " to token " + token);
             }
@@ -59,7 +60,7 @@ public final class LockUpgradeCheck implements Check {
         String via = cluster.members().stream().map(RunningMember::address).collect(Collectors.joining(","));
         List<String> command = List.of("lock", lock, "--via=" + via, "--timeout=1m", "--ttl=1h", "--json");
         Child holder = sandbox.pando(holding, command);
-        long token = token(holder);
+        long token = awaitToken(holder);
         Child waiter = sandbox.pando(
                 waiting,
                 Stream.concat(command.stream(), Stream.of("--owner=" + WAITER)).toList());
@@ -68,12 +69,17 @@ public final class LockUpgradeCheck implements Check {
         return contest;
     }
 
-    /** A waiter loses its place when its member closes, and takes it again. The holder must never change. */
+    /**
+     * Waits until the member lists the lock's waiter. A waiter loses its place when its member closes, and takes it
+     * again. The holder must never change.
+     */
     private static void awaitWaiter(RunningMember member, Contest contest) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + Child.TIMEOUT.toNanos();
         while (true) {
             JsonNode lock = member.http().getJson("/locks/" + contest.lock());
-            if (lock.requiredAt("/holder/token").asLong() != contest.token() || System.nanoTime() - deadlineNanos > 0) {
+            boolean hasHolderChanged = lock.requiredAt("/holder/token").asLong() != contest.token();
+            boolean hasTimedOut = System.nanoTime() - deadlineNanos > 0;
+            if (hasHolderChanged || hasTimedOut) {
                 throw new IOException(member.process()
                         .describe("should show token " + contest.token() + " and a waiter, but shows " + lock));
             }
@@ -85,7 +91,7 @@ public final class LockUpgradeCheck implements Check {
     }
 
     /** Waits until the process holds its lock. */
-    private static long token(Child process) throws IOException, InterruptedException {
+    private static long awaitToken(Child process) throws IOException, InterruptedException {
         return Json.parse(process.line()).required("token").asLong();
     }
 }

@@ -41,7 +41,10 @@ public final class RocksUpgradeCheck implements Check {
         return new Result("2 joins from a checkpoint, " + items + " stored items", List.of());
     }
 
-    /** All members compact their logs first, so that none of them can send the joiner the start of the log. */
+    /**
+     * Adds a member, and checks that it receives a checkpoint. All members compact their logs first, so that none of
+     * them can send the joiner the start of the log.
+     */
     private static Node joinFromCheckpoint(Sandbox sandbox, Build build, String name, Node leader, List<Node> members)
             throws IOException, InterruptedException {
         writeAndCompare(members);
@@ -51,7 +54,8 @@ public final class RocksUpgradeCheck implements Check {
         members.get(0).request("write");
         Node joiner = Node.launch(sandbox, build, "join", name, RunningMember.ANY_PORT, leader.address());
         writeAndCompare(Stream.concat(members.stream(), Stream.of(joiner)).toList());
-        if (!joiner.request("events").contains("SNAPSHOT_RECEIVED")) {
+        List<String> events = joiner.request("events");
+        if (!events.contains("SNAPSHOT_RECEIVED")) {
             throw new IOException(joiner.process().describe("joined without receiving a checkpoint"));
         }
         return joiner;
