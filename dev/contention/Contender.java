@@ -10,7 +10,11 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** The Spring application of {@code dev/contention/run}. Takes turns until the file {@code stop} exists. */
+/**
+ * The Spring application that contends with shell scripts for one lock in {@code dev/contention/run}. It takes the lock
+ * repeatedly until the file {@code stop} exists. It logs the beginning and end of each turn in the file {@code turns},
+ * in which the script then looks for overlaps.
+ */
 @EnableAutoConfiguration
 public class Contender {
     public static void main(String[] args) throws IOException, InterruptedException {

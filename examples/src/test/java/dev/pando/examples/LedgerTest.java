@@ -12,6 +12,7 @@ import dev.pando.testkit.MachineSimulation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("real-clock")
 final class LedgerTest {
+    private static final int ACCOUNTS = 5;
+
     @TempDir
     Path dir;
 
@@ -33,6 +36,7 @@ final class LedgerTest {
         RaftOptions first = options("one").machineInDirectory(Ledger.TYPE, Ledger::new);
         try (Member member = first.start("127.0.0.1:0")) {
             Machine<String, Long> ledger = member.machine(Ledger.TYPE);
+            // Fills more than a segment, so that compaction deletes entries and the joiner needs a checkpoint.
             IntStream.range(0, 5000)
                     .mapToObj(i -> ledger.submitAsync("deposit ann 1"))
                     .toList()
@@ -45,8 +49,8 @@ final class LedgerTest {
         try (Member member = first.resume("127.0.0.1:0");
                 Member joiner = first.dataDir(dir.resolve("two"))
                         .join("127.0.0.1:0", member.self().address())) {
-            for (Member each : List.of(member, joiner)) {
-                Queries<String, String> queries = each.machine(Ledger.TYPE).queries(Ledger.QUERIES);
+            for (Member replica : List.of(member, joiner)) {
+                Queries<String, String> queries = replica.machine(Ledger.TYPE).queries(Ledger.QUERIES);
                 assertThat(Stream.of("balance ann", "history bob", "total").map(queries::read))
                         .containsExactly("4975", "[-5, 30]", "5000");
             }
@@ -55,16 +59,25 @@ final class LedgerTest {
 
     @Test
     void simulationFindsNoDefect() {
-        assertThat(MachineSimulation.inDirectory(
-                                Ledger.TYPE,
-                                Ledger::new,
-                                random -> (random.nextBoolean() ? "deposit" : "transfer a0") + " a" + random.nextInt(5)
-                                        + " 3")
-                        .queries(
-                                Ledger.QUERIES,
-                                random -> (random.nextBoolean() ? "balance a" : "history a") + random.nextInt(5))
-                        .seeds(1)
-                        .run())
-                .hasSize(1);
+        var reports = MachineSimulation.inDirectory(Ledger.TYPE, Ledger::new, LedgerTest::randomCommand)
+                .queries(Ledger.QUERIES, LedgerTest::randomQuery)
+                .seeds(1)
+                .run();
+
+        assertThat(reports).hasSize(1);
+    }
+
+    private static String randomCommand(RandomGenerator random) {
+        String action = random.nextBoolean() ? "deposit" : "transfer a0";
+        return action + " " + randomAccount(random) + " 3";
+    }
+
+    private static String randomQuery(RandomGenerator random) {
+        String kind = random.nextBoolean() ? "balance" : "history";
+        return kind + " " + randomAccount(random);
+    }
+
+    private static String randomAccount(RandomGenerator random) {
+        return "a" + random.nextInt(ACCOUNTS);
     }
 }

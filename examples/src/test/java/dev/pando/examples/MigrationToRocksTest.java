@@ -22,9 +22,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Moves {@link Seats} from the heap to RocksDB. The first start on RocksDB imports the old snapshot and then takes a
+ * checkpoint. The second start opens that checkpoint, and must not import again.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class MigrationToRocksTest {
+    /** The protocol level from which a member stores checkpoints. */
+    private static final int CHECKPOINT_LEVEL = 3;
+
     private static final QueryType<String, String> HOLDER = new QueryType<>(Codec.strings(), Codec.strings());
 
     @Test
@@ -44,7 +51,7 @@ final class MigrationToRocksTest {
                         .isEqualTo("bob");
                 do {
                     member.machine(Seats.TYPE).submit("12C eve");
-                } while (member.committedProtocolLevel() < 3);
+                } while (member.committedProtocolLevel() < CHECKPOINT_LEVEL);
                 member.compactAsync().join();
             }
         }
@@ -79,11 +86,11 @@ final class MigrationToRocksTest {
         @Override
         protected void restore(InputStream in, RocksBatch batch) throws IOException {
             imports.incrementAndGet();
-            Properties all = new Properties();
-            all.load(in);
-            all.stringPropertyNames()
-                    .forEach(seat -> batch.put(
-                            seat.getBytes(UTF_8), all.getProperty(seat).getBytes(UTF_8)));
+            Properties holders = new Properties();
+            holders.load(in);
+            for (String seat : holders.stringPropertyNames()) {
+                batch.put(seat.getBytes(UTF_8), holders.getProperty(seat).getBytes(UTF_8));
+            }
         }
     }
 }

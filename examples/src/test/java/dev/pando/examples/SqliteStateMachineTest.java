@@ -31,10 +31,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a store that has one mutable file, and therefore copies it for a checkpoint. */
+/** Runs a state machine on SQLite. SQLite changes its one file in place, so a checkpoint must copy that file. */
 @Tag("slow")
 @Tag("real-clock")
 final class SqliteStateMachineTest {
+    /** Enough visits to fill several log segments, so that a compaction deletes entries. */
+    private static final int MANY_VISITS = 500;
+
     private static final MachineType<String, Long> TYPE = new MachineType<>("visits", Codec.strings(), Codec.longs());
 
     private final List<Visits> instances = new CopyOnWriteArrayList<>();
@@ -58,14 +61,14 @@ final class SqliteStateMachineTest {
         }
         try (Member member = first.resume("127.0.0.1:0")) {
             assertThat(count(member)).isEqualTo(3);
-            visit(member, 500);
+            visit(member, MANY_VISITS);
             assertThat(member.compactAsync().join().firstIndex()).isGreaterThan(1);
             visit(member, 10);
         }
         try (Member member = first.resume("127.0.0.1:0");
                 Member joiner = options.dataDir(dir.resolve("two"))
                         .join("127.0.0.1:0", member.self().address())) {
-            assertThat(List.of(count(member), count(joiner))).containsOnly(513L);
+            assertThat(List.of(count(member), count(joiner))).containsOnly(3L + MANY_VISITS + 10);
         }
     }
 
@@ -80,12 +83,12 @@ final class SqliteStateMachineTest {
             visit(follower, 3);
             cluster.partition(follower);
             for (int i = 0; i < 2; i++) {
-                visit(leader, 500);
+                visit(leader, MANY_VISITS);
                 leader.compactAsync().join();
             }
             cluster.heal();
 
-            assertThat(count(follower)).isEqualTo(1003);
+            assertThat(count(follower)).isEqualTo(3 + 2 * MANY_VISITS);
             assertThat(follower.status().vitals().storage().snapshotsReceived()).isPositive();
         }
     }
@@ -154,7 +157,7 @@ final class SqliteStateMachineTest {
         @Override
         public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
             Files.copy(file, empty.resolve(file.getFileName()));
-            return Set::of;
+            return Set::of; // the checkpoint has no immutable files
         }
 
         @Override

@@ -31,18 +31,21 @@ final class LimitsReference {
         text = fill(text, "HEADROOM", HeapLimit.HEADROOM);
         text = fill(text, "BASE", OptionsReference.bytes(HeapLimit.BASE_BYTES));
         text = fill(text, "REPLICA", OptionsReference.bytes(HeapLimit.REPLICA_BYTES));
-        return fill(text, "WRITE_PATH", Math.round(100.0 * writePathBytes(SMALL_HEAP_BYTES) / SMALL_HEAP_BYTES));
+        long writePathPercent = Math.round(100.0 * writePathBytes(SMALL_HEAP_BYTES) / SMALL_HEAP_BYTES);
+        return fill(text, "WRITE_PATH", writePathPercent);
     }
 
     static long writePathBytes(long heapBytes) {
         return WRITE_PATH.stream().mapToLong(limit -> limit.bytes(heapBytes)).sum();
     }
 
+    /** Returns a limit's share of the heap and its maximum, which it derives from a small and an unlimited heap. */
     private static String describe(HeapLimit limit) {
         long divisor = SMALL_HEAP_BYTES / limit.bytes(SMALL_HEAP_BYTES);
         long maxBytes = limit.bytes(Long.MAX_VALUE);
-        return "1/" + divisor
-                + (maxBytes == Long.MAX_VALUE / divisor ? "" : ", at most " + OptionsReference.bytes(maxBytes));
+        String share = "1/" + divisor;
+        boolean hasMaximum = maxBytes != Long.MAX_VALUE / divisor;
+        return hasMaximum ? share + ", at most " + OptionsReference.bytes(maxBytes) : share;
     }
 
     private static String fill(String text, String name, Object value) {

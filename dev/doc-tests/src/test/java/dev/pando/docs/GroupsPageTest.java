@@ -20,6 +20,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +35,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs every shell line of the two pages on fleets, in order, in this process. Only ports, directories and the
- * election timeout differ. A line must exit with 0, and its comment may state another result or something to wait for.
+ * Runs every shell line of the two pages on fleets, in order, in this process. Only ports, directories and the election
+ * timeout differ. The test interprets four kinds of lines: an assignment, the start of a host in the background, the
+ * stop of hosts, and any other {@code pando} command.
+ *
+ * <p>A command must exit with 0, unless its comment ends in "exits with 1". The comment "prints WORD" states its
+ * output. Before a line with the comment "repeat until ...", the test waits for the fleet to settle. Before a line with
+ * the comment "the loss", it also waits until the metadata group has all its voters.
  */
 @Tag("slow")
 @Tag("real-clock")
@@ -56,9 +62,12 @@ final class GroupsPageTest {
             new HashMap<>(Map.of("PANDO_ELECTION_TIMEOUT", RealClock.ELECTION_TIMEOUT.toMillis() + "ms"));
 
     private final Map<String, String> ports = new HashMap<>();
+    /** The running hosts, by the shell variable in which the page keeps their process id. */
     private final Map<String, RunningHost> hosts = new HashMap<>();
+
     private final StringBuilder transcript = new StringBuilder();
 
+    /** A host on a thread of its own. Closing its input stops it. */
     private record RunningHost(Pipe input, CompletableFuture<Integer> exitCode) {}
 
     @AfterEach
@@ -95,19 +104,32 @@ final class GroupsPageTest {
                 .flatMap(page -> page.snippets().stream())
                 .filter(snippet -> snippet.language().equals("sh"))
                 .flatMap(snippet -> snippet.text().lines())
-                .map(line -> PORT.matcher(line)
-                        .replaceAll(port -> ports.computeIfAbsent(port.group(), unused -> unusedPort())))
                 .toList();
-        for (String line : lines) {
+        for (String line : withUnusedPorts(lines)) {
             transcript.append("$ ").append(line).append('\n');
             String[] parts = line.split(" +# ", 2);
+            String command = parts[0];
+            String comment = parts.length > 1 ? parts[1] : "";
             try {
-                run(parts[0], parts.length > 1 ? parts[1] : "");
+                run(command, comment);
             } catch (Exception | AssertionError e) {
                 throw new AssertionError("The last of these lines failed:\n" + transcript, e);
             }
         }
         assertThat(transcript).doesNotContain("recovered 0 group", "nothing was changed\n", "_fleet");
+    }
+
+    /** Replaces each port of the page with an unused one, which is the same in every line. */
+    private List<String> withUnusedPorts(List<String> lines) {
+        List<String> replaced = new ArrayList<>();
+        for (String line : lines) {
+            replaced.add(PORT.matcher(line).replaceAll(port -> replacementFor(port.group())));
+        }
+        return replaced;
+    }
+
+    private String replacementFor(String documentedPort) {
+        return ports.computeIfAbsent(documentedPort, unused -> unusedPort());
     }
 
     private String unusedPort() {
@@ -127,7 +149,8 @@ final class GroupsPageTest {
         if (assignment.matches()) {
             variables.put(assignment.group(1), assignment.group(2));
         } else if (start.matches()) {
-            hosts.put("$" + start.group(2), start(start.group(1)));
+            RunningHost host = start(start.group(1));
+            hosts.put("$" + start.group(2), host);
         } else if (stop.matches()) {
             stop(List.of(stop.group(1).split(" ")));
         } else {
@@ -165,7 +188,8 @@ final class GroupsPageTest {
         long voters = listing.fleet().orElseThrow().hosts().stream()
                 .filter(Fleet.HostState::isVoter)
                 .count();
-        return isSettled(listing) && voters == (hosts.size() < 5 ? 3 : 5);
+        int expectedVoters = hosts.size() < 5 ? 3 : 5;
+        return isSettled(listing) && voters == expectedVoters;
     }
 
     private String orphanId() {
@@ -195,7 +219,8 @@ final class GroupsPageTest {
     }
 
     private void stop(List<String> names) throws IOException {
-        List<RunningHost> stopping = names.stream().map(hosts::remove).toList();
+        List<RunningHost> stopping = names.stream().map(hosts::get).toList();
+        names.forEach(hosts::remove);
         for (RunningHost host : stopping) {
             host.input().sink().close();
         }
@@ -205,15 +230,20 @@ final class GroupsPageTest {
         }
     }
 
+    /** Replaces a variable, the placeholder for the orphan's cluster id, or a relative path. */
+    private String expand(String word) {
+        String value = word.startsWith("$") ? variables.get(word.substring(1)) : word;
+        if (value.equals("ID")) {
+            return orphanId();
+        }
+        boolean isPath = value.matches("h\\d|backups.*");
+        return isPath ? folder.resolve(value).toString() : value;
+    }
+
     private int execute(String command, InputStream input, ByteArrayOutputStream output) {
         assertThat(command).startsWith("pando ");
-        String[] arguments = Stream.of(command.split(" "))
-                .skip(1)
-                .map(word -> word.startsWith("$") ? variables.get(word.substring(1)) : word)
-                .map(word -> word.equals("ID") ? orphanId() : word)
-                .map(word ->
-                        word.matches("h\\d|backups.*") ? folder.resolve(word).toString() : word)
-                .toArray(String[]::new);
+        String[] arguments =
+                Stream.of(command.split(" ")).skip(1).map(this::expand).toArray(String[]::new);
         PrintStream stream = new PrintStream(output, false, UTF_8);
         return Main.commandLine(new CliContext(PandoFacade.PANDO, input, stream, stream, false, Map.copyOf(variables)))
                 .execute(arguments);

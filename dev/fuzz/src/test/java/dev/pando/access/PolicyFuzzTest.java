@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Fuzzes the access file. */
+/**
+ * Fuzzes the parser of the access file. A policy that parses must deny a certificate without a name, and allow what
+ * each of its grants names. Its hash must not depend on line order, line endings, comments or a byte order mark.
+ */
 final class PolicyFuzzTest {
     private static final Principal WITHOUT_COMMON_NAME = Principal.of("cert:");
 

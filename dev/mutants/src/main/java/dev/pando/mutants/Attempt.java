@@ -1,14 +1,14 @@
 package dev.pando.mutants;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a detector against a mutant.
  *
  * @param detector the detector to run
- * @param place as in {@link Catch}
+ * @param place where the detector looks: an exploration bound, a seed, a test class, or {@link Catch#ANYWHERE}
  * @param budget the limit on this attempt's work
  */
 record Attempt(Detector detector, String place, Budget budget) {
@@ -24,18 +24,27 @@ record Attempt(Detector detector, String place, Budget budget) {
      * @param last the previous catch, if any; its detector runs first, at the recorded place and then everywhere
      */
     static List<Attempt> inOrder(@Nullable Catch last, Budget budget) {
-        Stream<Attempt> known = Stream.ofNullable(last)
-                .flatMap(it ->
-                        Stream.of(new Attempt(it.detector(), it.place(), budget), new Attempt(it.detector(), budget)))
-                .distinct();
-        Stream<Attempt> others = Stream.of(
-                        new Attempt(Detector.EXPLORATION, budget.share()),
-                        new Attempt(Detector.SIMULATION, budget.share()),
-                        new Attempt(Detector.SCENARIOS, budget),
-                        new Attempt(Detector.EXPLORATION, budget),
-                        new Attempt(Detector.SIMULATION, budget),
-                        new Attempt(Detector.RULE_TESTS, budget))
-                .filter(attempt -> last == null || attempt.detector() != last.detector());
-        return Stream.concat(known, others).toList();
+        List<Attempt> usualOrder = List.of(
+                new Attempt(Detector.EXPLORATION, budget.share()),
+                new Attempt(Detector.SIMULATION, budget.share()),
+                new Attempt(Detector.SCENARIOS, budget),
+                new Attempt(Detector.EXPLORATION, budget),
+                new Attempt(Detector.SIMULATION, budget),
+                new Attempt(Detector.RULE_TESTS, budget));
+        if (last == null) {
+            return usualOrder;
+        }
+
+        List<Attempt> attempts = new ArrayList<>();
+        if (!last.place().equals(Catch.ANYWHERE)) {
+            attempts.add(new Attempt(last.detector(), last.place(), budget));
+        }
+        attempts.add(new Attempt(last.detector(), budget));
+        for (Attempt attempt : usualOrder) {
+            if (attempt.detector() != last.detector()) {
+                attempts.add(attempt);
+            }
+        }
+        return List.copyOf(attempts);
     }
 }

@@ -4,8 +4,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects a hung worker by the CPU time that it has used since its last output, so that waiting for a CPU on a busy
- * host does not count. A longer wall-clock timeout catches a worker that is blocked.
+ * A mutant can send the worker process that tests it into an endless loop. This class detects that by the CPU time that
+ * the worker has used since its last output, so that waiting for a CPU on a busy host does not count. A longer
+ * wall-clock timeout catches a worker that is blocked.
  */
 final class Watchdog {
     /** The wall-clock timeout, as a multiple of the CPU timeout. */
@@ -13,10 +14,10 @@ final class Watchdog {
 
     private final Duration cpuTimeout;
     private long lastOutputBytes = -1;
-    private long sinceNanos;
+    private long lastOutputNanos;
 
     /** The first CPU time reported since the last output; null until there is one. */
-    private @Nullable Duration usedThen;
+    private @Nullable Duration cpuAtLastOutput;
 
     Watchdog(Duration cpuTimeout) {
         this.cpuTimeout = cpuTimeout;
@@ -32,15 +33,17 @@ final class Watchdog {
     boolean isHung(long outputBytes, @Nullable Duration used, long nowNanos) {
         if (outputBytes != lastOutputBytes) {
             lastOutputBytes = outputBytes;
-            sinceNanos = nowNanos;
-            usedThen = used;
+            lastOutputNanos = nowNanos;
+            cpuAtLastOutput = used;
             return false;
         }
-        if (usedThen == null) {
-            usedThen = used;
+        if (cpuAtLastOutput == null) {
+            cpuAtLastOutput = used;
         }
-        boolean hasWorked =
-                used != null && usedThen != null && used.minus(usedThen).compareTo(cpuTimeout) > 0;
-        return hasWorked || nowNanos - sinceNanos > WALL_CLOCK_FACTOR * cpuTimeout.toNanos();
+        boolean exceedsCpuTimeout = used != null
+                && cpuAtLastOutput != null
+                && used.minus(cpuAtLastOutput).compareTo(cpuTimeout) > 0;
+        boolean exceedsWallClockTimeout = nowNanos - lastOutputNanos > WALL_CLOCK_FACTOR * cpuTimeout.toNanos();
+        return exceedsCpuTimeout || exceedsWallClockTimeout;
     }
 }

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Checks the order in which the detectors try to catch a mutant, and the budget that each gets. */
 final class AttemptTest {
-    private static final Budget ALL = new Budget(200, 8_000_000, 600);
-    private static final Budget SHARE = new Budget(20, 800_000, 600);
+    private static final Budget ALL = new Budget(/* seeds= */ 200, /* states= */ 8_000_000, /* seconds= */ 600);
+    private static final Budget SHARE = new Budget(/* seeds= */ 20, /* states= */ 800_000, /* seconds= */ 600);
 
     @Test
     void explorationsAndSeedsGetASmallShareFirst() {

@@ -6,6 +6,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A run may demand that a minimum share of the mutants is caught without the mutated module's own tests (the rule
+ * tests). Mutants of modules that the simulator does not run, such as HTTP, must not count against that share.
+ */
 final class TotalsTest {
     @Test
     void requiredShareCountsOnlySimulatedMutants() {
@@ -13,8 +17,9 @@ final class TotalsTest {
         Outcome missedBySimulation = caught(SourceModule.RAFT, Detector.RULE_TESTS);
         Outcome notSimulated = caught(SourceModule.HTTP, Detector.RULE_TESTS);
 
-        assertThat(Totals.of(List.of(bySimulation, notSimulated)).isGood(true)).isTrue();
-        assertThat(Totals.of(List.of(bySimulation, missedBySimulation)).isGood(true))
+        assertThat(Totals.of(List.of(bySimulation, notSimulated)).isGood(/* isShareDemanded= */ true))
+                .isTrue();
+        assertThat(Totals.of(List.of(bySimulation, missedBySimulation)).isGood(/* isShareDemanded= */ true))
                 .isFalse();
     }
 

@@ -7,6 +7,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Each call of {@code isHung} is one sample of a worker: the size of its output, its CPU seconds (null if unavailable),
+ * and the wall-clock seconds. The CPU timeout is 30 s, so the wall-clock timeout is 300 s.
+ */
 final class WatchdogTest {
     private final Watchdog watchdog = new Watchdog(Duration.ofSeconds(30));
 

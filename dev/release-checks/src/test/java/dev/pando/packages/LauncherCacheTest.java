@@ -13,10 +13,23 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The launcher's class data cache, with a script in place of Java that prints how it uses the cache. */
+/**
+ * The launcher {@code deploy/bin/pando} shortens the JVM's start with an archive of loaded classes. The first client
+ * command, such as {@code get}, builds the archive in the background from a training run, and later commands use it.
+ *
+ * <p>Each test runs shell commands in a directory that holds a fake JDK and an empty jar. A {@code pando} command
+ * prints "shares" if it used a class data archive, "aot" if it used an AOT cache, and nothing if it used neither. The
+ * user's cache is in "my cache", which the scripts write as {@code my*}. With {@code PANDO_CDS=install}, the launcher
+ * builds a cache named {@code cds-*} beside the jar.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class LauncherCacheTest {
+    /**
+     * The fake {@code java}. A training run adds a line to the file {@code runs}, and writes its arguments to the file
+     * {@code training}. If GATE names a FIFO, the training run waits for it. If FAIL is set, building the archive
+     * fails. The command {@code lock} prints its environment.
+     */
     private static final String JAVA = """
             #!/bin/sh
             case $* in *Training) [ -z "${GATE:-}" ] || cat "$GATE" ;; *' lock') env ;; esac
@@ -36,21 +49,19 @@ final class LauncherCacheTest {
 
     @BeforeEach
     void install() throws Exception {
-        Files.writeString(Files.createDirectory(dir.resolve("bin")).resolve("java"), JAVA);
+        Path bin = Files.createDirectory(dir.resolve("bin"));
+        Files.writeString(bin.resolve("java"), JAVA);
         run("chmod +x bin/java; mkdir lib; touch lib/classlist lib/modules release jar");
     }
 
-    /** Waits for background builds too: they inherit descriptor 20, and so keep the pipe open. */
+    /**
+     * Runs a script that must succeed, and returns its output. In the script, {@code $0} is the launcher. The function
+     * {@code pando} calls it and also waits for background builds, which inherit descriptor 20 and so keep a pipe open.
+     */
     private String run(String script) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder(
-                "bash",
-                "-c",
-                "pando() { \"$0\" \"$@\" 20>&1 | cat; }; " + script,
-                Project.root()
-                        .folder()
-                        .resolve("deploy/bin/pando")
-                        .toAbsolutePath()
-                        .toString());
+        Path launcher = Project.root().folder().resolve("deploy/bin/pando").toAbsolutePath();
+        String function = "pando() { \"$0\" \"$@\" 20>&1 | cat; }; ";
+        ProcessBuilder builder = new ProcessBuilder("bash", "-c", function + script, launcher.toString());
         builder.environment().keySet().retainAll(Set.of("PATH"));
         builder.environment()
                 .putAll(Map.of("JAVA_HOME", dir.toString(), "PANDO_JAR", "jar", "XDG_CACHE_HOME", dir + "/my cache"));
@@ -95,6 +106,7 @@ final class LauncherCacheTest {
         fillCache();
 
         assertThat(run("echo >>jar; pando get; echo >>lib/modules; pando get")).isEmpty();
+        // Changes the jar's content, but neither its size nor its modification time.
         assertThat(run("touch -r jar time; printf x >jar; touch -r time jar; pando get"))
                 .isEmpty();
         assertThat(dir.resolve("runs")).content().hasLineCount(4);
@@ -156,6 +168,7 @@ final class LauncherCacheTest {
         assertThat(run("FAIL=1 PANDO_CDS=install pando version")).startsWith("pando: cannot build the start-up cache");
     }
 
+    /** The gate blocks the build until {@code read} has returned. Its status is 1 at the end of its input. */
     @Test
     void backgroundBuildDoesNotKeepTheCallersPipeOpen() throws Exception {
         assertThat(run("""
@@ -164,6 +177,7 @@ final class LauncherCacheTest {
                 """)).as("end of input, not a timeout").isEqualTo("read: 1");
     }
 
+    /** Exports every variable name that the launcher assigns, and checks that Java still sees the caller's values. */
     @Test
     void exportedVariablesReachJavaUnchanged() throws Exception {
         fillCache();
@@ -184,6 +198,7 @@ final class LauncherCacheTest {
         assertThat(dir.resolve("runs")).content().hasLineCount(2);
     }
 
+    /** Of the three backdated directories, only {@code cds-1} has the name of a cache. */
     @Test
     void installDeletesOnlyOldCaches() throws Exception {
         assertThat(run("""

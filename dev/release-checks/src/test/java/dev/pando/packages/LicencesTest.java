@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -36,10 +37,9 @@ final class LicencesTest {
     @Test
     void eachBundledLibraryHasItsText(@TempDir Path dir) throws Exception {
         Path home = Installation.in(dir).home();
-        List<String> libraries = Stream.of(
-                        Files.readString(home.resolve("THIRD-PARTY.txt")).split("\\R\\R", -1))
-                .skip(1)
-                .toList();
+        // The file has an introduction, and then one paragraph for each library.
+        String[] paragraphs = Files.readString(home.resolve("THIRD-PARTY.txt")).split("\\R\\R", -1);
+        List<String> libraries = Stream.of(paragraphs).skip(1).toList();
         try (FileSystem jar = FileSystems.newFileSystem(home.resolve("lib/pando.jar"))) {
             for (List<String> texts : List.of(licencesIn(jar.getPath("/")), licencesIn(home.resolve("licenses")))) {
                 assertThat(libraries)
@@ -51,18 +51,21 @@ final class LicencesTest {
     }
 
     private static boolean hasText(String library, List<String> texts) {
-        List<String> phrases =
-                library.contains("Apache") ? List.of(APACHE) : TEXTS.get(library.split("[:,\\r\\n]", 2)[0]);
+        String name = library.split("[:,\\r\\n]", 2)[0];
+        List<String> phrases = library.contains("Apache") ? List.of(APACHE) : TEXTS.get(name);
         return phrases != null
                 && texts.stream().anyMatch(text -> phrases.stream().allMatch(text::contains));
+    }
+
+    private static boolean isLicenceFile(Path path) {
+        String name = path.toString().toLowerCase(Locale.ROOT);
+        return name.contains("license") && !name.endsWith("class") && Files.isRegularFile(path);
     }
 
     private static List<String> licencesIn(Path root) throws IOException {
         List<String> texts = new ArrayList<>();
         try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : files.filter(
-                            path -> path.toString().matches("(?i).*license.*(?<!class)") && Files.isRegularFile(path))
-                    .toList()) {
+            for (Path file : files.filter(LicencesTest::isLicenceFile).toList()) {
                 texts.add(Files.readString(file).replaceAll("\\s+", " "));
             }
         }

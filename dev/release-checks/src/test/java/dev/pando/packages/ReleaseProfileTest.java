@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The BOM has no parent, so it needs its own copy of the release profile's rules. */
+/**
+ * Checks that the release profile enforces the metadata that Maven Central requires. The BOM has no parent, so it needs
+ * its own copy of the release profile's rules.
+ */
 final class ReleaseProfileTest {
     private static final String RULES =
             "profiles/profile/build/plugins/plugin/executions/execution/configuration/rules/";

@@ -15,6 +15,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the exported API with its checked-in listings, so that every change of it appears in review. */
 final class SignaturesTest {
+    /** Releases 0.1 and 0.2 exported some internal types, which must stay. */
+    private static final String INTERNAL_TYPE_AFTER_0_2 = ".*\\[Internal, since (?!0\\.[12]]).*";
+
     @TempDir
     Path sources;
 
@@ -37,7 +40,7 @@ final class SignaturesTest {
                 .hasContent(actual);
         assertThat(actual.lines())
                 .as("new internal types belong in packages with qualified exports")
-                .noneMatch(line -> line.matches(".*\\[Internal, since (?!0\\.[12]]).*"));
+                .noneMatch(line -> line.matches(INTERNAL_TYPE_AFTER_0_2));
     }
 
     @Test

@@ -35,6 +35,7 @@ final class HangWatchdogTest {
         }
     }
 
+    /** The watchdog ends the JVM after 2.25 times the default timeout of 5 s. */
     @Test
     @Tag("slow")
     void hangOutsideAnyTimeoutEndsTheJvmWithTheClassNameAndAThreadDump() throws Exception {
@@ -49,19 +50,23 @@ final class HangWatchdogTest {
         }
     }
 
+    /**
+     * The hung test starts a process that connects to this test. The end of that connection shows that the process
+     * ended.
+     */
     @Test
     @Tag("slow")
     void processOfAHungTestEndsWithTheJvm() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 ChildJvm child = ChildJvm.start(
                         List.of("-Dport=" + server.getLocalPort()), RunTests.class, LeavesAProcess.class.getName());
-                Socket ofTheProcess = server.accept()) {
-            ofTheProcess.setSoTimeout(RealClock.TIMEOUT_MS);
+                Socket grandchildConnection = server.accept()) {
+            grandchildConnection.setSoTimeout(RealClock.TIMEOUT_MS);
             assertThat(child.outputThrough("Child process")).contains("Child process");
 
             assertThat(child.remainingOutput()).contains("failed: neverEnds() timed out");
 
-            assertThat(ofTheProcess.getInputStream().read()).isEqualTo(-1);
+            assertThat(grandchildConnection.getInputStream().read()).isEqualTo(-1);
         }
     }
 

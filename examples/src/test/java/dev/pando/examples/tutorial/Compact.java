@@ -6,7 +6,7 @@ import dev.pando.RaftOptions;
 import dev.pando.examples.Seats;
 import java.nio.file.Path;
 
-/** Step 4: takes a snapshot and resumes from it. */
+/** Step 4 of docs/guide/tutorial.md: takes a snapshot and resumes from it. */
 public final class Compact {
     public static void main(String[] args) {
         RaftOptions options = Raft.options().machine(Seats.TYPE, Seats::new).dataDir(Path.of(args[0], "single"));

@@ -8,7 +8,7 @@ import dev.pando.RaftOptions;
 import dev.pando.examples.Seats;
 import java.nio.file.Path;
 
-/** Step 3: resumes the member and queries it. */
+/** Step 3 of docs/guide/tutorial.md: resumes the member and queries it. */
 public final class LookUp {
     public static void main(String[] args) {
         RaftOptions options = Raft.options().machine(Seats.TYPE, Seats::new).dataDir(Path.of(args[0], "single"));

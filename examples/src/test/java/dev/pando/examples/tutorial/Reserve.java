@@ -8,7 +8,7 @@ import dev.pando.RaftOptions;
 import dev.pando.examples.Seats;
 import java.nio.file.Path;
 
-/** Step 2: submits a command that succeeds and one that is rejected. */
+/** Step 2 of docs/guide/tutorial.md: submits a command that succeeds and one that is rejected. */
 public final class Reserve {
     public static void main(String[] args) {
         RaftOptions options = Raft.options().machine(Seats.TYPE, Seats::new).dataDir(Path.of(args[0], "single"));

@@ -4,7 +4,7 @@ import dev.pando.examples.Seats;
 import dev.pando.testkit.MachineSimulation;
 import dev.pando.testkit.Violation;
 
-/** Step 6: runs the state machine under simulated faults. */
+/** Step 6 of docs/guide/tutorial.md: runs the state machine under simulated faults. */
 public final class Simulate {
     public static void main(String[] args) {
         try {

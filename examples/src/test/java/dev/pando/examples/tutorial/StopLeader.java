@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Step 5: runs three members, then stops and resumes the leader. */
+/** Step 5 of docs/guide/tutorial.md: runs three members, then stops and resumes the leader. */
 public final class StopLeader {
     public static void main(String[] args) throws IOException {
         Path dir = Files.createTempDirectory(Path.of(args[0]), "cluster");

@@ -33,13 +33,15 @@ final class TutorialTest {
 
     @Test
     void eachStepPrintsTheDocumentedOutput() throws Exception {
+        String seatsWithEmptySnapshots = completeSeats().replace("all.putAll(holders);", "");
+
         List<String> outputs = List.of(
                 run("Reserve", block("class Seats")),
                 run("LookUp", seatsWithQuery()),
                 run("Compact", completeSeats()),
                 run("StopLeader", completeSeats()),
                 run("Simulate", completeSeats()),
-                run("Simulate", completeSeats().replace("all.putAll(holders);", "")));
+                run("Simulate", seatsWithEmptySnapshots));
 
         assertThat(outputs).containsExactlyElementsOf(blocks("text"));
     }
@@ -60,10 +62,12 @@ final class TutorialTest {
         return source.substring(source.indexOf("public final class"));
     }
 
+    /** Returns the page's first state machine, with the query method inserted. */
     private static String seatsWithQuery() throws IOException {
         return block("class Seats").replace(SNAPSHOT_METHOD, block("String query(") + SNAPSHOT_METHOD);
     }
 
+    /** Returns the final state machine, in which the page's snapshot methods replace the first ones. */
     private static String completeSeats() throws IOException {
         String seats = seatsWithQuery();
         return seats.substring(0, seats.indexOf(SNAPSHOT_METHOD)) + block("new Properties()") + "}";
@@ -93,6 +97,7 @@ final class TutorialTest {
         return output.toString(UTF_8).replace("\r", "");
     }
 
+    /** Returns the page's first Java block that contains the text. */
     private static String block(String containing) throws IOException {
         return blocks("java").stream()
                 .filter(text -> text.contains(containing))
