@@ -3,6 +3,7 @@ package dev.pando;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.ChildJvm;
 import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,13 +68,11 @@ final class FlightRecorderTest {
     /** A custom runtime image may omit {@code jdk.jfr}. */
     @Test
     void memberRunsWithoutTheJfrModule() throws Exception {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--limit-modules=java.base,jdk.unsupported",
-                        "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        WithoutRecorder.class.getName(),
+        Process process = ChildJvm.builder(
+                        List.of(
+                                "--limit-modules=java.base,jdk.unsupported",
+                                "-Dorg.slf4j.simpleLogger.defaultLogLevel=off"),
+                        WithoutRecorder.class,
                         dir.resolve("data").toString())
                 .redirectErrorStream(true)
                 .start();

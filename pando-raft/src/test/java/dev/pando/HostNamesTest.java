@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import dev.pando.testsupport.ChildJvm;
 import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Address;
 import java.io.IOException;
@@ -30,15 +31,13 @@ final class HostNamesTest {
             abort("This host has only one loopback address.");
         }
         Path output = dir.resolve("output");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Djdk.net.hosts.file=" + dir.resolve("hosts"),
-                        "-Dsun.net.inetaddr.ttl=3600",
-                        "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Scenario.class.getName(),
+        Process process = ChildJvm.builder(
+                        List.of(
+                                "-XX:TieredStopAtLevel=1",
+                                "-Djdk.net.hosts.file=" + dir.resolve("hosts"),
+                                "-Dsun.net.inetaddr.ttl=3600",
+                                "-Dorg.slf4j.simpleLogger.defaultLogLevel=off"),
+                        Scenario.class,
                         dir.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())

@@ -12,6 +12,7 @@ import dev.pando.RaftOptions;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.http.HttpServer;
+import dev.pando.testsupport.ChildJvm;
 import dev.pando.testsupport.RealClock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -37,13 +38,9 @@ final class Ipv6Test {
     @Test
     void everyInterfaceWorksOverIpv6(@TempDir Path dir) throws Exception {
         Path output = dir.resolve("output");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Scenario.class.getName(),
+        Process process = ChildJvm.builder(
+                        List.of("-XX:TieredStopAtLevel=1", "-Dorg.slf4j.simpleLogger.defaultLogLevel=off"),
+                        Scenario.class,
                         dir.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Raft;
 import dev.pando.RaftException;
 import dev.pando.cli.support.CliContext;
+import dev.pando.testsupport.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,14 +37,7 @@ final class LocaleTest {
         String script = "d=$(printf \"$1\"); mkdir \"$d\" && cd \"$d\" &&"
                 + " \"$2\" -XX:TieredStopAtLevel=1 -Duser.home=\"$PWD\" -cp \"$3\" \"$4\" \"$PWD/file\"; cd .. && rmdir \"$d\"";
         ProcessBuilder builder = new ProcessBuilder(
-                        "sh",
-                        "-c",
-                        script,
-                        "sh",
-                        name,
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        System.getProperty("java.class.path"),
-                        Attempts.class.getName())
+                        "sh", "-c", script, "sh", name, ChildJvm.JAVA, ChildJvm.CLASS_PATH, Attempts.class.getName())
                 .directory(root.toFile())
                 .redirectErrorStream(true);
         builder.environment().put("LC_ALL", locale);

@@ -8,6 +8,7 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.recipes.MapTransaction;
 import dev.pando.recipes.ReplicatedMap;
+import dev.pando.testsupport.ChildJvm;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -294,8 +295,8 @@ final class MapCommandsTest {
                         "-c",
                         "exec \"$0\" -XX:TieredStopAtLevel=1 -cp \"$1\" dev.pando.cli.Main put --via \"$2\""
                                 + " \"$(printf \"$3\")\" \"$(printf \"$4\")\"",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        System.getProperty("java.class.path"),
+                        ChildJvm.JAVA,
+                        ChildJvm.CLASS_PATH,
                         member.address(),
                         key,
                         value)

@@ -7,6 +7,7 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.recipes.ReplicatedLock;
+import dev.pando.testsupport.ChildJvm;
 import dev.pando.testsupport.RealClock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -135,10 +136,10 @@ final class OpenFilesTest {
                         "-c",
                         "ulimit -n " + LIMIT + " && exec \"$@\"",
                         "sh",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        ChildJvm.JAVA,
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
-                        System.getProperty("java.class.path"),
+                        ChildJvm.CLASS_PATH,
                         Server.class.getName(),
                         directory.resolve("data").toString(),
                         Boolean.toString(hasRecipes))

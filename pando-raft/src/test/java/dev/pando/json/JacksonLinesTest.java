@@ -3,6 +3,7 @@ package dev.pando.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Codec;
+import dev.pando.testsupport.ChildJvm;
 import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -145,10 +146,9 @@ final class JacksonLinesTest {
     }
 
     private List<String> run(String option, String path, String main) throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Path output = dir.resolve("output");
         Path errors = dir.resolve("errors");
-        Process process = new ProcessBuilder(java, "-Xmx128m", "-XX:TieredStopAtLevel=1", option, path, main)
+        Process process = new ProcessBuilder(ChildJvm.JAVA, "-Xmx128m", "-XX:TieredStopAtLevel=1", option, path, main)
                 .redirectOutput(output.toFile())
                 .redirectError(errors.toFile())
                 .start();

@@ -8,6 +8,7 @@ import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
+import dev.pando.testsupport.ChildJvm;
 import dev.pando.transport.Transport;
 import java.io.File;
 import java.net.URISyntaxException;
@@ -37,7 +38,7 @@ final class MinimalRuntimeTest {
 
     @Test
     void onTheClassPathAMemberNeedsOnlyJavaBase() throws Exception {
-        assertThat(run("--limit-modules=java.base", "-cp", System.getProperty("java.class.path")))
+        assertThat(run("--limit-modules=java.base", "-cp", ChildJvm.CLASS_PATH))
                 .isEqualTo("null on [java.base]: 20 intact");
         assertThat(dir.resolve("log")).content(UTF_8).containsOnlyOnce(FALLBACK);
     }
@@ -77,7 +78,7 @@ final class MinimalRuntimeTest {
     /** Runs {@link Application} and returns its output. Its log goes to the file {@code log}. */
     private String run(String... flags) throws Exception {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(ChildJvm.JAVA);
         command.add("-XX:TieredStopAtLevel=1");
         command.addAll(List.of(flags));
         command.add(Application.class.getName());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
+import dev.pando.testsupport.ChildJvm;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channel;
@@ -132,12 +133,7 @@ class FileDiskTest {
     }
 
     private static String tryLockInAnotherProcess(Path lock) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        OtherProcess.class.getName(),
-                        lock.toString())
+        Process process = ChildJvm.builder(List.of(), OtherProcess.class, lock.toString())
                 .redirectErrorStream(true)
                 .start();
         try (var out = process.inputReader()) {

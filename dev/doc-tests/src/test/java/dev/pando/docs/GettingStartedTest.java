@@ -2,6 +2,7 @@ package dev.pando.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.ChildJvm;
 import dev.pando.testsupport.RealClock;
 import java.io.BufferedReader;
 import java.io.File;
@@ -81,11 +82,7 @@ final class GettingStartedTest {
 
         App(String... arguments) throws IOException {
             List<String> command = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-Xmx256m",
-                    "-cp",
-                    folder + File.pathSeparator + System.getProperty("java.class.path"),
-                    "App"));
+                    ChildJvm.JAVA, "-Xmx256m", "-cp", folder + File.pathSeparator + ChildJvm.CLASS_PATH, "App"));
             command.addAll(List.of(arguments));
             process = new ProcessBuilder(command)
                     .directory(folder.toFile())

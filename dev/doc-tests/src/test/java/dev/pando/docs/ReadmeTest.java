@@ -2,6 +2,7 @@ package dev.pando.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.ChildJvm;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,11 +55,7 @@ final class ReadmeTest {
         Path out = folder.resolve("out");
         Path err = folder.resolve("err");
         Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m",
-                        "-cp",
-                        folder + File.pathSeparator + System.getProperty("java.class.path"),
-                        "Readme")
+                        ChildJvm.JAVA, "-Xmx256m", "-cp", folder + File.pathSeparator + ChildJvm.CLASS_PATH, "Readme")
                 .directory(folder.toFile())
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile())

@@ -1,5 +1,6 @@
 package dev.pando.fuzz;
 
+import dev.pando.testsupport.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,15 +28,14 @@ final class FuzzRun {
         Files.createDirectories(corpus);
         Files.createDirectories(inputs);
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                ChildJvm.JAVA,
                 "-Xmx900m",
                 "-XX:+UseSerialGC",
                 "-ea",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
                 "-Djava.net.preferIPv4Stack=true",
                 "-cp",
-                System.getProperty("java.class.path")
-                        .replace(File.pathSeparator + File.pathSeparator, File.pathSeparator),
+                ChildJvm.CLASS_PATH.replace(File.pathSeparator + File.pathSeparator, File.pathSeparator),
                 "com.code_intelligence.jazzer.Jazzer",
                 "--target_class=" + target.className(),
                 "--target_method=" + target.method(),

@@ -3,6 +3,7 @@ package dev.pando.packages;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.ChildJvm;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,8 +25,7 @@ final class ShadedCertsTest {
     }
 
     private String certs(String argument) throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process process = new ProcessBuilder(java, "-jar", JAR.toString(), "certs", argument)
+        Process process = new ProcessBuilder(ChildJvm.JAVA, "-jar", JAR.toString(), "certs", argument)
                 .directory(dir.toFile())
                 .redirectErrorStream(true)
                 .start();

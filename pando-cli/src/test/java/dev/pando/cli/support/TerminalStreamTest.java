@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.ChildJvm;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -70,8 +71,8 @@ final class TerminalStreamTest {
                         "script", "-qc", probe + " </dev/null 2>/dev/null; " + probe + " | cat", "/dev/null")
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectOutput(folder.resolve("shown").toFile());
-        builder.environment().put("JAVA", System.getProperty("java.home") + "/bin/java");
-        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        builder.environment().put("JAVA", ChildJvm.JAVA);
+        builder.environment().put("CLASSPATH", ChildJvm.CLASS_PATH);
         builder.environment().put("SHELL", "/bin/sh");
         Process process = builder.start();
         try {

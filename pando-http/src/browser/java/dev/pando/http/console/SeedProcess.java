@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.Member;
 import dev.pando.Raft;
+import dev.pando.testsupport.ChildJvm;
 import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Runs a cluster's first member in a separate process, so that a test can kill it. It leads as long as it runs. */
 final class SeedProcess implements AutoCloseable {
@@ -16,12 +18,8 @@ final class SeedProcess implements AutoCloseable {
 
     SeedProcess(Path dir) throws IOException {
         Path errors = dir.resolve("seed.err");
-        process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        SeedProcess.class.getName(),
-                        dir.resolve("seed").toString())
+        process = ChildJvm.builder(
+                        List.of(), SeedProcess.class, dir.resolve("seed").toString())
                 .redirectError(errors.toFile())
                 .start();
         String firstLine = process.inputReader(UTF_8).readLine();

@@ -1,7 +1,7 @@
 package dev.pando.lab.process;
 
+import dev.pando.testsupport.ChildJvm;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 
 /** A fake member process whose first argument selects its behaviour. */
@@ -9,14 +9,8 @@ public final class ScriptedMember {
     private ScriptedMember() {}
 
     public static ProgramCommand that(String does) {
-        return new ProgramCommand(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ScriptedMember.class.getName(),
-                does));
+        return new ProgramCommand(
+                ChildJvm.command(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), ScriptedMember.class, does));
     }
 
     public static void main(String[] args) throws IOException {

@@ -14,6 +14,7 @@ import dev.pando.storage.LogOptions;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.internal.LockFiles;
 import dev.pando.storage.offline.OfflineDirectory;
+import dev.pando.testsupport.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -54,13 +55,7 @@ final class DirectoryLockTest {
             directory.save(new Identity(
                     new MemberId(1, 2), new ClusterId(3, 4), Identity.State.FOUNDING, "a:1", Admission.NONE));
         }
-        other = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        OtherProcess.class.getName(),
-                        data.toString())
+        other = ChildJvm.builder(List.of("-XX:TieredStopAtLevel=1"), OtherProcess.class, data.toString())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
     }
@@ -182,7 +177,7 @@ final class DirectoryLockTest {
     @Test
     void aSecondClassLoaderIsRejectedAndDropsNoLock() throws Exception {
         List<URL> classPath = new ArrayList<>();
-        for (String entry : System.getProperty("java.class.path").split(":", -1)) {
+        for (String entry : ChildJvm.CLASS_PATH.split(":", -1)) {
             classPath.add(Path.of(entry).toUri().toURL());
         }
         try (DataDirectory running = open(data);

@@ -3,6 +3,7 @@ package dev.pando.transport.tcp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.ChildJvm;
 import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,13 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class RealDnsCacheTest {
     @Test
     void neitherACachedAnswerNorACachedFailureHidesAChange(@TempDir Path dir) throws Exception {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Djdk.net.hosts.file=" + dir.resolve("hosts"),
-                        "-Dsun.net.inetaddr.ttl=600",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Lookups.class.getName())
+        Process process = ChildJvm.builder(
+                        List.of("-Djdk.net.hosts.file=" + dir.resolve("hosts"), "-Dsun.net.inetaddr.ttl=600"),
+                        Lookups.class)
                 .redirectErrorStream(true)
                 .start();
         try {
