@@ -1,6 +1,6 @@
 package dev.pando.cli;
 
-import java.nio.file.Path;
+import dev.pando.testsupport.ChildJvm;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,12 +13,8 @@ final class CliProcess {
     }
 
     static List<String> command(List<String> jvmFlags, String... arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.add("-XX:TieredStopAtLevel=1");
-        command.addAll(jvmFlags);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
-        command.addAll(List.of(arguments));
-        return command;
+        List<String> flags = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1"));
+        flags.addAll(jvmFlags);
+        return ChildJvm.command(flags, Main.class, arguments);
     }
 }

@@ -3,6 +3,7 @@ package dev.pando.cli;
 import static dev.pando.cli.ExpectedExitCodes.NOT_FOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.ChildJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,7 +31,7 @@ final class ClientStartTest {
         try (MemberInProcess member = MemberInProcess.run("start", dir.resolve("data"), "--map", "m")) {
             Path config = Files.writeString(dir.resolve("conf"), "map = m\nhttp = :0\npeers = " + member.address());
             ProcessBuilder builder = new ProcessBuilder(
-                    System.getProperty("java.home") + "/bin/java",
+                    ChildJvm.JAVA,
                     "-XX:TieredStopAtLevel=1",
                     "-Xlog:class+load::none",
                     Main.class.getName(),
@@ -38,7 +39,7 @@ final class ClientStartTest {
                     "get",
                     "key");
             Map<String, String> variables = builder.environment();
-            variables.put("CLASSPATH", System.getProperty("java.class.path"));
+            variables.put("CLASSPATH", ChildJvm.CLASS_PATH);
             variables.put("PANDO_CONFIG", config.toString());
             variables.put("PANDO_SERVICE_PORT", "1"); // Kubernetes sets such variables, which are no settings
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.cli.support.StandardOutput;
+import dev.pando.testsupport.ChildJvm;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -119,14 +121,8 @@ final class FailedOutputTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void realProcessDistinguishesAClosedPipeFromAFullDisk() throws Exception {
-        ProcessBuilder shell = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName(),
-                "shell",
-                "--via=" + member.address());
+        ProcessBuilder shell =
+                ChildJvm.builder(List.of("-XX:TieredStopAtLevel=1"), Main.class, "shell", "--via=" + member.address());
         assertThat(getWithoutReading(shell.start())).isEqualTo(CLOSED_PIPE);
         shell.redirectOutput(new File("/dev/full"));
         assertThat(getWithoutReading(shell.start())).isEqualTo(FAILED);

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.PandoClient;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.recipes.ReplicatedLock;
+import dev.pando.testsupport.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -72,10 +73,10 @@ final class LockProcessTest {
                 "sh",
                 "-c",
                 "exec \"$0\" -XX:TieredStopAtLevel=1 dev.pando.cli.Main lock --log-level off " + words,
-                System.getProperty("java.home") + "/bin/java",
+                ChildJvm.JAVA,
                 script);
         builder.environment().keySet().removeIf(name -> name.matches(".*JAVA.*_OPTIONS"));
-        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        builder.environment().put("CLASSPATH", ChildJvm.CLASS_PATH);
         builder.environment().put("PANDO_VIA", member.address());
         builder.environment().put("PANDO_LOCK_TOKEN", "outer"); // as under another lock; must be replaced
         builder.environment().put("LC_ALL", "C");

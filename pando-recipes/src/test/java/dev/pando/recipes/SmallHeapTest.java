@@ -7,6 +7,7 @@ import dev.pando.Member;
 import dev.pando.OverloadedException;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.testsupport.ChildJvm;
 import dev.pando.testsupport.RealClock;
 import dev.pando.testsupport.ReservedPorts;
 import java.io.File;
@@ -39,13 +40,13 @@ final class SmallHeapTest {
     /** Runs {@link Child} until it exits, and returns its output. */
     private String run(String heapFlag, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                ChildJvm.JAVA,
                 heapFlag,
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:TieredStopAtLevel=1",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
                 "-cp",
-                System.getProperty("java.class.path") + File.pathSeparator + System.getProperty("jdk.module.path", ""),
+                ChildJvm.CLASS_PATH + File.pathSeparator + System.getProperty("jdk.module.path", ""),
                 Child.class.getName(),
                 dir.toString()));
         command.addAll(List.of(arguments));

@@ -2,10 +2,12 @@ package dev.pando.rocksdb;
 
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.pando.testsupport.ChildJvm;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Path;
+import java.util.List;
 
 /** A process that tries to lock a database as RocksDB does, and keeps the lock until it is closed. */
 final class OtherProcess implements AutoCloseable {
@@ -13,12 +15,8 @@ final class OtherProcess implements AutoCloseable {
     private final boolean hasLock;
 
     OtherProcess(Path database) throws IOException {
-        process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        OtherProcess.class.getName(),
-                        database.resolve("LOCK").toString())
+        process = ChildJvm.builder(
+                        List.of(), OtherProcess.class, database.resolve("LOCK").toString())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         String result = process.inputReader().readLine();

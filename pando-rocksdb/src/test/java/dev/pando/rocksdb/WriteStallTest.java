@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.pando.testsupport.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,10 +94,10 @@ final class WriteStallTest {
         Files.createDirectory(dir.resolve("small"));
         assumeTrue(canMount(), "A small disk needs a mount namespace, which requires root and unshare.");
         int exitCode = runWithSmallDisk(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                ChildJvm.JAVA,
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                System.getProperty("java.class.path") + ":" + System.getProperty("jdk.module.path", ""),
+                ChildJvm.CLASS_PATH + ":" + System.getProperty("jdk.module.path", ""),
                 FullLeaderDisk.class.getName(),
                 dir.toString());
         assertThat(exitCode).as("%s", Files.readString(dir.resolve("output"))).isZero();

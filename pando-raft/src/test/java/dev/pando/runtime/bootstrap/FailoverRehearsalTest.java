@@ -9,6 +9,7 @@ import dev.pando.RaftOptions;
 import dev.pando.TestOptions;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.local.LocalMember;
+import dev.pando.testsupport.ChildJvm;
 import dev.pando.testsupport.RealClock;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -110,17 +111,14 @@ final class FailoverRehearsalTest {
 
     /** Starts a {@link Survivor} in a new JVM, which prints the name of each class that it loads. */
     private Process startSurvivor(String joinAddress, Path workingDirectory, Path log) throws IOException {
-        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-        List<String> command = List.of(
-                java.toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:-UsePerfData",
-                "-Xlog:class+load:stdout:none",
-                "-Dorg.slf4j.simpleLogger.defaultLogLevel=trace",
-                "-Dorg.slf4j.simpleLogger.showThreadName=true",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Survivor.class.getName(),
+        List<String> command = ChildJvm.command(
+                List.of(
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:-UsePerfData",
+                        "-Xlog:class+load:stdout:none",
+                        "-Dorg.slf4j.simpleLogger.defaultLogLevel=trace",
+                        "-Dorg.slf4j.simpleLogger.showThreadName=true"),
+                Survivor.class,
                 dir.resolve("3").toString(),
                 joinAddress);
         return new ProcessBuilder(command)

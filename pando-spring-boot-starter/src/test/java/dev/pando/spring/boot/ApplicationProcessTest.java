@@ -2,6 +2,7 @@ package dev.pando.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real-clock")
 final class ApplicationProcessTest {
     private static final String MAIN = RecipesApplication.class.getName();
-    private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     @TempDir
     Path dir;
@@ -71,11 +71,11 @@ final class ApplicationProcessTest {
 
     private Process java(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                ChildJvm.JAVA,
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-cp",
-                "generated" + File.pathSeparator + CLASS_PATH));
+                "generated" + File.pathSeparator + ChildJvm.CLASS_PATH));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command)
                 .directory(dir.toFile())
@@ -160,7 +160,7 @@ final class ApplicationProcessTest {
     private void compileAotSources() throws IOException {
         String generated = dir.resolve("generated").toString();
         List<String> javac = new ArrayList<>(
-                List.of("-proc:none", "-d", generated, "-cp", generated + File.pathSeparator + CLASS_PATH));
+                List.of("-proc:none", "-d", generated, "-cp", generated + File.pathSeparator + ChildJvm.CLASS_PATH));
         try (Stream<Path> files = Files.walk(dir.resolve("sources"))) {
             files.filter(Files::isRegularFile).forEach(file -> javac.add(file.toString()));
         }

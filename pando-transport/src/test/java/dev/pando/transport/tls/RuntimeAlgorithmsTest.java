@@ -3,6 +3,7 @@ package dev.pando.transport.tls;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.ChildJvm;
 import dev.pando.transport.KeyStoreFile;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.testing.TestAuthority;
@@ -39,12 +40,9 @@ final class RuntimeAlgorithmsTest {
         Path store = directory.resolve("ec.p12");
         writeKeyStore(TlsFiles.read(ec).ownKey(), store);
 
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--limit-modules=java.base",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Loader.class.getName(),
+        Process process = ChildJvm.builder(
+                        List.of("--limit-modules=java.base"),
+                        Loader.class,
                         ec.authorities().toString(),
                         ec.certificate().toString(),
                         ec.key().toString(),
