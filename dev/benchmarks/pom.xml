@@ -31,10 +31,6 @@
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
-      <artifactId>pando-http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.pando</groupId>
       <artifactId>pando-testkit</artifactId>
     </dependency>
     <dependency>

@@ -2,7 +2,6 @@ package dev.pando;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,39 +17,6 @@ final class UnauthenticatedTraffic {
 
     UnauthenticatedTraffic(int port) {
         this.port = port;
-    }
-
-    /**
-     * Runs as a child process. {@code garbage PORT MIB} sends garbage. {@code silent PORT COUNT} holds idle connections
-     * until standard input ends. {@code baseline} prints a port and closes every connection to it.
-     */
-    public static void main(String[] arguments) throws IOException {
-        if (arguments[0].equals("baseline")) {
-            acceptAndClose();
-        }
-        int go = System.in.read(); // keeps JVM startup out of the measurement
-        assert go >= 0;
-        UnauthenticatedTraffic traffic = new UnauthenticatedTraffic(Integer.parseInt(arguments[1]));
-        int amount = Integer.parseInt(arguments[2]);
-        if (arguments[0].equals("garbage")) {
-            traffic.sendGarbage((long) amount << 20);
-        } else {
-            List<Socket> idle = traffic.openIdleConnections(amount);
-            int end = System.in.read();
-            for (Socket socket : idle) {
-                socket.close();
-            }
-            assert end < 0;
-        }
-    }
-
-    private static void acceptAndClose() throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 256, InetAddress.getLoopbackAddress())) {
-            System.out.println(server.getLocalPort());
-            while (true) {
-                server.accept().close();
-            }
-        }
     }
 
     /** Sends this many bytes in total, and reconnects whenever the connection is closed. */

@@ -15,10 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Unauthenticated connections use few threads and block no member. {@link UnauthenticatedTrafficTiming} measures their
- * cost at a larger scale.
- */
+/** Unauthenticated connections use few threads and block no member. */
 @Tag("real-clock")
 final class UnauthenticatedTrafficTest {
     private static final int IDLE_CONNECTIONS = 500;

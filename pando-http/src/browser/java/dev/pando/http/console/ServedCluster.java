@@ -100,11 +100,6 @@ final class ServedCluster implements AutoCloseable {
         return member.self().address();
     }
 
-    void stopAppending() {
-        isStopped = true;
-        appending.join();
-    }
-
     @Override
     public void close() {
         isStopped = true;

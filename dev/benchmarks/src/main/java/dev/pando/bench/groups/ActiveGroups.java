@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ActiveGroups {
     private static final int IN_FLIGHT = 4_096;
-    static final int[] GROUPS = {1, 16, 256};
+    private static final int[] GROUPS = {1, 16, 256};
     private static final ByteBuffer COMMAND = ByteBuffer.allocate(256);
     private static final Duration WARM_UP_STEP = Duration.ofSeconds(6);
     private static final int MAX_WARM_UP_STEPS = 10;
@@ -94,7 +94,7 @@ public final class ActiveGroups {
         return members;
     }
 
-    static List<Member> leaders(List<Host> hosts, int groups) {
+    private static List<Member> leaders(List<Host> hosts, int groups) {
         return IntStream.range(0, groups)
                 .mapToObj(group -> hosts.stream()
                         .map(host -> host.member(Hosts.name(group)).orElseThrow())
@@ -105,7 +105,7 @@ public final class ActiveGroups {
     }
 
     /** Keeps an equal share of the commands in flight for each group. One thread submits them. */
-    static Result measure(List<Member> leaders, List<Host> hosts, long nanos) throws InterruptedException {
+    private static Result measure(List<Member> leaders, List<Host> hosts, long nanos) throws InterruptedException {
         awaitQuiescence(hosts);
         List<Machine<ByteBuffer, Long>> groups =
                 leaders.stream().map(leader -> leader.machine(Hosts.TYPE)).toList();
@@ -152,7 +152,7 @@ public final class ActiveGroups {
     }
 
     /** Keeps the groups of one setting from slowing down the next. */
-    static void awaitQuiescence(List<Host> hosts) throws InterruptedException {
+    private static void awaitQuiescence(List<Host> hosts) throws InterruptedException {
         while (hosts.stream()
                 .anyMatch(host ->
                         host.status().conditions().quiescent() < host.groups().size())) {

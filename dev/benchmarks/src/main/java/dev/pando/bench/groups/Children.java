@@ -2,42 +2,29 @@ package dev.pando.bench.groups;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Starts child JVMs with the options of this one, and exchanges lines with them. Stateless. */
 final class Children {
-    static final String CLASS_PATH = System.getProperty("java.class.path");
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     private Children() {}
 
-    /** Returns a class path on which a release's classes hide the current ones. The other libraries stay the same. */
-    static String classPathOf(Path jars) throws IOException {
-        try (Stream<Path> files = Files.list(jars)) {
-            if (files.noneMatch(file -> file.getFileName().toString().startsWith("pando-core-"))) {
-                throw new IOException(jars + " does not contain the jars of a release.");
-            }
-        }
-        return jars + File.separator + "*" + File.pathSeparator + CLASS_PATH;
-    }
-
-    static Process launch(String classPath, Class<?> main, String... arguments) throws IOException {
-        return launch(List.of(), classPath, main, arguments);
+    static Process launch(Class<?> main, String... arguments) throws IOException {
+        return launch(List.of(), main, arguments);
     }
 
     /** @param flags override the options of this JVM */
-    static Process launch(List<String> flags, String classPath, Class<?> main, String... arguments) throws IOException {
+    static Process launch(List<String> flags, Class<?> main, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(flags);
-        command.addAll(List.of("-cp", classPath, main.getName()));
+        command.addAll(List.of("-cp", CLASS_PATH, main.getName()));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

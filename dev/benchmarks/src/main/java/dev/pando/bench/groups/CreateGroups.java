@@ -17,7 +17,7 @@ public final class CreateGroups {
         }
     }
 
-    static String measure(List<Host> hosts, int groups) {
+    private static String measure(List<Host> hosts, int groups) {
         double cpuSeconds = Hosts.cpuSeconds();
         long startNanos = System.nanoTime();
         Hosts.createThroughClient(hosts, groups);

@@ -38,10 +38,8 @@ public final class ShardHeap {
         int shards = Integer.parseInt(arguments[1]);
         int rounds = Integer.parseInt(arguments[3]) / (CLIENTS * BURST);
         Process host = Children.launch(
-                List.of("-Xmx" + arguments[2] + "m", "-XX:+ExitOnOutOfMemoryError"),
-                Children.CLASS_PATH,
-                Server.class,
-                arguments[0]);
+                List.of("-Xmx" + arguments[2] + "m", "-XX:+ExitOnOutOfMemoryError"), Server.class, arguments[0]);
+
         try {
             List<String> via = List.of(Children.readLine(host));
             try (PandoClient first = PandoClient.connect(via, TIMEOUT);

@@ -52,7 +52,7 @@ public final class Soak {
     private void start() throws IOException {
         for (int i = 0; i < HOSTS; i++) {
             require(!Files.exists(data(i)), data(i) + " exists. Delete it, or give another directory.");
-            hosts.add(Children.launch(Children.CLASS_PATH, SoakHost.class, data(i).toString()));
+            hosts.add(Children.launch(SoakHost.class, data(i).toString()));
             addresses.add(Children.readLine(hosts.get(i)));
         }
         try (PandoClient client = PandoClient.connect(addresses)) {
@@ -69,8 +69,7 @@ public final class Soak {
         long writes = 0;
         for (int number = 1; Hosts.secondsSince(startNanos) < seconds; number++) {
             try (SoakRound round = new SoakRound(addresses, number)) {
-                Process victim =
-                        Children.launch(Children.CLASS_PATH, SoakVictim.class, addresses.toArray(String[]::new));
+                Process victim = Children.launch(SoakVictim.class, addresses.toArray(String[]::new));
                 Children.readLine(victim);
                 if (number % 2 == 0) {
                     pause(victim);
