@@ -38,6 +38,7 @@ import java.util.function.Function;
  * <p>{@link RemoteGroups} calls the blocking {@code send} on the application's thread. Its steps are public for the
  * simulator, which cannot block: {@link #plan}, and then {@link #sendChunk} and {@link #finish} for each backup.
  *
+ * @param client sends the requests
  * @param survey the hosts and the groups that they already have
  */
 public record BackupUploads(FleetClient client, Survey survey) {
@@ -59,7 +60,11 @@ public record BackupUploads(FleetClient client, Survey survey) {
         return goal;
     }
 
-    /** Chooses the hosts. The checks here only save a futile upload, and the fleet repeats them. */
+    /**
+     * Chooses the hosts. The checks here only save a futile upload, and the fleet repeats them.
+     *
+     * <p>An existing group is replaced only if each of its replicas is lost or has failed.
+     */
     public Goal plan(Set<String> names, int replicas, long advanceIndexBy) {
         var currentPlacements = survey.groups().stream()
                 .map(group -> Placement.fixed(group.name(), group.hosts(ReplicaState::isVoter), group.leader()))

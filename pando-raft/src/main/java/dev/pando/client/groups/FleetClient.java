@@ -43,6 +43,10 @@ import java.util.stream.Stream;
  *
  * <p>This is the non-blocking part of {@link RemoteGroups}, so it also runs in the simulator. Any thread may call the
  * public methods, which move to the client's loop through {@code hosts.run}.
+ *
+ * <p>A <em>fleet</em> is a set of hosts that share replicated metadata. A host is <em>enrolled</em> once that lists it
+ * and its replicas. A {@link Census} finds the hosts that respond, and its <em>anchor</em> is the host that represents
+ * the fleet.
  */
 public final class FleetClient {
     /** How long a change is retried, in election timeouts. See {@link #retryNanos}. */
@@ -214,6 +218,7 @@ public final class FleetClient {
             boolean hasQuorum = census.found().stream().anyMatch(HostInfo::hasQuorum);
             boolean isBusy = hasQuorum && census.found().stream().anyMatch(FleetClient::isEnteringUnhindered);
             long limit = isBusy ? Math.max(timeoutNanos, MIN_BUSY_HOST_NANOS) : retryNanos();
+            // After half the time, go on without the hosts that have entered the fleet but are not enrolled.
             boolean isOverdue = elapsed(progressNanos) > limit / 2;
             CompletableFuture<List<HostInfo>> step = new Formation(census).advance(excusesDead, isOverdue);
             limitNanos = limit;
@@ -297,6 +302,7 @@ public final class FleetClient {
         }
         List<String> addresses =
                 survivors.stream().map(host -> census.route(host.address())).toList();
+        // Asks for no groups. The response is current only if a quorum has confirmed the read.
         Request.Read quorumCheck = new Request.Read(/* after= */ "", /* limit= */ 0);
         return Async.<HostInfo, Request.Directory>forAll(survivors, host -> census.call(host, quorumCheck))
                 .thenCompose(reads -> {

@@ -38,6 +38,10 @@ import java.util.stream.IntStream;
  *
  * <p>Any thread may call the public methods; the work runs on the client's loop. The
  * {@linkplain dev.pando.client.groups package description} defines the terms.
+ *
+ * <p>Several Raft clusters can have one group name. The <em>owner</em> serves, and the others are <em>orphans</em>. A
+ * <em>fenced</em> replica or host keeps its files but does not run. A host's <em>trash</em> keeps deleted replicas for
+ * a while. The {@link Ledger} is the fleet's record of deletions and recoveries.
  */
 public final class FleetRepairs {
     private final FleetClient client;
@@ -250,6 +254,10 @@ public final class FleetRepairs {
         return host.fleet().equals(fleet) && isSettled;
     }
 
+    /**
+     * Throws if the other fleet cannot be merged into the client's. It needs a quorum to commit its part of the merge,
+     * unless the client's fleet has already replaced it.
+     */
     private static void checkMayMerge(HostInfo own, HostInfo other) {
         if (other.succeeds(own.fleet())) {
             throw new NotDoneException("The fleet of host " + other.address()

@@ -32,6 +32,12 @@ import java.util.stream.Collectors;
  * is asked to form it. Otherwise the client chooses an {@linkplain #anchor anchor}, and brings the other hosts into the
  * anchor's fleet. {@link FleetClient#enrol} repeats this with a new census until nothing is left to do. The
  * {@linkplain dev.pando.client.groups package description} defines the terms.
+ *
+ * <p>A fleet <em>succeeds</em> one that it has absorbed or was rebuilt from. A <em>dissolved</em> fleet has frozen its
+ * metadata for another to absorb. An <em>established</em> fleet has groups and has finished forming, and merges only on
+ * an operator's request. A <em>fenced</em> host keeps its groups stopped, and does not enrol.
+ *
+ * @param census the hosts that have responded in this attempt
  */
 record Formation(Census census) {
 

@@ -29,7 +29,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The {@link Groups} implementation. It checks arguments and blocks; the fleet decides and acts. Thread-safe. */
+/**
+ * The {@link Groups} implementation. It checks arguments and blocks; the fleet decides and acts. Thread-safe.
+ *
+ * <p>A <em>fleet</em> is a set of hosts that share replicated metadata. A typical change first <em>enrols</em> the
+ * hosts, which brings them into one fleet. It then submits a {@link Goal}, and follows the operation that the fleet
+ * runs for it. A {@link Census} finds the running hosts, and a {@link Survey} adds their replicas.
+ */
 public final class RemoteGroups implements Groups {
     private final Supplier<FleetClient> clients;
     private final Consumer<Fleet.Operation> listener;
@@ -56,6 +62,7 @@ public final class RemoteGroups implements Groups {
     public GroupListing list() {
         Survey survey = await(client().survey(List.of(), Set.of()));
         Set<String> known = survey.addresses();
+        // Without a fleet's list of hosts, list the given addresses, so that those that are down appear too.
         return survey.listing(
                 survey.hosts().isEmpty()
                         ? client().given.stream()
@@ -87,6 +94,7 @@ public final class RemoteGroups implements Groups {
         try {
             return goal.names().stream().filter(Set.copyOf(run(goal))::contains).toList();
         } catch (NoLeaderException e) {
+            // The fleet cannot be changed now, which does not matter if the groups are complete.
             if (await(client().isComplete(goal))) {
                 return List.of();
             }
@@ -97,6 +105,7 @@ public final class RemoteGroups implements Groups {
     @Override
     public void restore(Map<String, Path> backups, int replicas, long advanceIndexBy) {
         Map<String, Path> files = new TreeMap<>(Map.copyOf(backups));
+        // Rejects invalid names and replica counts before anything is uploaded.
         Goal unusedAfterItsChecks = Goal.creation(Goal.Kind.CREATE, files.keySet(), replicas);
         if (advanceIndexBy < 0) {
             throw new IllegalArgumentException("The index cannot be advanced by " + advanceIndexBy + ".");
@@ -175,6 +184,10 @@ public final class RemoteGroups implements Groups {
         return move(Goal.Kind.DRAIN, options.drain(host));
     }
 
+    /**
+     * Runs a rebalance or a drain. A host to drain may be permanently lost, so if one is named, a fleet may form
+     * although hosts do not respond. A host to drain that responds and has no fleet is enrolled first.
+     */
     private RebalanceReport move(Goal.Kind kind, RebalanceOptions options) {
         List<String> named = options.drained();
         Survey survey = await(client().survey(named, Set.of()));
@@ -217,6 +230,7 @@ public final class RemoteGroups implements Groups {
     @Override
     public List<Fleet.Operation> operations() {
         Census census = await(client().census(List.of(), false));
+        // The anchor is the host that represents the fleet. A page of no groups still has the operations.
         return Formation.anchor(census)
                 .map(anchor -> await(client().hosts.run(() -> census.call(anchor, new Request.Read("", 0))))
                         .fleet()

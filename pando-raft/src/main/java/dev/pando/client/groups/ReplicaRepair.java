@@ -35,6 +35,9 @@ record ReplicaRepair(FleetClient client, String name, String host) {
     /**
      * Resumes the replica. If its cluster is an orphan and no other cluster owns the name, the cluster is adopted
      * first. The host of any other orphan rejects the request with the reason.
+     *
+     * <p>An <em>orphan</em> is a stopped cluster that does not own its group's name. <em>Adopting</em> gives it the
+     * name.
      */
     CompletableFuture<Boolean> resume() {
         return survey().thenCompose(this::resumeIn);

@@ -33,6 +33,8 @@ import java.util.stream.Collectors;
  * {@link HostCaller#isGranted}, which stays false, so that the missing grant is logged.
  *
  * <p>A {@code reference} to an operation is either its public id, or the negative token that its submitter chose.
+ *
+ * @param caller the sender of the request, with its roles
  */
 record CallerView(HostCaller caller) {
     CallerScope scope() {
@@ -76,7 +78,12 @@ record CallerView(HostCaller caller) {
         return new Fleet(fleet.id(), fleet.controller(), fleet.problem(), fleet.hosts(), operations);
     }
 
-    /** Keeps only the successions of visible groups: the records of which clusters a recovery or adoption replaced. */
+    /**
+     * Keeps only the successions of visible groups: the records of which clusters a recovery or adoption replaced.
+     *
+     * <p>The {@link Ledger} also has tombstones, the ids of deleted clusters. They are left out, and
+     * {@code hasEarlierDeletions} marks them as incomplete.
+     */
     private Ledger filter(Ledger ledger, Metadata state) {
         Map<ClusterId, Succession> successions = new LinkedHashMap<>();
         state.allGroups()

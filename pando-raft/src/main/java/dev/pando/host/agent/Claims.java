@@ -42,6 +42,11 @@ import java.util.stream.Collectors;
  * metadata that went back in time. {@link #submit} sends a <em>claim</em> with what the host knows of the cluster, and
  * the metadata group makes the cluster an owner or an orphan. A recovered cluster's claim can <em>depose</em> the
  * name's owner, if that has permanently lost its quorum. {@link #liftFences} then resumes the replicas that have won.
+ *
+ * <p>The <em>owner</em> is the cluster that serves under a group's name. A deposed owner becomes an <em>orphan</em>,
+ * whose replicas are <em>fenced</em>: they keep their files, but do not run. A {@link Standing} is the host's record of
+ * this for one replica, and its <em>rival</em> is another cluster that has or claims the name. The <em>ledger</em> is
+ * the metadata's record of deletions and recoveries, which a fleet has from protocol level 4.
  */
 final class Claims {
     private static final int CLAIMS_PER_COMMAND = 1_024;

@@ -38,6 +38,10 @@ import java.util.function.Supplier;
  * </ul>
  *
  * <p>Except for {@link #examine}, the futures only signal completion.
+ *
+ * <p>A <em>fenced</em> host keeps its groups' files, but does not run them. A <em>rebuild</em> replaces a fleet that
+ * has lost its quorum by a new one, which <em>succeeds</em> it. Two rebuilds of one fleet are <em>siblings</em>. A
+ * <em>relocation</em> records a directory that took part in a rebuild at a new address.
  */
 final class CopyDetector {
     private final FleetHost host;
@@ -67,6 +71,7 @@ final class CopyDetector {
         return fence().filter(fence -> fence.kind() == kind).isPresent();
     }
 
+    /** Returns whether the fence also stops the metadata group's replica, which another host may be running. */
     boolean stopsMetadata() {
         return fence().filter(HostFence::stopsMetadata).isPresent();
     }

@@ -107,6 +107,7 @@ final class DirectCalls {
         return Async.forAll(interrupted, binding -> group.submit(new Command.Abandon(binding.cluster())));
     }
 
+    /** A binding's founder is the host that starts the cluster. A removed one cannot clean up, so any host does. */
     private boolean isInterrupted(Command.Bind binding, Metadata state) {
         boolean isDirect = binding.token() == NO_OPERATION;
         boolean isOwn = binding.founder().equals(resources.address());

@@ -49,6 +49,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>A host with a fleet {@linkplain #meet meets} the other hosts, and follows them if the fleet was rebuilt or
  *       merged. It starts the replica if that is missing, and repairs it if it has failed.
  * </ul>
+ *
+ * <p>A host is <em>in service</em> while the metadata lists it and its replicas, and it is in contact with a quorum. A
+ * fleet <em>succeeds</em> one that it was rebuilt from or has absorbed; the absorbed one is <em>dissolved</em>. A
+ * <em>copy</em> is a host that runs on a copy of another's data directory, and {@link CopyDetector} <em>fences</em> it,
+ * which stops its replicas. <em>Purging</em> deletes a replica at once, while the <em>trash</em> keeps it for a while.
  */
 final class Enrolment {
     /** The time between two attempts to repair the replica, in election timeouts. */

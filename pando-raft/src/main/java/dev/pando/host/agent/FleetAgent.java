@@ -54,6 +54,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any thread may call the public methods. The work runs on the fleet's loop, which may block; {@code requests.run}
  * moves a call there.
+ *
+ * <p>A host is <em>enrolled</em> once the metadata lists it and its replicas. A <em>fenced</em> host keeps its groups
+ * stopped, because a data directory may have been copied. A <em>dissolved</em> fleet has frozen its metadata to merge
+ * into another. A fleet <em>claims</em> an empty host that it finds at one of its addresses ({@link EmptyHosts}).
  */
 public final class FleetAgent implements Hosts {
     /** How long a call waits for the host to be enrolled or to load its metadata, in election timeouts. */
@@ -155,7 +159,11 @@ public final class FleetAgent implements Hosts {
         return supportsLedger() ? options : options.maxProtocolLevel(FeatureLevel.FLEET_LEDGER - 1);
     }
 
-    /** Returns false if the host's options cap the protocol level, to keep a rollback possible. */
+    /**
+     * Returns false if the host's options cap the protocol level, to keep a rollback possible.
+     *
+     * <p>The <em>ledger</em> is the metadata's record of deletions and recoveries. It needs protocol level 4.
+     */
     boolean supportsLedger() {
         int cap = resources.options().maxProtocolLevel();
         return cap == 0 || cap >= FeatureLevel.FLEET_LEDGER;
@@ -546,6 +554,7 @@ public final class FleetAgent implements Hosts {
             return completedFuture(true);
         }
         List<String> names = takeChangedGroups();
+        // An enrolling host also submits its former metadata, which may have names that this fleet lacks.
         Metadata submitted = attached.reconciler.isEnrolled() ? Metadata.EMPTY : former.state();
         return attached.reconciler
                 .run(names, submitted)

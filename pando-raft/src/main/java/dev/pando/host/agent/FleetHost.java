@@ -31,6 +31,7 @@ public interface FleetHost {
      * The host's fixed resources.
      *
      * @param hasFixedPort false if the system chose the address's port, so that no other host can remember the address
+     * @param mux carries the host's connections
      */
     record Resources(
             String address,
@@ -68,7 +69,12 @@ public interface FleetHost {
     /** Records a standing, and stops or resumes the group's replica accordingly. Completes once it has stopped. */
     CompletableFuture<?> setStanding(String group, Standing standing);
 
-    /** Stops or resumes all replicas, after the host's own fence has changed. */
+    /**
+     * Stops or resumes all replicas, after the host's own fence has changed.
+     *
+     * <p>A host is <em>fenced</em>, and runs no group, when a data directory may have been copied: see
+     * {@link CopyDetector}.
+     */
     CompletableFuture<?> applyHostFence();
 
     /** Runs an operation without consulting the fleet. A new replica gets the request's cluster id. */

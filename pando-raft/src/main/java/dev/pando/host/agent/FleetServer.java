@@ -43,6 +43,11 @@ import org.jspecify.annotations.Nullable;
  * host's admin server has already checked the caller's role. {@link #serve} passes each kind to its handler.
  *
  * <p>Runs on the fleet's loop. The {@linkplain dev.pando.host.agent package description} defines the terms.
+ *
+ * <p>A name's <em>owner</em> is the cluster that serves under it, and a <em>superseded</em> cluster has lost it. A
+ * <em>binding</em> records a cluster that is being created. A <em>fenced</em> replica or host keeps its files, but does
+ * not run. A fleet <em>dissolves</em> by freezing its metadata for another to absorb. The {@link Ledger} records
+ * deletions and recoveries.
  */
 final class FleetServer {
     /** How long a {@code Follow} request waits for its operation to change. */
@@ -208,6 +213,7 @@ final class FleetServer {
         }
         ClusterId fleet = agent.enrolment.fleet();
         if (fence.kind() == HostFence.Kind.REBUILT_COPY) {
+            // This fence covers the whole fleet. Each host lifts its own when it sees the mark cleared.
             return agent.metadata().submit(new Command.MarkCopy(fleet, /* isCopy= */ false));
         }
         agent.enrolment.save(fleet, agent.enrolment.contacts()); // the operator has confirmed the present address
@@ -233,6 +239,7 @@ final class FleetServer {
 
     private boolean isAboutToStop(ReplicaView replica, boolean isCurrent) {
         Metadata state = agent.state();
+        // Outdated metadata may be older than the cluster, and so mistake it for a deleted one.
         boolean isDeleted = isCurrent && state.isDeleted(replica.group(), replica.cluster());
         return isDeleted || state.superseded(replica.group()).contains(replica.cluster());
     }

@@ -70,6 +70,7 @@ final class HostDescriber {
         return List.copyOf(neighbours);
     }
 
+    /** Returns the part that hosts send from version 0.4. {@link HostDetails} explains each value. */
     private HostDetails details(CallerScope scope) {
         Metadata state = agent.state();
         // Just after the host has entered another fleet, the loaded metadata is still that of the former one.

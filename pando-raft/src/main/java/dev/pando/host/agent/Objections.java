@@ -12,6 +12,10 @@ import java.util.Optional;
  * {@linkplain dev.pando.host.agent package description} defines the terms.
  *
  * <p>The metadata may be outdated, so a cluster that is merely missing from it gets no objection.
+ *
+ * <p>A <em>fenced</em> replica keeps its files, but does not run. An <em>owner</em> is a cluster that has the name, and
+ * an <em>orphan</em> is a kept cluster that does not. A <em>predecessor</em> is a cluster that an owner has replaced. A
+ * <em>tombstone</em> records a cluster's deletion.
  */
 final class Objections {
     private Objections() {}

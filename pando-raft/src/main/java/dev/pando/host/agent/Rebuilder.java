@@ -28,6 +28,12 @@ import java.util.stream.Stream;
  *
  * <p>The <em>survivors</em> are the fleet's hosts that still respond. This host fetches the newest metadata among them,
  * and bootstraps a new fleet that inherits it. The other hosts enter that fleet when they meet this host.
+ *
+ * <p>A <em>copy</em> is a host that runs on a copy of another host's data directory. A known copy is no survivor, and a
+ * fleet that is known to stem from one does not count as a rebuild.
+ *
+ * @param enrolment starts the new fleet on this host
+ * @param hosts sends requests to the other hosts
  */
 record Rebuilder(Enrolment enrolment, Hosts hosts) {
     /**
@@ -112,7 +118,12 @@ record Rebuilder(Enrolment enrolment, Hosts hosts) {
                 state.origin().isCopy());
     }
 
-    /** Returns a command that hosts without a ledger can apply. It carries over only the owners of the names. */
+    /**
+     * Returns a command that hosts without a ledger can apply. It carries over only the owners of the names.
+     *
+     * <p>The <em>ledger</em>, the record of deletions and recoveries, needs protocol level 4. An <em>owner</em> is the
+     * cluster that serves under a name.
+     */
     private static Command namesOf(Metadata state) {
         List<Command.Sighting> owners = state.allGroups()
                 .filter(group -> !group.isOrphan())

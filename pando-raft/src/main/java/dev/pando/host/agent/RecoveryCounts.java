@@ -13,6 +13,10 @@ import java.util.List;
  * Counts, for a host's status, what may need an operator after a disaster: fenced replicas, lost groups, names in
  * conflict, and the trash. The {@linkplain dev.pando.host.agent package description} defines these terms. Runs on the
  * caller's thread, and does no I/O.
+ *
+ * <p>A <em>fenced</em> replica keeps its files but does not run, and its {@link Standing} gives the reason. An
+ * <em>orphan</em> is a kept cluster that does not own its name. A name is in <em>conflict</em> if several clusters own
+ * it.
  */
 public final class RecoveryCounts {
     private RecoveryCounts() {}

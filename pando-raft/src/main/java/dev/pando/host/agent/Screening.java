@@ -38,6 +38,10 @@ import java.util.stream.Stream;
  *
  * <p>The same metadata reveals a leader that was <em>rolled back</em>: its disk was restored to before a committed
  * change of members.
+ *
+ * <p>To <em>fence</em> a replica is to stop it and keep its files. The host records the reason as the replica's
+ * {@link Standing}; one that fences is an <em>objection</em>. A fleet's <em>successor</em> has absorbed it or was
+ * rebuilt from it, and <em>siblings</em> are two rebuilds of one fleet. {@link CopyDetector} explains <em>copies</em>.
  */
 final class Screening {
     private final FleetHost host;
@@ -173,6 +177,7 @@ final class Screening {
         if (other.fleet().equals(ownFleet())) {
             return index > own.index();
         }
+        // A rebuild from a directory at a new address may be only a rehearsal on a copy.
         boolean mayBeCopy =
                 !other.details().origin().relocationsSince(own.lineage()).isEmpty();
         return other.succeeds(ownFleet()) || (other.lineage().isSiblingOf(own.lineage()) && !mayBeCopy);

@@ -80,6 +80,10 @@ final class StandaloneRecoveries {
         return Async.succeeds(Async.forAll(successors, this::fencePredecessor));
     }
 
+    /**
+     * Stops this host's replica of the old cluster, and keeps its files. Its {@link Standing} records it as an orphan:
+     * a cluster that does not own its name.
+     */
     private CompletableFuture<Boolean> fencePredecessor(Request.Successor successor) {
         String name = successor.group();
         ReplicaView replica = host.view(name);

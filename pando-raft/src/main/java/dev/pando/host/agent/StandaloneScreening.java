@@ -51,7 +51,11 @@ final class StandaloneScreening {
         this.screening = screening;
     }
 
-    /** Collects the evidence of a replica's peers, and fences the replica if one has recovered its group. */
+    /**
+     * Collects the evidence of a replica's peers, and fences the replica if one has recovered its group.
+     *
+     * <p>A <em>fenced</em> replica keeps its files, but does not run.
+     */
     CompletableFuture<Boolean> screen(String group, List<String> peers) {
         return hostsToAsk(peers)
                 .thenCompose(addresses -> Async.forAll(addresses, this::askOnce))

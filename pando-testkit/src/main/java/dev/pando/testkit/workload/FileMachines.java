@@ -22,6 +22,9 @@ import java.util.function.Supplier;
  *
  * <p>Those files are real, and a simulated crash does not close them. This class therefore tracks the open instances,
  * and ends each one with its simulated process. Runs on the simulation's thread.
+ *
+ * <p>Only the state machines' own directories are on the real file system. The member's log and snapshot store are on
+ * the simulated disk of its {@link SimulatedMachine}.
  */
 public final class FileMachines {
     private final World world;
@@ -65,7 +68,7 @@ public final class FileMachines {
         countInterruptedSnapshots(host);
     }
 
-    /** Recognizes by the temporary files on the disk whether the process was writing or receiving a snapshot. */
+    /** Recognizes by temporary files on the simulated disk whether the process was writing or receiving a snapshot. */
     private void countInterruptedSnapshots(SimulatedMachine host) {
         List<String> names = host.disk().files().keySet().stream()
                 .map(Path::toString)
@@ -99,6 +102,7 @@ public final class FileMachines {
                     "StateMachineLifecycle", "'" + name + "' on " + world.ownerOf(directory) + " " + problem));
         }
 
+        /** Returns the free space of the simulated disk, although the directory is real. */
         long usableBytes() {
             return world.ownerOf(directory).disk().usableBytes(directory);
         }

@@ -67,7 +67,12 @@ public final class Controller {
         onChange();
     }
 
-    /** Starts the {@link Ledger} once every host is known to support it. The command raises the protocol level. */
+    /**
+     * Starts the {@link Ledger} once every host is known to support it. The command raises the protocol level.
+     *
+     * <p>The ledger is the metadata's record of deletions and recoveries. While the fleet awaits a host, the upgrade
+     * waits too, because that host may not support it.
+     */
     private CompletableFuture<?> upgrade() {
         Metadata state = mandate.state();
         if (state.ledger().isPresent() || !state.whyIncomplete().isEmpty()) {

@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A polled host that responds is passed to {@link Invitations}.
+ *
+ * <p>A host has <em>enrolled</em> once it has reported its replicas. The metadata's <em>ledger</em> lists the lost
+ * hosts, and the <em>invitations</em>: the merges that an operator has requested. An <em>orphan</em> is a stopped
+ * cluster that does not own its name; its replicas are never moved.
  */
 final class HostMonitor {
     private static final int REPLACE_PARALLELISM = 2;

@@ -63,6 +63,11 @@ final class Invitations {
         return leaveAlone();
     }
 
+    /**
+     * Handles a host at an address that the metadata lists. An <em>awaited</em> host has yet to report its replicas.
+     * One that is <em>given up</em> was missing when the fleet was rebuilt, so its address alone no longer identifies
+     * it.
+     */
     private CompletableFuture<Boolean> inviteAtListedAddress(HostRecord recorded, HostInfo host, HostInfo self) {
         String address = recorded.address();
         boolean isAwaited = recorded.isAwaited() && !mandate.state().isGivenUp(address);
@@ -117,6 +122,8 @@ final class Invitations {
     /**
      * Returns the request that dissolves the host's fleet, unless that fleet shares a group name with this one. This
      * fleet creates no group while it awaits the host, so the list of names stays complete.
+     *
+     * <p>To <em>dissolve</em> a fleet is to freeze its metadata, so that this fleet can take over its records.
      */
     private Request.Merge dissolution(HostInfo host) {
         Metadata state = mandate.state();

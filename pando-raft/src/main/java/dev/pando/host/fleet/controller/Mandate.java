@@ -26,6 +26,8 @@ import java.util.function.Supplier;
  * <p>The controller runs on the leader of the metadata group, and may be deposed without noticing. {@link #submit} and
  * {@link #run} therefore add the term to each command and step, so that the receiver can reject an outdated one.
  *
+ * @param term the metadata group's term in which this host leads. A later leader <em>deposes</em> this controller
+ * @param group this host's access to the metadata group
  * @param probe asks the host at an address to describe itself, without making that host count this one as a peer
  * @param self describes the controller's own host
  * @param electionNanos the election timeout

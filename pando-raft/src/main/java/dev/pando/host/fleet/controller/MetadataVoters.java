@@ -88,6 +88,7 @@ final class MetadataVoters {
         impairedNanos.keySet().retainAll(impaired);
     }
 
+    /** Returns whether a member is unreachable, unhealthy or out of disk space. */
     private static boolean isImpaired(Status.MemberStatus member) {
         return !MetadataGroup.conditionOf(member).equals(HostConditions.OK);
     }

@@ -42,6 +42,9 @@ import java.util.stream.Stream;
  * ({@link OperationWaits}).
  *
  * <p>The futures in this class only signal that a round is over. Their values are unused.
+ *
+ * <p>A group is <em>claimed</em> while an operation has unfinished tasks for it, and <em>given up</em> once its tasks
+ * have failed too often. The controller is <em>deposed</em> when its host no longer leads the metadata group.
  */
 final class OperationRun implements TaskRunner.Owner {
     private static final int MAX_FAILURES_PER_ROUND = 16;

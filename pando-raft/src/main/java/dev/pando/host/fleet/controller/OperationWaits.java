@@ -138,6 +138,8 @@ final class OperationWaits {
     /**
      * Returns the impaired hosts that the operation may have counted on: those that have responded to it, or any host
      * if an earlier controller began it. The operation does not need the hosts that it empties.
+     *
+     * <p>{@link Survey#impaired} defines which hosts are impaired.
      */
     private List<String> failedHosts(Survey survey, Goal goal) {
         return survey.impaired().stream()

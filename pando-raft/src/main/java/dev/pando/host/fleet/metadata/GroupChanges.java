@@ -20,6 +20,9 @@ import java.util.stream.Collectors;
  * replicas have joined, {@link #activate} makes that cluster the <em>owner</em> of the name. A cluster that has lost
  * its name, but keeps its data, is an <em>orphan</em>. The {@linkplain dev.pando.host.fleet.metadata package comment}
  * defines the other terms.
+ *
+ * <p>A bound cluster that will not be activated is <em>abandoned</em>. From protocol level 4, the {@link Ledger} keeps
+ * the id of an abandoned or deleted cluster as a <em>tombstone</em>.
  */
 final class GroupChanges {
     private final Metadata state;
@@ -246,6 +249,7 @@ final class GroupChanges {
         GroupRecord seen = sighting.group();
         state.imported().add(seen.cluster());
         for (GroupRecord owner : state.active(seen.name())) {
+            // Only a recovery moves a member to another cluster.
             boolean wasRecoveredFromOwner = owner.has(sighting.replica());
             if (wasRecoveredFromOwner) {
                 put(owner.asOrphan(true));

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A host is first <em>expected</em>: the fleet knows its address, and the controller tries to contact it. The host
  * is <em>enrolled</em> once it has reported its replicas and registered.
  *
+ * <p>A <em>drained</em> host is one that an operator has barred from receiving replicas.
+ *
  * @param hosts the state machine's own map, by address, which this class changes in place
  */
 record HostChanges(Map<String, HostRecord> hosts) {

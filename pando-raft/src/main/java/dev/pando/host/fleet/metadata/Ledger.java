@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param successions for each cluster that was recovered or adopted, which clusters it replaces
  * @param lostHosts the hosts that were removed, or were missing at a rebuild, and have not returned; oldest first
  * @param invitations the fleets that an operator wants to merge into this one, by the address of one of their hosts
+ * @param origin how the fleet was rebuilt after losing its quorum, or {@link Origin#NONE}
  */
 public record Ledger(
         Set<ClusterId> tombstones,

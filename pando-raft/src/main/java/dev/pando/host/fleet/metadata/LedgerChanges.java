@@ -11,6 +11,10 @@ import java.util.List;
  *
  * <p>The methods change the state's collections in place. Its other components are immutable, so each method also
  * returns the state to continue with. A method that rejects a command throws before it has changed anything.
+ *
+ * <p>The ledger holds the <em>evidence</em> of past events: <em>tombstones</em> (the ids of deleted clusters),
+ * <em>successions</em> (which cluster replaced which), and lost hosts. In a merge, one fleet <em>dissolves</em>, which
+ * freezes its metadata, and the other <em>absorbs</em> that. Each fleet's {@link Lineage} records this.
  */
 record LedgerChanges(Metadata state, GroupChanges groups) {
     Metadata apply(Command.OfLedger command) {
@@ -117,6 +121,7 @@ record LedgerChanges(Metadata state, GroupChanges groups) {
     /** Takes over the hosts, names and evidence of a dissolved fleet. */
     Metadata absorb(Ledger ledger, Metadata other) {
         new NameChanges(state, ledger, groups).inherit(other);
+        // The dissolved fleet can no longer finish the clusters that it was creating.
         other.bindings().keySet().forEach(ledger::addTombstone);
         for (HostRecord theirs : other.hosts().values()) {
             boolean isLost = !theirs.isEnrolled() && ledger.listsAsLost(theirs.address());

@@ -21,9 +21,12 @@ import java.util.stream.Stream;
  * name's <em>owner</em>, and the others are <em>orphans</em>. The {@linkplain dev.pando.host.fleet.metadata package
  * comment} defines the other terms.
  *
+ * <p>The {@link Ledger} records past deletions and recoveries. A <em>tombstone</em> is its entry for a deleted cluster.
+ *
  * @param index the log index of the last command
  * @param term the term of the latest controller
  * @param removals a counter that grows whenever clusters are deleted or abandoned
+ * @param lineage the fleet's id, and its history of merges and rebuilds
  * @param hosts by address, sorted
  * @param groups the clusters of each name, sorted by name
  * @param bindings the clusters that are being created. No caller can use them yet
@@ -142,6 +145,8 @@ public record Metadata(
      * the owner in the claim.
      *
      * <p>An adoption that this fleet saw, and later reversed, does not count. It is still in the orphan's succession.
+     *
+     * <p>A <em>claim</em> is a host's request to record a cluster. An <em>adoption</em> makes an orphan the owner.
      */
     public boolean hasMissedAdoption(Command.Claim claim) {
         GroupRecord group = claim.group();
@@ -177,6 +182,7 @@ public record Metadata(
 
     /** Returns whether the fleet has groups and has finished forming, so that it merges only on request. */
     public boolean isEstablished() {
+        // A predecessor that was not merged is one that this fleet was rebuilt from.
         boolean isRebuilt = !lineage.merged().containsAll(lineage.predecessors());
         boolean hasCreatedGroups = allGroups().anyMatch(group -> lineage.hasIssued(group.cluster()));
         boolean hasFormed = isRebuilt || hasCreatedGroups || whyIncomplete().isEmpty();

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>This class passes most commands on to {@link GroupChanges}, {@link HostChanges}, {@link OperationChanges} or
  * {@link LedgerChanges}, which change the {@link Metadata} in place. They reject a command by throwing, and the
  * exception becomes the command's {@link Result}. The only query returns a copy of the whole state.
+ *
+ * <p>A fleet that merges into another is <em>dissolved</em>, which its {@link Lineage} records. It then rejects every
+ * command but a repeated dissolution, so that the other fleet absorbs its final state. The {@link Ledger} records
+ * deletions, recoveries and lost hosts. A <em>binding</em> records a cluster that is being created.
  */
 public final class MetadataMachine
         implements StateMachine<Command, MetadataMachine.Result>, Queryable<String, Metadata> {
@@ -148,6 +152,7 @@ public final class MetadataMachine
         return true;
     }
 
+    /** Rejects the command of a deposed controller: one whose successor has already committed a command. */
     private void acceptControllerTerm(long term) {
         if (term < state.term()) {
             throw new NoLeaderException("The controller of term " + term + " was deposed.");

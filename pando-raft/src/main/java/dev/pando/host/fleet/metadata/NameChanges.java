@@ -11,6 +11,12 @@ import java.util.Set;
  * not decide, the name gets several owners: a <em>conflict</em>, in which none serves until an operator chooses.
  *
  * <p>Runs in {@link MetadataMachine}. "Claims" in docs/internals/disasters.md has the rules as a table.
+ *
+ * <p>A {@link Command.Claim} is a host's request to record a cluster. It may name an owner to <em>depose</em>: one from
+ * which the cluster was recovered, and which has lost its quorum.
+ *
+ * @param ledger holds each cluster's {@link Succession}: which clusters it replaces, and whether it has served
+ * @param groups changes the records of the clusters in the state
  */
 record NameChanges(Metadata state, Ledger ledger, GroupChanges groups) {
     /** Records a cluster that a host has found: as the owner, as one of several owners in conflict, or as an orphan. */

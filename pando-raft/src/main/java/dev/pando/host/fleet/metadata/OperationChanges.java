@@ -34,6 +34,7 @@ record OperationChanges(Metadata state, GroupChanges groups) {
             delete(token, goal);
             return;
         }
+        // Reserving fails for a name that exists, which an ensure must accept.
         if (goal.creates() && goal.kind() != Goal.Kind.ENSURE) {
             groups.reserve(goal);
         }

@@ -9,6 +9,8 @@ import java.util.Locale;
  *
  * @param token a negative random number that the caller has chosen, by which the fleet recognizes a retry
  * @param id the sequence number that operators see. Unlike the token, it changes if another fleet absorbs this one
+ * @param goal what the operation is to achieve
+ * @param progress how far it has come, or how it has ended
  */
 public record OperationRecord(long token, long id, Goal goal, Progress progress) {
 

@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param groups the groups that it has created, extended or deleted
  * @param steps the moves that it has completed
+ * @param remaining how many planned tasks are left
  * @param exception the class name of the exception with which it has failed; otherwise empty
  * @param message why it has failed, or what it is waiting for; otherwise empty
+ * @param warnings what an ended operation reports to its caller, such as the groups that it skipped
  */
 public record Progress(
         State state,

@@ -20,6 +20,9 @@ import java.util.stream.Collectors;
  * Plans the transfers that even out the leaders of each sharded map, and then all leaders, as far as that keeps the
  * maps even. If a full host shares no group with an empty one, leaderships shift along a shortest chain of hosts between
  * them.
+ *
+ * <p>A <em>sharded map</em> is a key space that is divided over several groups. A host is "full" or "empty" here if it
+ * leads many or few groups. The planner <em>shifts</em> leaderships in a model, and returns the net changes.
  */
 public final class LeaderPlanner {
     private final Set<String> hosts;
@@ -98,6 +101,7 @@ public final class LeaderPlanner {
 
     /** Searches breadth first for a host with at least two leaders fewer, and shifts one leadership towards it. */
     private boolean shiftFrom(String map, String source) {
+        // For each host that the search has reached, the group whose leadership would move there.
         Map<String, Group> reachedBy = new HashMap<>();
         List<String> level = List.of(source);
         while (!level.isEmpty()) {
@@ -118,6 +122,7 @@ public final class LeaderPlanner {
             Optional<String> target =
                     next.stream().filter(to -> loads.improves(map, source, to)).min(loads.order(map));
             if (target.isPresent()) {
+                // Walk back to the source. Each host in between gains one leadership and loses one.
                 String to = target.get();
                 while (!to.equals(source)) {
                     Group group = Objects.requireNonNull(reachedBy.get(to));

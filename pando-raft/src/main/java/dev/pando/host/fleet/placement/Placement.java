@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader one of those, or null
  * @param prepared other hosts that already have a copy of its data, to which a move is cheap
  * @param barred other hosts that cannot take a voter
+ * @param mobility which of its voters the planners may move
  */
 public record Placement(
         String group,

@@ -29,6 +29,9 @@ import java.util.stream.Collectors;
  * <p>The planner works on a model, in which it <em>shifts</em> one voter at a time. It first shifts the voters off the
  * drained hosts. Each later shift improves one aim and harms no higher one, so planning ends. The plan is the
  * difference between each group's first and last placement, so no replica moves twice.
+ *
+ * <p>A <em>sharded map</em> is a key space that is divided over several groups. A host is <em>prepared</em> for a group
+ * if an interrupted move has copied the data there, and <em>barred</em> if it cannot take a voter of the group.
  */
 public final class ReplicaPlanner {
     /** Fixed, so that the same input always gives the same plan. */

@@ -197,6 +197,7 @@ public final class CreationPlan {
         return chosen;
     }
 
+    /** An orphan is a stopped cluster that does not own its name. Its replicas still occupy their hosts. */
     private boolean hasOrphanOnAHost(String name) {
         List<ClusterId> reported = survey.reports(name).stream()
                 .map(report -> report.replica().cluster())

@@ -9,14 +9,18 @@ import java.util.Optional;
  * The part of a host's self-description ({@link HostInfo}) that hosts send from version 0.4. Callers mainly use it to
  * diagnose and repair a fleet after a disaster.
  *
+ * <p>The <em>ledger</em> is the metadata's record of deletions and recoveries.
+ *
  * @param supportsLedger false if the host's protocol level is capped below 4
  * @param metadataIndex the index of the last command that the host has applied to its metadata; 0 if it has none
+ * @param isController whether the host leads the fleet's metadata group
  * @param origin how the host's fleet was rebuilt, if it was
  * @param fence why the host keeps all its replicas stopped, if it does
  * @param formerAddress the host's address when it was last in contact with its fleet, if that differs; otherwise empty
  * @param isUnknown whether the fleet's metadata group has a quorum, but does not know this host's replica
  * @param isEstablished see {@link dev.pando.host.fleet.metadata.Metadata#isEstablished}
  * @param trashEntries how many deleted replicas the host still keeps in its trash
+ * @param access the state of the host's access policy
  * @param scope what the host's access policy allows the caller that has asked
  */
 public record HostDetails(

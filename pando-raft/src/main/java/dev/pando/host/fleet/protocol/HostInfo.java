@@ -16,12 +16,17 @@ import org.jspecify.annotations.Nullable;
  * What a host reports about itself in response to {@link Request.Describe}. Clients and the controller use it to find
  * further hosts, to tell which fleet each belongs to, and to place replicas.
  *
+ * <p>A {@link Lineage} is a fleet's id with its history of merges and rebuilds.
+ *
  * @param id null if the host is too old to support fleets
  * @param lineage of the fleet that it has entered; the id is {@link ClusterId#UNKNOWN} if there is none
+ * @param isEnrolled whether the fleet's metadata lists the host and its replicas
  * @param problem why it is not enrolled although it has a fleet, or was started to form or join one; otherwise empty
  * @param hasQuorum whether it is in contact with a quorum of the metadata group
  * @param neighbours its fleet's hosts; without a fleet, those that its groups name or are connected to
+ * @param zone its failure domain, or empty
  * @param condition see {@link dev.pando.Fleet.HostState#condition}
+ * @param replicas how many replicas of the application's groups it has
  * @param freeSlots how many more replicas it can take
  * @param extension empty if the host is older than version 0.4
  */

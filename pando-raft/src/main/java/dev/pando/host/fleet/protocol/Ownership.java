@@ -10,6 +10,7 @@ import java.util.List;
  * a cluster that has been replaced. Hosts therefore add this record to each lookup's response, so that a client can
  * tell which host knows more.
  *
+ * @param fleet the id of the host's fleet, and its predecessors: the fleets that it has absorbed or was rebuilt from
  * @param index the index of that metadata
  * @param superseded the clusters that have lost the name
  * @param problem why the group or this host's replica does not serve, if the host knows; otherwise empty

@@ -27,6 +27,10 @@ import java.util.Optional;
  *
  * <p>{@link RecordCodec} encodes these records by reflection, so their names and components are a wire format.
  *
+ * <p>A <em>fence</em> keeps a replica or a host's groups from running. A host's <em>trash</em> keeps deleted replicas
+ * for a while. To <em>dissolve</em> a fleet is to freeze its metadata for another to absorb. The {@link Ledger} records
+ * deletions and recoveries.
+ *
  * @param <T> the response
  */
 public sealed interface Request<T> {
@@ -79,7 +83,11 @@ public sealed interface Request<T> {
     /** A host's recovered clusters, and the commit index of each of its running replicas. */
     record Evidence(List<Successor> successors, Map<ClusterId, Long> commitIndexes) {}
 
-    /** A recovered cluster. */
+    /**
+     * A recovered cluster.
+     *
+     * @param predecessors the clusters that it replaces
+     */
     record Successor(String group, ClusterId cluster, List<ClusterId> predecessors) {}
 
     /** Like {@link Merge}, on an operator's request. */
@@ -124,7 +132,9 @@ public sealed interface Request<T> {
     /**
      * Where a group is.
      *
+     * @param replica what the host knows of its own replica
      * @param clusters the name's clusters, if the metadata group has confirmed them
+     * @param ownership which clusters have lost the name; empty from an older host
      */
     record Location(
             HostPacket.Located replica,

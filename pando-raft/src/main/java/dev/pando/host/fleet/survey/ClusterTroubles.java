@@ -17,6 +17,12 @@ import java.util.stream.Collectors;
  *
  * <p>{@link NameTroubles} calls this class for a cluster that is the only owner of its group name. Pure. The
  * {@linkplain dev.pando.host.fleet.survey package comment} defines the terms.
+ *
+ * <p>An <em>orphan</em> is a stopped cluster that does not own the name. A <em>fenced</em> replica is kept from
+ * running, because it may not be entitled to serve. A <em>surplus</em> replica has no vote and no purpose.
+ *
+ * @param diagnosis the facts about the whole fleet, such as which hosts can be drained
+ * @param group the cluster to examine
  */
 record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
     /** Hosts do not report their last entries, so this order only estimates which log is the most complete. */

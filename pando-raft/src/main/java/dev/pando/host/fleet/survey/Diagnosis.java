@@ -94,7 +94,12 @@ final class Diagnosis {
         return members.stream().anyMatch(member -> member.sharesFleetWith(host));
     }
 
-    /** Returns whether a host's replicas may be intact, but are out of use until an operator decides about the host. */
+    /**
+     * Returns whether a host's replicas may be intact, but are out of use until an operator decides about the host.
+     *
+     * <p>That holds for a host in another rebuild of the fleet, and for a <em>fenced</em> one, which keeps its groups
+     * stopped because a data directory may have been copied.
+     */
     boolean awaitsDecision(String address) {
         return survey.isFenced(address)
                 || survey.hostAt(address).filter(this::isSibling).isPresent();

@@ -20,6 +20,12 @@ import java.util.TreeSet;
  * The part of a {@link Diagnosis} that examines the hosts, and the quorum of the fleet's metadata group. Each finding
  * is a {@link Trouble}, with the commands that may resolve it, its <em>remedies</em>. A host gets at most one trouble:
  * the first that applies. Pure. The {@linkplain dev.pando.host.fleet.survey package comment} defines the terms.
+ *
+ * <p>A host has <em>enrolled</em> once it has reported its replicas to the fleet. It is <em>given up</em> if it was
+ * removed, or has been missing since a rebuild. A {@link HostFence} keeps its groups stopped, because a data directory
+ * may have been copied.
+ *
+ * @param diagnosis the facts about the whole fleet. Its <em>members</em> are the fleet's hosts that responded
  */
 record HostTroubles(Survey survey, Diagnosis diagnosis) {
     /** @param named further addresses to examine, which the caller has given */
@@ -137,6 +143,7 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
         }
         boolean isShutOut = host.details().isUnknown() && !host.hasQuorum();
         boolean awaitsEnrolment = survey.fleet().isPresent() && !host.isEnrolled();
+        // No host can enrol without a quorum, and that has a trouble of its own.
         if (isShutOut || (awaitsEnrolment && !lacksQuorum())) {
             return Optional.of(unknown(host));
         }

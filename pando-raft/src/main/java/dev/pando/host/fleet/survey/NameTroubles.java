@@ -235,6 +235,7 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
                         owner.cluster().equals(source) && owner.listed().canServe());
     }
 
+    /** Returns which clusters this one has replaced, from the ledger: the fleet's record of recoveries. */
     private Succession successionOf(GroupView group) {
         return survey.ledger()
                 .map(ledger -> ledger.successions().get(group.cluster()))

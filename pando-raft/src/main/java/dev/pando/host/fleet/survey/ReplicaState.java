@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One replica of a group: an entry of its roster, a host's report, or both.
  *
+ * <p>The <em>roster</em> is the group's Raft configuration. A <em>move</em> adds a read replica on another host, and
+ * then gives it a voter's place.
+ *
  * @param role null if the replica is not in the roster, or no roster is known
  * @param report null if the replica is missing or its host did not respond
  */
@@ -49,6 +52,7 @@ public record ReplicaState(
         return state == State.STOPPED || state == State.FAILED;
     }
 
+    /** Whether the host keeps the replica from running, because its cluster may not own the group's name. */
     boolean isFenced() {
         return report != null && new GroupView.Report(host, report).isFenced();
     }

@@ -36,6 +36,11 @@ import org.jspecify.annotations.Nullable;
  * <p>It merges two sources. The fleet's metadata decides which groups exist, and the hosts' <em>reports</em> add the
  * state of each replica. Hosts without a fleet have only reports. A host is identified by its advertised address. The
  * {@linkplain dev.pando.host.fleet.survey package comment} defines the terms.
+ *
+ * <p>An <em>orphan</em> is a kept cluster that does not own its name. A <em>fenced</em> replica or host keeps its
+ * files, but does not run. A <em>copy</em> is a host that runs on a copy of another's data directory. A host is
+ * <em>enrolled</em> once it has reported its replicas to the fleet. The {@link Ledger} records deletions, recoveries
+ * and lost hosts.
  */
 public final class Survey {
     private final Census census;
