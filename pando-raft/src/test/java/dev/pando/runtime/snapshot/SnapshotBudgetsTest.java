@@ -1,5 +1,6 @@
 package dev.pando.runtime.snapshot;
 
+import dev.pando.core.membership.MemberId;
 import static dev.pando.runtime.FakeReplica.ON_B;
 import static dev.pando.runtime.FakeReplica.fake;
 import static dev.pando.runtime.env.HostBudgets.MAX_SNAPSHOT_FETCHES;
@@ -7,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Raft;
 import dev.pando.core.Ready;
+import dev.pando.runtime.context.PeerLinks;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.runtime.FakeReplica;
 import dev.pando.runtime.ManualLoop;
@@ -42,7 +44,7 @@ final class SnapshotBudgetsTest {
         assertThat(replicas).extracting(replica -> replica.sent.size()).containsExactly(1, 1, 1, 1, 0, 0, 0);
 
         fetchers.get(0).end();
-        fetchers.get(1).tick(member -> false); // has no leader
+        fetchers.get(1).tick(new NoLinks()); // has no leader
         fetchers.subList(2, fetchers.size()).forEach(fetcher -> fetcher.fetch(request));
 
         assertThat(replicas).extracting(replica -> replica.sent.size()).containsExactly(1, 1, 1, 1, 1, 1, 0);
@@ -78,4 +80,15 @@ final class SnapshotBudgetsTest {
                 SnapshotStore.class, (proxy, method, args) -> method.getName().equals("open") ? reader : false);
         return fake(LogStore.class, (proxy, method, args) -> snapshots);
     }
+
+/** The connections of a member that reaches no other. */
+private static final class NoLinks implements PeerLinks {
+@Override public boolean send(MemberId to, Packet packet) { return false; }
+
+@Override public boolean isOpen(MemberId member) { return false; }
+
+@Override public boolean isInTransit(MemberId member) { return false; }
+
+@Override public boolean isOutboundBusy(MemberId member) { return false; }
+}
 }
