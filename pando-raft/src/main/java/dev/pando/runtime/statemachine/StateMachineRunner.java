@@ -107,8 +107,7 @@ public final class StateMachineRunner
             clients.holdUntil(new RestartBarrier(node, leader, loop));
         }
         this.stuck = new StuckMonitor(node, resources.loops(), monitor, this, machines);
-        this.initialFiles =
-                new InitialFilesComparison(node, loop, machines, this, snapshotCopier, this::recover);
+        this.initialFiles = new InitialFilesComparison(node, loop, machines, this, snapshotCopier, this::recover);
         this.reader = new MachineReader(resources, machines, halts, indexWaiters, initialFiles);
         this.snapshots = new SnapshotScheduler(
                 node, resources, compactor, machines, halts, indexWaiters, snapshotCopier, this::isReplaying);

@@ -1,6 +1,5 @@
 package dev.pando.runtime.snapshot;
 
-import dev.pando.core.membership.MemberId;
 import static dev.pando.runtime.FakeReplica.ON_B;
 import static dev.pando.runtime.FakeReplica.fake;
 import static dev.pando.runtime.env.HostBudgets.MAX_SNAPSHOT_FETCHES;
@@ -8,10 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Raft;
 import dev.pando.core.Ready;
-import dev.pando.runtime.context.PeerLinks;
 import dev.pando.core.SnapshotPoint;
+import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.FakeReplica;
 import dev.pando.runtime.ManualLoop;
+import dev.pando.runtime.context.PeerLinks;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.env.MemoryBudgets;
 import dev.pando.storage.LogStore;
@@ -81,14 +81,26 @@ final class SnapshotBudgetsTest {
         return fake(LogStore.class, (proxy, method, args) -> snapshots);
     }
 
-/** The connections of a member that reaches no other. */
-private static final class NoLinks implements PeerLinks {
-@Override public boolean send(MemberId to, Packet packet) { return false; }
+    /** The connections of a member that reaches no other. */
+    private static final class NoLinks implements PeerLinks {
+        @Override
+        public boolean send(MemberId to, Packet packet) {
+            return false;
+        }
 
-@Override public boolean isOpen(MemberId member) { return false; }
+        @Override
+        public boolean isOpen(MemberId member) {
+            return false;
+        }
 
-@Override public boolean isInTransit(MemberId member) { return false; }
+        @Override
+        public boolean isInTransit(MemberId member) {
+            return false;
+        }
 
-@Override public boolean isOutboundBusy(MemberId member) { return false; }
-}
+        @Override
+        public boolean isOutboundBusy(MemberId member) {
+            return false;
+        }
+    }
 }
