@@ -67,7 +67,7 @@ abstract class LockWait<T> {
 
         LockClaims.Claim claim = Objects.requireNonNull(claims.open());
         Attempt first = send(claim, request.timeoutMs(), NO_FORMER_PLACE);
-        result = first.response.newIncompleteFuture();
+        result = first.response.newIncompleteFuture(); // inherits the guard against blocking Pando's threads
         CompletableFuture<?> unused = result.whenComplete((handle, failure) -> {
             if (failure != null || handle.isEmpty()) {
                 release.begin();
@@ -179,7 +179,8 @@ abstract class LockWait<T> {
     /**
      * Called when the caller has become the holder. The subclass completes {@link #result()}, or calls {@link #rejoin}.
      *
-     * @param place the holder that the caller would have been had the lock been free when it joined
+     * @param place the caller's place in the queue, with the expiry that it would have had if granted on joining
+     * @param granted the actual grant, which expires later than {@code place} by the time spent in the queue
      */
     abstract void onGranted(Attempt attempt, LockHolder place, LockHolder granted);
 

@@ -78,6 +78,7 @@ final class RocksCorruptionTest {
         assertThat(context.corruption()).isCompleted();
     }
 
+    /** A snapshot <i>adopts</i> a checkpoint's files by keeping them. Until then, each checkpoint must verify them. */
     @ParameterizedTest
     @CsvSource({
         ".sst,flip", ".sst,truncate", ".sst,delete",
@@ -98,6 +99,10 @@ final class RocksCorruptionTest {
         }
     }
 
+    /**
+     * A store that opens from a checkpoint inherits its files. The {@link CheckpointVerifier#MARKER} file records that
+     * they were verified. The next checkpoint skips those that a snapshot shares, because Pando's checksums cover them.
+     */
     @Test
     void inheritedFilesAreVerifiedOnlyWithoutTheMarker() throws Exception {
         createCopy();

@@ -51,6 +51,7 @@ private final Chromium chromium;
     void locksFollowChangesAndArePagedAndSearched() {
         long token = served.locks.holder("jobs/backup").orElseThrow().token();
         page.navigate(served.server.uri().toString());
+        // The columns: name, holder, next waiters, number of waiters, fencing token.
         assertCells(
                 "#locks tbody tr:first-child > *", "jobs/backup", "worker-1", "worker-3, worker-2", "2", "" + token);
 

@@ -23,6 +23,7 @@ interface LeaseWait<T> {
      * Records the wait's outcome under the request's sequence number. Returns the first outcome that was recorded
      * there, which may be that of an earlier attempt.
      *
+     * @param lease the lease that the client requested, which replaces the short one used during the wait
      * @param token the token of what was obtained; empty if the wait obtained nothing
      */
     CompletableFuture<Optional<T>> confirm(NumberedRequest request, Duration lease, OptionalLong token);

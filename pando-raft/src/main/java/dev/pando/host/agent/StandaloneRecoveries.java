@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Stops the old cluster of a recovered group on hosts that have no fleet, and so no metadata to ask. Runs on the
- * fleet's loop.
+ * {@link FleetAgent}'s event loop, which such hosts have too.
  *
  * <p>A recovery makes a new cluster, the <em>successor</em>, from one replica, and declares the other hosts lost. If
  * those return, they would serve the old cluster, the <em>predecessor</em>. The successor's host therefore keeps

@@ -95,7 +95,7 @@ public final class CallTracker {
 
     // Called by the loop
 
-    /** Makes a call. What it throws is {@linkplain Failures#contained contained}. */
+    /** Makes a call. Rethrows its failure, or a {@linkplain Failures#contained substitute} if that is unsafe. */
     public <T extends @Nullable Object, E extends Exception> T call(
             @Nullable String name, MachineCall kind, Code<T, E> code) throws E {
         enter(name, kind);

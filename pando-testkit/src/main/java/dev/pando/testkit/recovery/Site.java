@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * The simulated machines of a run in which an operator looks after a plain cluster. Each machine is a {@link Node}.
  * After a recovery or a restore, the machines may run members of several clusters at once.
  *
+ * <p>Each of those clusters is a {@code Generation}. A simulated <i>supervisor</i> restarts crashed members, as systemd
+ * would, unless their machine is <i>away</i>: lost or switched off.
+ *
  * <p>Injected faults find their targets here, and report here how long they last. The site is <i>calm</i> while no such
  * fault is in effect. Some checks of the {@link RecoveryOracle} apply only then, because a member cannot react to a
  * cluster that it cannot reach.
@@ -57,7 +60,7 @@ public final class Site implements FaultTargets, FaultListener {
     /** When the latest process or network fault ends. */
     private long calmFromNanos;
 
-    /** When the firewall between returned members and the others goes. It does not affect clients. */
+    /** Until when a firewall separates some members from the others. Clients reach both sides. */
     long firewallUntilNanos;
 
     Application application =
