@@ -70,6 +70,7 @@ final class GuardedServers implements AutoCloseable {
     }
 
     private RaftOptions options(String policy) {
+        // The cleanup list grows with each server, so its size makes the file name unique.
         Path file = TestAuthority.write(folder.resolve("access-" + cleanup.size()), policy);
         return TestOptions.realClock().ephemeral().tls(tls(MEMBER)).accessFile(file);
     }

@@ -72,7 +72,7 @@ final class Training {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Main.main(new String[] {"get", "--help"});
+        Main.main(new String[] {"get", "--help"}); // loads the classes of the real entry point, and exits the JVM
     }
 
     /** Skips the members' shutdown hooks, which would report success. */

@@ -65,6 +65,7 @@ final class FailedOutputTest {
         assertThat(err.toString(UTF_8)).hasLineCount(1).contains("cannot write to standard output: No space");
     }
 
+    /** Closing the pipe is a normal way to end a watch, which therefore exits with 0. */
     @ParameterizedTest
     @CsvSource({"list,141", "status,141", "status --watch 1s,0"})
     void closedPipeEndsTheCommandWithoutAMessage(String line, int exitCode) {

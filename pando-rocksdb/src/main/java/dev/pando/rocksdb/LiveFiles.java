@@ -27,7 +27,7 @@ final class LiveFiles {
     static Set<Path> link(RocksDB db, Snapshot version, Path source, Path target) throws IOException, RocksDBException {
         db.disableFileDeletions();
         try {
-            RocksDB.LiveFiles live = db.getLiveFiles(false);
+            RocksDB.LiveFiles live = db.getLiveFiles(/* flushMemtable= */ false);
             boolean hasLaterWrites = db.getLiveFilesMetaData().stream()
                     .anyMatch(file -> file.largestSeqno() > version.getSequenceNumber());
             if (hasLaterWrites) {
@@ -63,7 +63,7 @@ final class LiveFiles {
         try {
             db.disableFileDeletions();
             try {
-                checkPresent(db.getLiveFiles(false), directory);
+                checkPresent(db.getLiveFiles(/* flushMemtable= */ false), directory);
             } finally {
                 db.enableFileDeletions();
             }

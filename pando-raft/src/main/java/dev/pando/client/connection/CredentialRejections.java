@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Decides when a client's calls fail because a certificate is expired, untrusted or denied. Runs on the client's event
  * loop.
  *
- * <p>One rejected handshake is not enough, since only that member's files may be wrong. It starts a <em>round</em>,
- * which collects the failed attempts until one succeeds. The calls fail once every address has failed in the round: at
- * once if a majority rejected the client, and otherwise after a grace period.
+ * <p>One rejected handshake is not enough, since only that member's TLS or access files may be wrong. It starts a
+ * <em>round</em>, which collects the failed attempts until one succeeds. The calls fail once every address has failed
+ * in the round: at once if a majority rejected the client, and otherwise after a grace period.
  */
 final class CredentialRejections {
     /** How long the other members have to come back if only a minority rejects the handshake. */
@@ -29,7 +29,7 @@ final class CredentialRejections {
 
     private long roundStartNanos;
 
-    /** Forgets all attempts, because one has succeeded or the files may have been renewed since. */
+    /** Forgets all attempts, because one has succeeded or the certificate may have been renewed since. */
     void reset() {
         round.clear();
     }
@@ -56,6 +56,7 @@ final class CredentialRejections {
                 .filter(CredentialRejections::isRejection)
                 .toList();
         if (rejections.isEmpty()) {
+            // Each address that rejected the client has since been removed, or has failed for another reason.
             reset();
             return null;
         }

@@ -11,7 +11,7 @@ import java.util.function.Function;
  * confirm their leaders' requests to quiesce too late, and their ticks keep the queue long. The pacer therefore
  * measures how long a task waits in that queue, and delays the next replica by a multiple of that time.
  *
- * @param loops creates a loop in a pool
+ * @param loops creates an event loop in one of the thread pools that the host's replicas share
  */
 record RecoveryPacer(Function<LoopKind, EventLoop> loops) {
     /** The pause as a multiple of the measured wait. The wait alone is too short to let the queue drain. */
@@ -20,7 +20,11 @@ record RecoveryPacer(Function<LoopKind, EventLoop> loops) {
     /** Lets a host finish starting even if its running groups keep it busy. */
     private static final long MAX_PAUSE_NANOS = 500_000_000;
 
-    /** Runs the task after a turn in the writer pool, a turn in the Raft pool, and the pause. */
+    /**
+     * Runs the task, which resumes the next replica, after three waits. The first is in the writer pool's queue, so a
+     * backlog of log writes also delays the replica. The second is in the Raft pool's queue, and its length determines
+     * the third, the pause. Each of the two temporary loops serves only to wait in its pool.
+     */
     void whenDue(Runnable task) {
         EventLoop writer = loops.apply(LoopKind.LOG_WRITER);
         writer.execute(() -> {

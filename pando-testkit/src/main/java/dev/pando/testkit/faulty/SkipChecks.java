@@ -28,7 +28,7 @@ final class SkipChecks {
     /** The ids of the commands that each node has applied since its disk was last empty. */
     private final Map<Node, BitSet> appliedIds = new HashMap<>();
 
-    /** The id of each command that has thrown, by index. No other command may be skipped. */
+    /** The id of each command that has thrown or is blamed for a halt, by index. No other command may be skipped. */
     private final Map<Long, Integer> failedIds = new HashMap<>();
 
     /** How many requests to skip a command were not rejected, by id. */
@@ -121,7 +121,7 @@ final class SkipChecks {
         return node.hasServedSince(sinceNanos) && site.isCalmSince(sinceNanos);
     }
 
-    /** Checks a rejection of a command. The ledger rejects nothing, so only a skip can be the cause. */
+    /** Checks a rejection of a command. The {@link Ledger} rejects nothing, so only a skip can be the cause. */
     void rejected(Command command, Throwable rejection) {
         if (!mayBeSkipped(command.id())) {
             site.violated(OperatorCheck.NO_WRONG_SKIP.violation(
