@@ -2,7 +2,6 @@ package dev.pando.host.agent;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.pando.HostedGroup;
 import dev.pando.NotDoneException;
 import dev.pando.Peer;
 import dev.pando.Readiness;
@@ -285,7 +284,7 @@ final class Reconciler {
     /**
      * Moves an obsolete replica to the trash, from which an operator can get it back. Its files are deleted at once
      * only if the deletion of its group is still in flight, or if the group was deleted and the replica is still
-     * starting.
+     * {@linkplain ReplicaView#isNew new}. Any other starting replica may have data from an earlier launch.
      */
     private CompletableFuture<?> remove(ReplicaView replica, Metadata state, boolean wasInContact) {
         if (!state.isDeleted(replica.group(), replica.cluster())) {
@@ -296,7 +295,7 @@ final class Reconciler {
         // if the metadata was restored from an old disk, so a host that was out of contact does not rely on it.
         boolean hasTombstone = state.hasTombstone(replica.cluster());
         boolean isDeletionTrusted = hasTombstone || wasInContact;
-        boolean isAbandoned = replica.state() == HostedGroup.State.STARTING && isDeletionTrusted;
+        boolean isAbandoned = replica.isNew() && isDeletionTrusted;
         if (isBeingDeleted || isAbandoned) {
             return host.purge(replica);
         }

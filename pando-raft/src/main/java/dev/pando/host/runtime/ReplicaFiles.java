@@ -45,6 +45,11 @@ final class ReplicaFiles {
         return is(State.CREATING) || is(State.ACTIVE);
     }
 
+    /** Whether the replica is in its first launch, and the name has no files from before that launch. */
+    boolean hasOnlyNewFiles() {
+        return isNew && records.stream().filter(record -> !isTombstone(record)).count() == 1;
+    }
+
     boolean is(State state) {
         return !isEmpty() && current().state() == state;
     }

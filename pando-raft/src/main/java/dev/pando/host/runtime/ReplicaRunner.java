@@ -191,7 +191,8 @@ final class ReplicaRunner {
                                 ready.self().id(),
                                 cluster,
                                 launchNanos,
-                                null);
+                                null,
+                                files.hasOnlyNewFiles());
                         host.fleet.check(group, /* atOnce= */ false);
                         return host.fleet.admit(ready);
                     }
@@ -222,7 +223,14 @@ final class ReplicaRunner {
     private void publishStarting() {
         launchNanos = Math.max(launchNanos + 1, loop.nanoTime());
         view = new ReplicaView(
-                group, HostedGroup.State.STARTING, "", files.current().member(), cluster, launchNanos, null);
+                group,
+                HostedGroup.State.STARTING,
+                "",
+                files.current().member(),
+                cluster,
+                launchNanos,
+                null,
+                files.hasOnlyNewFiles());
     }
 
     private void onReady(LocalMember started, CompletableFuture<LocalMember> result) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster {@link ClusterId#UNKNOWN} if the replica has not learned it, or has lost it
  * @param launch changes whenever a member is started for this name
  * @param member null unless the replica is running
+ * @param isNew whether the replica is starting for the first time, and replaces no other replica's files
  */
 public record ReplicaView(
         String group,
@@ -23,7 +24,20 @@ public record ReplicaView(
         @Nullable MemberId id,
         ClusterId cluster,
         long launch,
-        @Nullable LocalMember member) {
+        @Nullable LocalMember member,
+        boolean isNew) {
+
+    /** Creates the view of a replica that is not new. */
+    public ReplicaView(
+            String group,
+            HostedGroup.State state,
+            String problem,
+            @Nullable MemberId id,
+            ClusterId cluster,
+            long launch,
+            @Nullable LocalMember member) {
+        this(group, state, problem, id, cluster, launch, member, /* isNew= */ false);
+    }
 
     /** Accounts for a stop that the replica's loop has not handled yet. Returns null if the member was removed. */
     public @Nullable ReplicaView current() {
