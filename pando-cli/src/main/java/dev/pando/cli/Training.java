@@ -81,8 +81,10 @@ final class Training {
     }
 
     /**
-     * Puts three members under load. This must be the first step: a later JVM uses a method's stored profile only once
-     * it has initialized the classes that the method's compilation saw here, so those should be few.
+     * Puts three members under load, so that the JVM stores profiles of their hot methods.
+     *
+     * <p>A profile depends on the classes that were in use when its method was compiled here. A later JVM ignores the
+     * profile until it has initialized those classes too. This step therefore runs first, while they are few.
      */
     private static void trainLoad(int rounds) throws IOException {
         String flags = " --listen 127.0.0.1:0 --election-timeout 10s --compact-after 4MiB" + SERVING_FLAGS;

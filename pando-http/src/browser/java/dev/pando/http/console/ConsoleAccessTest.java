@@ -52,7 +52,7 @@ final class ConsoleAccessTest {
             page.keyboard().press("Enter");
 
             // A writer of the maps "a-*" sees only those, and neither the log nor the admin buttons.
-assertThat(page.locator("#keys .key")).hasText("in a-one");
+            assertThat(page.locator("#keys .key")).hasText("in a-one");
             page.locator("#keys select").selectOption("a-two");
             assertThat(page.locator("#keys .key")).hasText("in a-two");
             assertThat(page.locator("#caller")).containsText("token:ann");
@@ -60,11 +60,11 @@ assertThat(page.locator("#keys .key")).hasText("in a-one");
             assertThat(page.content()).doesNotContain("b-map");
 
             // The open page follows a promotion to administrator.
-TestAuthority.write(policy, TOKEN_LINE + "grant token:ann admin *");
+            TestAuthority.write(policy, TOKEN_LINE + "grant token:ann admin *");
             assertThat(page.locator("#log:visible, #add-member:visible")).hasCount(2);
 
             // The token stays valid, but has no grant.
-TestAuthority.write(policy, TOKEN_LINE);
+            TestAuthority.write(policy, TOKEN_LINE);
             assertThat(page.locator("#verdict")).containsText("lacks the role 'monitor'");
             assertThat(page.locator("#keys")).isHidden();
         }

@@ -28,11 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class ConsoleOfFleetTest {
     private static final int SHARD_COUNT = 27;
 
-/** The shards, and the group "elsewhere", whose only replica is on host 1. */
-private static final int ALL_GROUPS = SHARD_COUNT + 1;
+    /** The shards, and the group "elsewhere", whose only replica is on host 1. */
+    private static final int ALL_GROUPS = SHARD_COUNT + 1;
 
-private static final int REPLICAS = 3; private static final int GROUPS_PER_PAGE = 25; private static final int UNAVAILABLE_GROUPS_SHOWN = 10; private static final int PHONE_WIDTH = 390;
-private static final List<String> SHARDS = ShardedMap.groups("data", SHARD_COUNT);
+    private static final int REPLICAS = 3;
+    private static final int GROUPS_PER_PAGE = 25;
+    private static final int UNAVAILABLE_GROUPS_SHOWN = 10;
+    private static final int PHONE_WIDTH = 390;
+    private static final List<String> SHARDS = ShardedMap.groups("data", SHARD_COUNT);
 
     @Test
     void theOverviewFollowsAFleetFromItsFormationToTheLossOfItsQuorum(@TempDir Path dir, Chromium chromium) {
@@ -74,7 +77,7 @@ private static final List<String> SHARDS = ShardedMap.groups("data", SHARD_COUNT
         Host drained = fleet.host(3);
         List<HostedGroup> moved = drained.groups();
         // Stalls the last move, so that the page shows a drain that is partly done.
-fleet.hold(moved.get(moved.size() - 1).name());
+        fleet.hold(moved.get(moved.size() - 1).name());
         CompletableFuture<?> drain =
                 CompletableFuture.runAsync(() -> fleet.groups().drain(drained.address()));
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ConsoleRecipesTest {
     private static final int PHONE_WIDTH = 360;
 
-private final Chromium chromium;
+    private final Chromium chromium;
 
     private final BusyRecipes served = new BusyRecipes("<i>a/b?");
     private final Page page;
@@ -57,7 +57,7 @@ private final Chromium chromium;
 
         served.locks.unlock("jobs/backup", token);
         // With the two existing locks, these 19 make one more than a page of 20.
-IntStream.range(10, 29).forEach(i -> served.locks.tryLock("z<b>&" + i, "<img>\n", BusyRecipes.LEASE));
+        IntStream.range(10, 29).forEach(i -> served.locks.tryLock("z<b>&" + i, "<img>\n", BusyRecipes.LEASE));
         assertCells("#locks tbody tr:first-child td:not(.number)", "worker-3", "worker-2");
         assertCells("#locks tbody tr:last-child th", "z<b>&27"); // an earlier reload may show only some of the locks
         page.locator("#locks .pager").getByText("Next").click();
@@ -73,7 +73,7 @@ IntStream.range(10, 29).forEach(i -> served.locks.tryLock("z<b>&" + i, "<img>\n"
         page.navigate(served.server.uri().toString());
         assertCells("#counters td", "9,223,372,036,854,775,807");
         // The columns: name, ready, taken, delayed, dead letters, delivery limit.
-assertCells("#queues tbody tr > *", "<i>a/b?", "6", "3", "1", "2", "2");
+        assertCells("#queues tbody tr > *", "<i>a/b?", "6", "3", "1", "2", "2");
 
         page.locator("#queues td button").press("Enter");
         assertCells("#dead-letters h2", "Dead letters of <i>a/b?");

@@ -64,7 +64,10 @@ final class MemoryFile {
     long growth(long position, int length) {
         long end = position + length;
         long gap = Math.max(0, position / Disk.BLOCK_BYTES - wholeBlocks(size()));
-        long filled = length == 0 ? 0 : holes.get((int) (position / Disk.BLOCK_BYTES), (int) wholeBlocks(end)).cardinality();
+        long filled = length == 0
+                ? 0
+                : holes.get((int) (position / Disk.BLOCK_BYTES), (int) wholeBlocks(end))
+                        .cardinality();
         return Math.max(0, end - size()) + (filled - gap) * Disk.BLOCK_BYTES;
     }
 

@@ -32,8 +32,7 @@ final class WindowsHandles {
     }
 
     /** Returns the name to remove, if this was the last handle of a deleted file. */
-    @Nullable
-    Path closed(MemoryFile file) {
+    @Nullable Path closed(MemoryFile file) {
         if (counts.computeIfPresent(file, (key, count) -> count == 1 ? null : count - 1) == null) {
             return deletePending.remove(file);
         }

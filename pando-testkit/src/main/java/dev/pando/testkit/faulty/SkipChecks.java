@@ -85,7 +85,7 @@ final class SkipChecks {
         hasAnyRequest = true;
         Integer id = failedIds.get(index);
         if (id == null) {
-            return;
+            return; // no command is known to have failed at this index, so there is nothing to check
         }
         long sinceNanos = site.world.nowNanos() - RESPONSIVE_TIMEOUTS * site.electionTimeoutNanos;
         List<Node> appliers = nodesThatPreventSkip(id, sinceNanos);

@@ -138,8 +138,7 @@ public final class MemoryNetwork {
         return random;
     }
 
-    @Nullable
-    NetworkTap tap() {
+    @Nullable NetworkTap tap() {
         return tap;
     }
 
@@ -151,8 +150,7 @@ public final class MemoryNetwork {
         return options;
     }
 
-    @Nullable
-    MemoryTransport find(String host) {
+    @Nullable MemoryTransport find(String host) {
         return transports.get(host);
     }
 
