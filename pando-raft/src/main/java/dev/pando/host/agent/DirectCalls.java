@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * Keeps the metadata right when a group is created or discarded directly on a host, without the controller. The methods
- * of {@link dev.pando.Host} and older clients do that. {@link FleetAgent} calls this class on the fleet's loop.
+ * of {@link dev.pando.Host} and older clients do that. {@link GroupChanges} and {@link ReconcileRounds} call this class
+ * on the fleet's loop.
  *
  * <p>A creation has three steps. {@code Bind} records a new cluster id for the name, the host launches the replica, and
  * {@code Activate} gives the cluster the name. After a failure, {@code Abandon} drops the binding.

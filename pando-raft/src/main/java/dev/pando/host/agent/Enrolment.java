@@ -10,8 +10,6 @@ import dev.pando.StorageFailedException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.HostRecord;
-import dev.pando.host.fleet.metadata.Lineage;
-import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
 import dev.pando.host.fleet.protocol.Request;
@@ -31,7 +29,6 @@ import dev.pando.transport.HostPacket.Operation;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -53,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A host is <em>in service</em> while the metadata lists it and its replicas, and it is in contact with a quorum. A
  * fleet <em>succeeds</em> one that it was rebuilt from or has absorbed; the absorbed one is <em>dissolved</em>. A
  * <em>copy</em> is a host that runs on a copy of another's data directory, and {@link CopyDetector} <em>fences</em> it,
- * which stops its replicas. <em>Purging</em> deletes a replica at once, while the <em>trash</em> keeps it for a while.
+ * which stops its replicas. <em>Purging</em> deletes a replica at once.
  */
 final class Enrolment {
     /** The time between two attempts to repair the replica, in election timeouts. */
@@ -68,6 +65,8 @@ final class Enrolment {
     private final Async async;
     private final Screening screening;
     private final CopyDetector copies;
+    private final RemoteQuorum remoteQuorum;
+    private final FleetBootstrap bootstrap;
 
     /** Saves the {@link FormerMetadata}. It must succeed before the host gives up its replica. */
     private final Supplier<CompletableFuture<?>> saveMetadata;
@@ -78,17 +77,10 @@ final class Enrolment {
     /** The peers' decision on which of them forms the fleet; null unless that is in flight. */
     private @Nullable CompletableFuture<Discovered> discovery;
 
-    /** Completes when the replica that an interrupted rebuild had set aside is back from the trash. */
-    private CompletableFuture<?> untrashing = completedFuture(true);
-
-    private boolean isBootstrapping;
     private boolean isLaunching;
 
     /** Whether the replica was resumed after a failure, and has not enrolled the host since. */
     private boolean hasRetriedReplica;
-
-    /** A host of this fleet that had a quorum when last asked, preferably the controller; or null. Read by any thread. */
-    private volatile @Nullable HostInfo hostWithQuorum;
 
     private long nextRepairNanos;
 
@@ -113,6 +105,8 @@ final class Enrolment {
         this.resources = resources;
         this.hosts = hosts;
         this.async = async;
+        this.remoteQuorum = new RemoteQuorum(resources);
+        this.bootstrap = new FleetBootstrap(host, resources, async, this);
         this.nextRepairNanos = async.loop().nanoTime();
         this.seeds = Stream.concat(
                         resources.options().peers().stream(), resources.hostOptions().joinAddresses().stream())
@@ -146,30 +140,19 @@ final class Enrolment {
 
     /** Returns whether the metadata group has a quorum elsewhere, and does not list this host. Called by any thread. */
     boolean isUnknown() {
-        HostInfo other = hostWithQuorum;
-        return other != null && !other.neighbours().contains(resources.address());
+        return remoteQuorum.isUnknown();
     }
 
     /** Returns why this host's replica of the metadata group is not in contact with a quorum. Called by any thread. */
     String whyIsolated() {
-        HostInfo other = hostWithQuorum;
-        if (other == null) {
-            return MetadataGroup.NO_QUORUM;
-        }
-        String subject = "The fleet's metadata group has a quorum at " + other.address() + ", but ";
-        return isUnknown()
-                ? subject + "does not know host " + resources.address()
-                        + ". The host was removed, or the metadata is older than the host."
-                        + " It keeps its groups, and rejoins the fleet by itself."
-                : subject + "host " + resources.address()
-                        + " is not in contact with its leader. If that lasts, check the network and the host's log.";
+        return remoteQuorum.whyIsolated();
     }
 
     /** Called while the host is enrolled and in contact with a quorum. */
     void onInService() {
         forgottenSteps = 0;
         hasRetriedReplica = false;
-        hostWithQuorum = null;
+        remoteQuorum.forget();
     }
 
     List<String> seeds() {
@@ -190,7 +173,7 @@ final class Enrolment {
     /** Returns the addresses at which other hosts may know of this host's fleet, or of its successor. */
     List<String> otherHosts() {
         Stream<String> disputing = copies.fence().map(HostFence::otherHost).stream();
-        Stream<String> current = Stream.ofNullable(hostWithQuorum).flatMap(other -> other.neighbours().stream());
+        Stream<String> current = remoteQuorum.neighbours();
         return Stream.of(seeds.stream(), contacts().stream(), Stream.of(formerAddress()), disputing, current)
                 .flatMap(addresses -> addresses)
                 .filter(address -> !address.isEmpty() && !address.equals(resources.address()))
@@ -201,14 +184,14 @@ final class Enrolment {
     /** Takes one step towards a replica that is in contact with its fleet. */
     CompletableFuture<?> advance() {
         ReplicaView replica = host.view(GroupNames.METADATA);
-        if (isBootstrapping || copies.stopsMetadata()) {
+        if (bootstrap.isRunning() || copies.stopsMetadata()) {
             return completedFuture(true);
         }
         if (replica != null && isOfOtherFleet(replica)) {
             return purgeAndAdvance(replica);
         }
-        if (replica == null && untrashing.isDone() && isReplicaSetAside()) {
-            untrashing = async.onLoop(host.untrash(GroupNames.METADATA, fleet()));
+        if (replica == null) {
+            bootstrap.undoInterruptedRebuild();
         }
         forgottenSteps = isForgotten(replica) ? forgottenSteps + 1 : 0;
         if (replica != null && forgottenSteps > MAX_FORGOTTEN_STEPS) {
@@ -249,7 +232,7 @@ final class Enrolment {
     /** Meets the host at an address, if it responds. */
     private CompletableFuture<Boolean> visit(String address) {
         return Async.succeeds(hosts.call(address, new Request.Describe())
-                .whenComplete((other, failure) -> noteQuorum(address, other))
+                .whenComplete((other, failure) -> remoteQuorum.note(address, other))
                 .thenCompose(this::meet));
     }
 
@@ -259,32 +242,11 @@ final class Enrolment {
      */
     private boolean isForgotten(@Nullable ReplicaView replica) {
         LocalMember member = replica == null ? null : replica.member();
-        HostInfo other = hostWithQuorum;
-        boolean reachesLeader = other != null && other.details().isController();
+        boolean reachesLeader = remoteQuorum.reachesLeader();
         // A read replica never campaigns, so it remembers a leader that it has lost.
         boolean isIsolated = member != null
                 && (member.term().leader().isEmpty() || member.readiness().state() == Readiness.State.NO_QUORUM);
         return isIsolated && reachesLeader && formerAddress().isEmpty();
-    }
-
-    /**
-     * Updates {@link #hostWithQuorum}.
-     *
-     * @param other null if the host did not respond
-     */
-    private void noteQuorum(String address, @Nullable HostInfo other) {
-        HostInfo before = hostWithQuorum;
-        if (other != null
-                && other.hasQuorum()
-                && other.fleet().equals(fleet())
-                && other.address().equals(address)) {
-            boolean keepsController = before != null
-                    && before.details().isController()
-                    && !before.address().equals(address);
-            hostWithQuorum = keepsController ? before : other;
-        } else if (before != null && before.address().equals(address)) {
-            hostWithQuorum = null;
-        }
     }
 
     /**
@@ -311,7 +273,7 @@ final class Enrolment {
     /** Enters another host's fleet, if this host has none or one that was succeeded. Returns whether both now share it. */
     private boolean follow(HostInfo other) {
         boolean hasLiveFleet = other.hasFleet() && !other.lineage().isDissolved();
-        if (isBootstrapping || other.details().isCopy() || !hasLiveFleet) {
+        if (bootstrap.isRunning() || other.details().isCopy() || !hasLiveFleet) {
             return false;
         }
         List<String> via = Stream.concat(Stream.of(other.address()), other.neighbours().stream())
@@ -338,7 +300,7 @@ final class Enrolment {
      */
     private void launch(List<String> via) {
         ReplicaView replica = host.view(GroupNames.METADATA);
-        if (isLaunching || isBootstrapping || !isLaunchDue(replica, via)) {
+        if (isLaunching || bootstrap.isRunning() || !isLaunchDue(replica, via)) {
             return;
         }
         if (replica != null && !formerAddress().isEmpty()) {
@@ -448,66 +410,15 @@ final class Enrolment {
         }
     }
 
-    /**
-     * Starts a new fleet. No other host learns of it until this host has recorded it, so a crash leaves nothing in use.
-     *
-     * @param isDeclared whether the fleet stems from a list of peers in the hosts' options
-     * @param expected the hosts that are to enter the fleet
-     * @param predecessors the fleets that this one replaces
-     * @param inheritance the commands that carry over a predecessor's records
-     */
+    /** Starts a new fleet; see {@link FleetBootstrap#run}. */
     CompletableFuture<Boolean> bootstrap(
             boolean isDeclared, List<HostRecord> expected, List<ClusterId> predecessors, List<Command> inheritance) {
-        if (isBootstrapping) {
-            return completedFuture(false);
-        }
-        isBootstrapping = true;
-        ClusterId id = new ClusterId(
-                resources.environment().random(), resources.environment().random());
-        return setAsideOldReplica()
-                .thenCompose(purged -> run(Operation.START, id, List.of()))
-                .thenCompose(started -> initialize(Lineage.of(id, isDeclared, predecessors), expected, inheritance))
-                .thenApply(done -> {
-                    save(id, expected.stream().map(HostRecord::address).toList());
-                    resources.log().info("This host has formed fleet {}.", id);
-                    return true;
-                })
-                .whenComplete((done, failure) -> isBootstrapping = false);
-    }
-
-    private CompletableFuture<Boolean> initialize(
-            Lineage lineage, List<HostRecord> expected, List<Command> inheritance) {
-        ReplicaView replica = Objects.requireNonNull(host.view(GroupNames.METADATA));
-        LocalMember member = Objects.requireNonNull(replica.member());
-        MetadataGroup group = new MetadataGroup(member, async, resources.electionNanos(), this::whyIsolated);
-        return group.submit(new Command.Init(lineage, expected))
-                .thenCompose(done -> Async.inOrder(inheritance, group::submit));
-    }
-
-    private CompletableFuture<?> setAsideOldReplica() {
-        ReplicaView replica = host.view(GroupNames.METADATA);
-        if (replica == null) {
-            return completedFuture(true);
-        }
-        if (hasFleet() && replica.cluster().equals(fleet())) {
-            // It may hold the last record of the fleet's names, which must outlast an interrupted rebuild.
-            return async.onLoop(host.trash(replica, "The fleet was rebuilt."));
-        }
-        return async.onLoop(host.purge(replica));
+        return bootstrap.run(isDeclared, expected, predecessors, inheritance);
     }
 
     /** Returns whether the replica that an unfinished rebuild has set aside has yet to resume. */
     boolean isUndoingRebuild() {
-        return isReplicaSetAside() || !untrashing.isDone();
-    }
-
-    private boolean isReplicaSetAside() {
-        return hasFleet()
-                && resources
-                        .directory()
-                        .trash()
-                        .find(GroupNames.METADATA, fleet())
-                        .isPresent();
+        return bootstrap.isUndoingRebuild();
     }
 
     private CompletableFuture<Boolean> run(Operation operation, ClusterId cluster, List<String> via) {

@@ -12,7 +12,6 @@ import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.controller.Controller;
 import dev.pando.host.fleet.controller.Mandate;
-import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.Lineage;
 import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.metadata.MetadataGroup;
@@ -21,7 +20,6 @@ import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.host.mux.Multiplexer;
-import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.loop.Async;
 import dev.pando.internal.loop.EventLoop;
@@ -29,17 +27,12 @@ import dev.pando.internal.loop.SingleFlight;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FleetAgent implements Hosts {
     /** How long a call waits for the host to be enrolled or to load its metadata, in election timeouts. */
-    private static final int ENROL_ELECTIONS = 10;
+    static final int ENROL_ELECTIONS = 10;
 
     /** How long joining the metadata group may take, in election timeouts. */
     private static final int JOIN_ELECTIONS = 20;
@@ -78,10 +71,11 @@ public final class FleetAgent implements Hosts {
     private final LostPeerDialler lostPeers;
     final StandaloneScreening standaloneScreening;
     final Activations activations = new Activations();
+    final GroupChanges groupChanges;
 
     private final HostRequests requests;
     private final HostCalls calls;
-    private final DirectCalls direct;
+    private final ReconcileRounds rounds;
     private final Screening screening;
     private final FormerMetadata former;
     private final HostDescriber describer;
@@ -98,12 +92,6 @@ public final class FleetAgent implements Hosts {
 
     private final AtomicBoolean isWakeQueued = new AtomicBoolean();
 
-    /** The groups whose replicas the next {@link #reconcile()} compares with the metadata. */
-    private final NavigableSet<String> changed = new ConcurrentSkipListSet<>();
-
-    /** The starts that began while the host was standalone. The host is enrolled only after them. */
-    private final AtomicInteger standaloneStarts = new AtomicInteger();
-
     /** Null unless the replica of the metadata group is running. Read by any thread. */
     private volatile @Nullable Attachment attachment;
 
@@ -115,13 +103,8 @@ public final class FleetAgent implements Hosts {
 
     private boolean isTicking;
 
-    /** True from a start without data until the host's former fleet, if it had one, has had time to claim it. */
-    private volatile boolean mayBeWiped;
-
-    private String reconcileProblem = HostInfo.ENTERING;
-
     /** The components that last as long as one running replica of the metadata group. */
-    private record Attachment(MetadataGroup group, Reconciler reconciler) {}
+    record Attachment(MetadataGroup group, Reconciler reconciler) {}
 
     public FleetAgent(FleetHost host, FleetHost.Resources resources, EventLoop loop) {
         this.host = host;
@@ -137,13 +120,13 @@ public final class FleetAgent implements Hosts {
 
         this.standaloneScreening = new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
         this.former = new FormerMetadata(resources.directory().formerMetadata());
-        this.mayBeWiped =
-                resources.hasFixedPort() && resources.directory().records().isEmpty();
         this.enrolment = new Enrolment(host, resources, this, async, screening, copies, this::saveMetadata);
         this.lostPeers = new LostPeerDialler(calls, emptyHosts.intervalNanos(), enrolment::hasFleet);
         this.startChecks = new StartChecks(this, requests, screening, lookForOriginal);
         this.enrol = new SingleFlight(() -> enrolment.advance().thenRun(this::wake));
-        this.direct = new DirectCalls(host, resources, async, activations);
+        DirectCalls direct = new DirectCalls(host, resources, async, activations);
+        this.groupChanges = new GroupChanges(this, resources, async, enrolment, requests, direct);
+        this.rounds = new ReconcileRounds(this, enrolment, direct, former);
         this.describer = new HostDescriber(this);
         this.server = new FleetServer(this, describer);
     }
@@ -206,7 +189,7 @@ public final class FleetAgent implements Hosts {
     /** Schedules a comparison of a group's replica with the metadata: at once, or within an election timeout. */
     public void check(String group, boolean atOnce) {
         if (enrolment.hasFleet() && !group.equals(GroupNames.METADATA)) {
-            changed.add(group);
+            rounds.markChanged(group);
         }
         if (atOnce) {
             wake();
@@ -221,18 +204,7 @@ public final class FleetAgent implements Hosts {
      */
     public CompletableFuture<LocalMember> start(
             String group, Function<ClusterId, CompletableFuture<LocalMember>> launch) {
-        if (mayBeWiped && isStandalone()) {
-            return requests.run(this::followClaimants).thenCompose(done -> start(group, launch));
-        }
-        // Count before the check, so that an enrolment on another thread cannot miss this start.
-        standaloneStarts.incrementAndGet();
-        if (isStandalone()) {
-            CompletableFuture<LocalMember> started = Async.start(() -> launch.apply(ClusterId.UNKNOWN));
-            started.whenComplete((member, failure) -> standaloneStarts.decrementAndGet());
-            return started;
-        }
-        standaloneStarts.decrementAndGet();
-        return whenEnrolled(attached -> direct.start(attached.group, attached.reconciler, group, launch));
+        return groupChanges.start(group, launch);
     }
 
     /**
@@ -243,28 +215,12 @@ public final class FleetAgent implements Hosts {
      */
     public CompletableFuture<Void> delete(
             String group, Function<Function<ClusterId, CompletableFuture<?>>, CompletableFuture<Void>> deletion) {
-        if (!enrolment.hasFleet()) {
-            return deletion.apply(cluster -> completedFuture(true));
-        }
-        return whenEnrolled(attached -> deletion.apply(cluster -> forget(attached, group, cluster)));
-    }
-
-    private CompletableFuture<Boolean> forget(Attachment attached, String group, ClusterId cluster) {
-        return requests.run(() -> attached.group.submit(new Command.Forget(group, cluster)));
+        return groupChanges.delete(group, deletion);
     }
 
     /** Runs the discarding of a replica, and frees the name if that was its owner's last one. */
     public CompletableFuture<Boolean> discard(String group, Supplier<CompletableFuture<Void>> discarding) {
-        ReplicaView replica = host.view(group);
-        ClusterId cluster = replica == null ? ClusterId.UNKNOWN : replica.cluster();
-        return discarding.get().thenCompose(done -> onDiscarded(group, cluster));
-    }
-
-    private CompletableFuture<Boolean> onDiscarded(String group, ClusterId cluster) {
-        if (!enrolment.hasFleet()) {
-            return completedFuture(false);
-        }
-        return Async.succeeds(requests.run(() -> direct.forgetIfGone(metadata(), this, group, cluster)));
+        return groupChanges.discard(group, discarding);
     }
 
     /** Completes when callers may use a new replica. The caller completes the future itself if the replica stops. */
@@ -321,21 +277,13 @@ public final class FleetAgent implements Hosts {
         return describer.describe(CallerScope.ADMINISTERS_FLEET);
     }
 
-    /** Waits to be dialled, and enters the fleet that lists this host's address, if there is one. */
-    CompletableFuture<Boolean> followClaimants() {
-        return emptyHosts
-                .awaitClaims()
-                .thenCompose(claimants -> Async.inOrder(claimants, enrolment::meet))
-                .thenApply(done -> {
-                    mayBeWiped = false;
-                    wake();
-                    return true;
-                });
-    }
-
     private CompletableFuture<?> saveMetadata() {
         return Async.succeeds(awaitMetadata().thenCompose(MetadataGroup::refresh))
                 .thenRun(() -> former.save(state()));
+    }
+
+    @Nullable Attachment attachment() {
+        return attachment;
     }
 
     Optional<MetadataGroup> group() {
@@ -392,33 +340,10 @@ public final class FleetAgent implements Hosts {
         if (attached.reconciler.isEnrolled()) {
             return "";
         }
-        return attached.group.controller().isEmpty() ? enrolment.whyIsolated() : reconcileProblem;
+        return attached.group.controller().isEmpty() ? enrolment.whyIsolated() : rounds.problem();
     }
 
-    /** Runs an action once the host is enrolled, or fails after {@link #ENROL_ELECTIONS}. */
-    private <T extends @Nullable Object> CompletableFuture<T> whenEnrolled(
-            Function<Attachment, CompletableFuture<T>> action) {
-        long endNanos = async.loop().nanoTime() + ENROL_ELECTIONS * resources.electionNanos();
-        return requests.run(() -> awaitEnrolment(endNanos).thenCompose(action));
-    }
-
-    private CompletableFuture<Attachment> awaitEnrolment(long endNanos) {
-        return async.retry(
-                () -> metadata().read().thenApply(state -> requireEnrolled(state, endNanos)),
-                failure -> isBefore(endNanos));
-    }
-
-    private Attachment requireEnrolled(Metadata state, long endNanos) {
-        String problem = whyNotEnrolled();
-        // The fleet may still await other hosts. Shortly before the deadline, the action is tried without them.
-        boolean awaitsOthers = !state.whyIncomplete().isEmpty() && isBefore(endNanos - resources.electionNanos());
-        if (!problem.isEmpty() || awaitsOthers) {
-            throw new NoLeaderException(problem + state.whyIncomplete());
-        }
-        return Objects.requireNonNull(attachment);
-    }
-
-    private boolean isBefore(long deadlineNanos) {
+    boolean isBefore(long deadlineNanos) {
         return async.loop().nanoTime() - deadlineNanos < 0;
     }
 
@@ -553,43 +478,13 @@ public final class FleetAgent implements Hosts {
         if (attached == null || !mayReconcile(attached)) {
             return completedFuture(true);
         }
-        List<String> names = takeChangedGroups();
-        // An enrolling host also submits its former metadata, which may have names that this fleet lacks.
-        Metadata submitted = attached.reconciler.isEnrolled() ? Metadata.EMPTY : former.state();
-        return attached.reconciler
-                .run(names, submitted)
-                .thenCompose(done -> direct.abandonInterrupted(attached.group))
-                .thenRun(() -> onReconciled(attached, submitted))
-                .whenComplete((done, failure) -> {
-                    if (failure != null) {
-                        reconcileProblem = Failures.messageOf(Failures.unchecked(failure));
-                    }
-                });
+        return rounds.run(attached);
     }
 
     private boolean mayReconcile(Attachment attached) {
-        boolean isHostReady = hasResumed && copies.fence().isEmpty() && standaloneStarts.get() == 0;
+        boolean isHostReady = hasResumed && copies.fence().isEmpty() && !groupChanges.hasStandaloneStarts();
         return isHostReady
                 && attached.group.controller().isPresent()
                 && !lineage().isDissolved();
-    }
-
-    private List<String> takeChangedGroups() {
-        List<String> names = new ArrayList<>();
-        for (String name = changed.pollFirst(); name != null; name = changed.pollFirst()) {
-            names.add(name);
-        }
-        return names;
-    }
-
-    private void onReconciled(Attachment attached, Metadata submitted) {
-        Metadata state = attached.group.state();
-        host.releaseUploads(state);
-        if (state.lineage().id().equals(enrolment.fleet())) {
-            enrolment.save(enrolment.fleet(), state.hosts().keySet());
-            if (attached.equals(attachment)) {
-                former.onSubmitted(submitted);
-            }
-        }
     }
 }

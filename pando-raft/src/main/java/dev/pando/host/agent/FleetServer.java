@@ -183,7 +183,7 @@ final class FleetServer {
         if (!agent.isStandalone() || !host.views().isEmpty()) {
             return completedFuture(true);
         }
-        return agent.followClaimants();
+        return agent.groupChanges.followClaimants();
     }
 
     /** Takes the replica of a name's owner out of the trash. */
