@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * creates and deletes groups only once it is enrolled; {@link DirectCalls} has the steps of creating and discarding.
  * The {@linkplain dev.pando.host.agent package description} defines the terms.
  *
- * <p>A host that starts without data looks standalone, but may be a fleet's host whose disk was wiped. Before it creates
- * a group, it therefore gives that fleet time to <em>claim</em> it ({@link EmptyHosts}).
+ * <p>A host that starts without data looks standalone, but may be a fleet's host whose disk was wiped. Before it
+ * creates a group, it therefore gives that fleet time to <em>claim</em> it ({@link EmptyHosts}).
  *
  * <p>{@link FleetAgent} calls {@link #start}, {@link #delete} and {@link #discard} on any thread. {@code requests.run}
  * moves work to the fleet's loop.
