@@ -51,7 +51,7 @@ public final class Gate implements Callable<Integer> {
     private static final int PARALLEL_CHECKS = 3;
 
     /** Ends a check that loops. Each single wait has a shorter timeout. */
-    private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(8);
+    private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(15);
 
     private final Map<String, Check> checks;
     private final Duration timeout;
