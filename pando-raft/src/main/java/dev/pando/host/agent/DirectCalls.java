@@ -68,7 +68,7 @@ final class DirectCalls {
     }
 
     private CompletableFuture<Boolean> removeObsoleteReplica(Reconciler reconciler, String name) {
-        return reconciler.removeObsolete(Stream.ofNullable(host.view(name)).toList(), /* wasInContact= */ true);
+        return reconciler.removeObsolete(Stream.ofNullable(host.view(name)).toList());
     }
 
     private CompletableFuture<LocalMember> launchAndActivate(

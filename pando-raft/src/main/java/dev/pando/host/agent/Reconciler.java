@@ -103,14 +103,13 @@ final class Reconciler {
         checkedRemovals = UNCHECKED; // if this run fails, the next one checks all replicas
         viewsOf(changed).forEach(this::wakeGroupIfLeftBehind);
         replicas.forEach(replica -> screening.stopIfRolledBack(replica, group.state()));
-        boolean wasEnrolled = isEnrolled();
         CompletableFuture<?> reported;
-        if (wasEnrolled) {
+        if (isEnrolled()) {
             reported = claims.submit(replicas, /* isEnrolling= */ false).thenCompose(done -> report(replicas));
         } else {
             reported = enrol(replicas, former);
         }
-        return reported.thenCompose(done -> removeObsolete(obsoleteAmong(replicas, group.state()), wasEnrolled))
+        return reported.thenCompose(done -> removeObsolete(obsoleteAmong(replicas, group.state())))
                 .thenCompose(done -> fenceContested(replicas))
                 .thenCompose(done -> claims.liftFences())
                 .thenRun(() -> checkedRemovals = removals);
@@ -259,43 +258,38 @@ final class Reconciler {
         });
     }
 
-    /**
-     * Removes those of the replicas that are obsolete according to a read that begins now.
-     *
-     * @param wasInContact false if the host is catching up with what it has missed
-     */
-    CompletableFuture<Boolean> removeObsolete(List<ReplicaView> replicas, boolean wasInContact) {
+    /** Removes those of the replicas that are obsolete according to a read that begins now. */
+    CompletableFuture<Boolean> removeObsolete(List<ReplicaView> replicas) {
         if (replicas.isEmpty()) {
             return completedFuture(true);
         }
         return group.read().thenCompose(state -> {
             List<ReplicaView> obsolete = obsoleteAmong(replicas, state);
-            return Async.inOrder(batches(obsolete, PURGES_AT_ONCE), batch -> removeAll(batch, state, wasInContact));
+            return Async.inOrder(batches(obsolete, PURGES_AT_ONCE), batch -> removeAll(batch, state));
         });
     }
 
-    private CompletableFuture<?> removeAll(List<ReplicaView> replicas, Metadata state, boolean wasInContact) {
+    private CompletableFuture<?> removeAll(List<ReplicaView> replicas, Metadata state) {
         return Async.forAll(replicas, replica -> {
-            CompletableFuture<?> removed = remove(replica, state, wasInContact);
+            CompletableFuture<?> removed = remove(replica, state);
             return Async.succeeds(async.onLoop(removed));
         });
     }
 
     /**
      * Moves an obsolete replica to the trash, from which an operator can get it back. Its files are deleted at once
-     * only if the deletion of its group is still in flight, or if the group was deleted and the replica is still
+     * only if the deletion of its group is still in flight, or if its cluster has a tombstone and the replica is still
      * {@linkplain ReplicaView#isNew new}. Any other starting replica may have data from an earlier launch.
      */
-    private CompletableFuture<?> remove(ReplicaView replica, Metadata state, boolean wasInContact) {
+    private CompletableFuture<?> remove(ReplicaView replica, Metadata state) {
         if (!state.isDeleted(replica.group(), replica.cluster())) {
             return host.trash(replica, "The replica was removed from its group while this host was out of contact.");
         }
         boolean isBeingDeleted = state.isBeingDeleted(replica.cluster());
         // Without a tombstone, the deletion is only inferred from the cluster's absence in the metadata. That is wrong
-        // if the metadata was restored from an old disk, so a host that was out of contact does not rely on it.
+        // if the metadata was restored from an old disk, and even a new replica may have acknowledged entries.
         boolean hasTombstone = state.hasTombstone(replica.cluster());
-        boolean isDeletionTrusted = hasTombstone || wasInContact;
-        boolean isAbandoned = replica.isNew() && isDeletionTrusted;
+        boolean isAbandoned = replica.isNew() && hasTombstone;
         if (isBeingDeleted || isAbandoned) {
             return host.purge(replica);
         }
