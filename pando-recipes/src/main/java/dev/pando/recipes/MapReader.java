@@ -23,6 +23,9 @@ final class MapReader {
     /** How often a query is repeated. More than once is needed only if a member restores another snapshot meanwhile. */
     private static final int MAX_RETRIES = 3;
 
+    /** How the first release rejects a query that it cannot decode. Only the text identifies that rejection. */
+    private static final String UNKNOWN_QUERY_IN_FIRST_RELEASE = "A map has no command";
+
     private static final MapCommand NO_CHANGE = new MapCommand.Size();
 
     private final Machine<MapCommand, MapCommand.Result> machine;
@@ -151,7 +154,7 @@ final class MapReader {
             return new NotDoneException("The read of the map did not complete in time. Retrying is safe.", failure);
         }
         String message = String.valueOf(failure.getMessage());
-        return message.contains("A map has no command") // how the first release rejects a query that it cannot decode
+        return message.contains(UNKNOWN_QUERY_IN_FIRST_RELEASE)
                 ? new NotDoneException(
                         "The member runs a version of Pando that cannot list or watch a map. Upgrade all members.",
                         failure)

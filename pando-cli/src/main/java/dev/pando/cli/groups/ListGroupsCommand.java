@@ -13,6 +13,7 @@ import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.host.fleet.metadata.HostConditions;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -155,12 +156,12 @@ final class ListGroupsCommand extends GroupsSubcommand {
 
     private static String conditionOutsideFleet(GroupListing.HostLoad host, GroupListing listing) {
         if (fencedHosts(listing).contains(host.address())) {
-            return "fenced";
+            return HostConditions.FENCED;
         }
         if (!host.isReachable()) {
-            return "unreachable";
+            return HostConditions.UNREACHABLE;
         }
-        return listing.fleet().isPresent() ? "enrolling" : "ok";
+        return listing.fleet().isPresent() ? HostConditions.ENROLLING : HostConditions.OK;
     }
 
     private static List<String> fencedHosts(GroupListing listing) {

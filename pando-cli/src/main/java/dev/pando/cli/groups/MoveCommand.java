@@ -10,6 +10,7 @@ import dev.pando.cli.options.ViaConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.host.fleet.metadata.HostConditions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -119,7 +120,7 @@ abstract class MoveCommand extends GroupsSubcommand {
             List<String> warnings = new ArrayList<>(report.warnings());
             groups.list().fleet().stream()
                     .flatMap(fleet -> fleet.hosts().stream())
-                    .filter(host -> host.isDrained() && !host.condition().equals("unreachable"))
+                    .filter(host -> host.isDrained() && !host.condition().equals(HostConditions.UNREACHABLE))
                     .forEach(host -> warnings.add("Host " + host.address()
                             + " stays drained until `pando groups undrain " + host.address() + "`."));
             return new RebalanceReport(report.steps(), warnings);

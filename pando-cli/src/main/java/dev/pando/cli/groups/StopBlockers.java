@@ -5,6 +5,7 @@ import dev.pando.GroupListing;
 import dev.pando.GroupListing.Group;
 import dev.pando.GroupListing.Replica;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.internal.Failures;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,8 +67,9 @@ final class StopBlockers {
         List<Replica> voters = new ArrayList<>();
         for (Fleet.HostState host : fleet.hosts()) {
             if (host.isVoter()) {
-                boolean isAbsent = Set.of("unreachable", "enrolling").contains(host.condition());
-                String problem = host.condition().equals("unhealthy") ? host.condition() : "";
+                boolean isAbsent = Set.of(HostConditions.UNREACHABLE, HostConditions.ENROLLING)
+                        .contains(host.condition());
+                String problem = host.condition().equals(HostConditions.UNHEALTHY) ? host.condition() : "";
                 voters.add(new Replica(
                         host.address(),
                         Optional.empty(),

@@ -81,8 +81,8 @@ public final class FeatureLevel {
     public static final int WITNESSES = 4;
 
     /**
-     * Part of every message that rejects a member whose level is too low. Not all such rejections have an error code,
-     * so the testkit recognizes them by this text.
+     * Part of every message that rejects a member whose level is too low. The leader's rejection of a join has no
+     * error code of its own in the released wire format, so the testkit recognizes all these rejections by this text.
      */
     public static final String REACHED = " has reached protocol level ";
 

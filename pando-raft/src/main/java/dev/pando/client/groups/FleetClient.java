@@ -10,6 +10,7 @@ import dev.pando.OverloadedException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.Goal;
+import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.plan.CreationPlan;
 import dev.pando.host.fleet.protocol.HostInfo;
@@ -263,7 +264,7 @@ public final class FleetClient {
         boolean wouldMerge = fleets > 1;
         boolean lacksQuorum = found.stream().noneMatch(HostInfo::hasQuorum);
         // The last space on a full disk is needed to record deletions.
-        boolean hasFullHost = found.stream().anyMatch(host -> host.condition().equals("full"));
+        boolean hasFullHost = found.stream().anyMatch(host -> host.condition().equals(HostConditions.FULL));
         return wouldMerge || lacksQuorum || hasFullHost;
     }
 

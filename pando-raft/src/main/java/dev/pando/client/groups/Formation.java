@@ -8,6 +8,7 @@ import dev.pando.NotDoneException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.GroupRecord;
+import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.Lineage;
 import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.protocol.CallerScope;
@@ -75,7 +76,9 @@ record Formation(Census census) {
     private static boolean mustWaitFor(HostInfo host, List<HostInfo> members, boolean isOverdue) {
         boolean isDone = members.contains(host) && (host.isEnrolled() || isOverdue);
         boolean isFenced = host.details().fence().isPresent();
-        boolean isFullWithoutReplicas = host.replicas() <= 0 && host.condition().equals("full");
+        // A full host may lack the disk space to enrol, so a wait for it might never end. If it has no replicas, the
+        // fleet can go on without it: it has no groups to report, and would receive no new replica.
+        boolean isFullWithoutReplicas = host.replicas() <= 0 && host.condition().equals(HostConditions.FULL);
         return !isDone && !isFenced && !isFullWithoutReplicas;
     }
 
@@ -106,7 +109,7 @@ record Formation(Census census) {
                 .thenComparing(preferFleetWith(found, host -> host.replicas() > 0))
                 .thenComparingLong(host -> host.fleet().high()) // all clients break a tie in the same way
                 .thenComparing(
-                        prefer(host -> host.isEnrolled() && host.condition().equals("ok")));
+                        prefer(host -> host.isEnrolled() && host.condition().equals(HostConditions.OK)));
         return found.stream().filter(Formation::hasOrSeeksFleet).min(bestFirst);
     }
 

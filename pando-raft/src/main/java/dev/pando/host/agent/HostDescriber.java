@@ -1,6 +1,7 @@
 package dev.pando.host.agent;
 
 import dev.pando.host.fleet.metadata.GroupRecord;
+import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.metadata.Origin;
@@ -94,10 +95,10 @@ final class HostDescriber {
     /** Returns a value of {@link dev.pando.Fleet.HostState#condition}. */
     private String condition(int freeSlots) {
         if (agent.copies.fence().isPresent()) {
-            return "fenced";
+            return HostConditions.FENCED;
         }
         if (host.isDiskStalled()) {
-            return "unhealthy";
+            return HostConditions.UNHEALTHY;
         }
         try {
             long usable = resources
@@ -105,9 +106,9 @@ final class HostDescriber {
                     .disk()
                     .usableBytes(resources.directory().path());
             boolean isLowOnSpace = usable >= 0 && usable < MIN_FREE_BYTES; // negative if the disk cannot tell
-            return freeSlots == 0 || isLowOnSpace ? "full" : "ok";
+            return freeSlots == 0 || isLowOnSpace ? HostConditions.FULL : HostConditions.OK;
         } catch (IOException e) {
-            return "unhealthy";
+            return HostConditions.UNHEALTHY;
         }
     }
 }

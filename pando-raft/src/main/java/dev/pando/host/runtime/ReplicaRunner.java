@@ -11,6 +11,7 @@ import dev.pando.StorageFailedException;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
@@ -321,7 +322,7 @@ final class ReplicaRunner {
         CompletableFuture<?> promoted = leaving.status().members().stream()
                 .filter(other -> isOnlyVoter
                         && other.role().equals("replica")
-                        && MetadataGroup.conditionOf(other).equals("ok"))
+                        && MetadataGroup.conditionOf(other).equals(HostConditions.OK))
                 .findFirst()
                 .map(other -> leaving.reconfigureAsync(Reconfiguration.of(new Change.Promote(other.id()))))
                 .orElseGet(CompletableFuture::allOf);

@@ -4,6 +4,9 @@ package dev.pando.internal.format;
  * Phrases by which a receiver recognizes the kind of a rejection or halt. Older clients could not decode a new error
  * code, so these kinds travel as part of the message. The code that writes a message and the code that recognizes it
  * share the constant.
+ *
+ * <p>Clients of other releases recognize {@link #QUOTA}, so it must never change. Only the testkit recognizes the other
+ * phrases. Its simulated clients and operators use the released wire format, which has no type for these kinds.
  */
 public final class RejectionMarks {
     /** Starts the rejection of a command that would exceed a state machine's quota. */

@@ -249,6 +249,7 @@ public final class CommandValidator {
         try {
             return checkCommand(type, payload, level, version);
         } catch (Throwable e) { // decoding changes no state, so even an Error fails only this command
+            // The recipes of other releases recognize this wording: see NewerFeature.
             return "State machine '" + type.name() + "' cannot decode the command, so it was not submitted: "
                     + Failures.describe(e);
         } finally {

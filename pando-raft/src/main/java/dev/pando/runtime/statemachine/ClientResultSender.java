@@ -88,7 +88,7 @@ final class ClientResultSender {
     }
 
     private void onBarrier(long index) {
-        if (index == 0) {
+        if (index == RestartBarrier.UNCONFIRMED) {
             isBarrierRequested = false;
             requestBarrier();
         } else {

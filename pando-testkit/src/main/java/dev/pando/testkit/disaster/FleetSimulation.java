@@ -2,6 +2,7 @@ package dev.pando.testkit.disaster;
 
 import static dev.pando.testkit.disaster.Site.SECOND;
 
+import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.FaultTargets;
@@ -106,7 +107,7 @@ public final class FleetSimulation implements OperatorFaults.Operator {
     private static long countHealthyHosts(OperatedHost host) {
         return host.fleet().stream()
                 .flatMap(fleet -> fleet.hosts().stream())
-                .filter(listed -> listed.condition().equals("ok"))
+                .filter(listed -> listed.condition().equals(HostConditions.OK))
                 .count();
     }
 

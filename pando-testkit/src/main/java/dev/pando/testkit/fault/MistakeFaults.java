@@ -203,6 +203,7 @@ public final class MistakeFaults implements Observer {
         SimulatedMachine host = world.machine(new SimulatedMachine.Owner() {
             @Override
             public void notReady(SimulatedMachine machine, @Nullable Throwable cause) {
+                // The reason for a rejected join arrives as text. This match only records coverage.
                 reached.reachedIf(String.valueOf(cause).contains("state machine"), Situation.MISMATCHED_JOIN_REJECTED);
             }
 

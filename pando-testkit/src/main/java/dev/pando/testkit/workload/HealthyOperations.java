@@ -51,6 +51,8 @@ final class HealthyOperations {
     /** Checks the failure of a sound command or query that the member or client on a host received. */
     void checkFailure(SimulatedMachine host, MachineType<?, ?> type, Throwable failure) {
         Throwable cause = causeOf(failure);
+        // The wire format has no error codes for these kinds of failure. The words below are broad on purpose: they
+        // catch any message that blames a state machine or a session, whichever code wrote it.
         String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
         boolean isCausedByMistake = cause instanceof MachineHaltedException halted
                 ? !isOwnHalt(type, halted.index())

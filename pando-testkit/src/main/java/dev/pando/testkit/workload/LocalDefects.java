@@ -131,6 +131,7 @@ public final class LocalDefects {
 
     /** Returns whether a simulated defect accounts for a divergence that a member has reported. */
     public boolean explains(MemberEvent divergence) {
+        // An event has no field for the state machine. Only its text names it.
         return hasDiverged && divergence.detail().contains(" " + TallyMachine.LOCAL.name() + " ");
     }
 

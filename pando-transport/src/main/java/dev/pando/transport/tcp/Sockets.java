@@ -73,6 +73,7 @@ class Sockets {
 
     private static IOException explain(Address address, IOException e) {
         String cause = Failures.messageOf(e);
+        // The JDK throws BindException for other causes too, so only the system's message identifies a port in use.
         boolean isInUse = e instanceof BindException && cause.contains("in use");
         if (!isInUse) {
             return new IOException("Can't listen on " + address + ": " + cause + ". Choose another port.", e);

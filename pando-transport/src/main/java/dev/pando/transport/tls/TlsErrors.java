@@ -6,6 +6,7 @@ import javax.net.ssl.SSLException;
 
 /** Explains why a TLS handshake failed. */
 public final class TlsErrors {
+    /** Precedes the peer's alert in the JDK's message. The JDK has no exception type for a received alert. */
     private static final String ALERT = "Received fatal alert: ";
 
     private TlsErrors() {}

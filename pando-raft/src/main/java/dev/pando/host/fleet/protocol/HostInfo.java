@@ -45,7 +45,10 @@ public record HostInfo(
         int freeSlots,
         @Trailing Optional<HostDetails> extension) {
 
-    /** The value of {@link #problem} while a host's enrolment is proceeding normally. */
+    /**
+     * The value of {@link #problem} while a host's enrolment is proceeding normally. The wire format has no other sign
+     * of this state, so clients compare the text. Do not reword it.
+     */
     public static final String ENTERING = "The host is entering its fleet.";
 
     /** A host that is too old for fleets reports no capacity, and counts as having plenty. */
