@@ -87,8 +87,8 @@ final class Enrolment {
     /** For how many steps in a row the replica has been {@linkplain #isForgotten forgotten}. */
     private int forgottenSteps;
 
-    /** The latest obstacle to entering the fleet, or {@link HostInfo#ENTERING}. Read by any thread. */
-    private volatile String problem = HostInfo.ENTERING;
+    /** The latest obstacle to entering the fleet, or null if there was none. Read by any thread. */
+    private volatile @Nullable String obstacle;
 
     Enrolment(
             FleetHost host,
@@ -134,8 +134,11 @@ final class Enrolment {
 
     /** Returns why no replica of the metadata group is running. */
     String problem() {
-        boolean hasObstacle = !problem.equals(HostInfo.ENTERING);
-        return isUnknown() && hasObstacle ? whyIsolated() + " " + problem : problem;
+        String latest = obstacle;
+        if (latest == null) {
+            return HostInfo.ENTERING;
+        }
+        return isUnknown() ? whyIsolated() + " " + latest : latest;
     }
 
     /** Returns whether the metadata group has a quorum elsewhere, and does not list this host. Called by any thread. */
@@ -284,7 +287,7 @@ final class Enrolment {
             stopDiscovery();
             save(other.fleet(), via);
             copies.onFleetChanged();
-            problem = HostInfo.ENTERING;
+            obstacle = null;
             resources.log().info("This host enters fleet {} through {}.", other.fleet(), other.address());
         }
         if (other.fleet().equals(fleet()) && other.hasQuorum()) {
@@ -305,7 +308,7 @@ final class Enrolment {
         }
         if (replica != null && !formerAddress().isEmpty()) {
             // This may be a copy of another host's directory, which must not take the place of the original.
-            problem = replica.problem();
+            obstacle = replica.problem();
             if (replica.state() == HostedGroup.State.FAILED && !via.isEmpty()) {
                 copies.fenceAsCopyOf(formerAddress());
             }
@@ -382,7 +385,7 @@ final class Enrolment {
     }
 
     private void startDiscovery() {
-        problem = "The host waits for its peers to form a fleet. All of them need the same list of peers;"
+        obstacle = "The host waits for its peers to form a fleet. All of them need the same list of peers;"
                 + " see their logs.";
         discovery = PeerDiscovery.forHost(
                 async.loop(),
@@ -458,9 +461,9 @@ final class Enrolment {
 
     private void report(Throwable failure) {
         String latest = "The host is waiting for its fleet. " + Failures.messageOf(Failures.unchecked(failure));
-        if (!latest.equals(problem)) {
+        if (!latest.equals(obstacle)) {
             resources.log().warn("{}", latest);
         }
-        problem = latest;
+        obstacle = latest;
     }
 }
