@@ -68,7 +68,6 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <uplot.version>1.6.30</uplot.version>
-    <jmh.version>1.37</jmh.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <commonmark.version>0.33.0</commonmark.version>

@@ -13,7 +13,7 @@
   <artifactId>pando-benchmarks</artifactId>
 
   <name>Pando benchmarks</name>
-  <description>Benchmarks of Pando's components. The directory compare is a separate build.</description>
+  <description>Benchmarks and checks under load. The directory compare is a separate build.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -31,15 +31,6 @@
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
-      <artifactId>pando-testkit</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-      <version>${jmh.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>dev.pando</groupId>
       <artifactId>pando-test-support</artifactId>
       <scope>test</scope>
     </dependency>
@@ -47,20 +38,7 @@
 
   <build>
     <plugins>
-      <!-- JMH generates code that does not pass this project's static checks. -->
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
-      <!-- Writes the class path for dev/benchmarks/run. -->
+      <!-- Writes the class path for the scripts in this directory. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -1,4 +1,4 @@
-/** Benchmarks of individual components, without disk I/O where possible. */
+/** Benchmarks of the memory that idle clients and large backups need. */
 @NullMarked
 package dev.pando.bench;
 
