@@ -106,6 +106,7 @@ class MemberRoutes:
         self.assertEqual(self.call("list_counters").counters[0].value, 2**63 - 1)
 
     def test_models_keep_every_field(self):
+        self.maxDiff = None
         for operation in ["read_status", "list_members", "read_map", "read_quota", "is_ready"]:
             response = self.call(operation + "_with_http_info")
             self.assertEqual(response.data.to_dict(), json.loads(response.raw_data))
