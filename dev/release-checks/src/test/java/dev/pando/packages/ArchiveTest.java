@@ -86,7 +86,7 @@ final class ArchiveTest {
                 .isEqualTo("transfer");
     }
 
-    /** The JVM's flags are in a file, because the launcher would otherwise leave class data sharing to them. */
+    /** The launcher uses no cache if it sees a logging flag. Java therefore reads that flag from a pipe. */
     @Test
     @Tag("slow")
     @Timeout(600)
@@ -94,11 +94,11 @@ final class ArchiveTest {
         // Java 17 archives no class from a path with a space.
         Files.copy(installed.home().resolve("lib/pando.jar"), dir.resolve("pando.jar"));
         installed.output(List.of("pando", "version"), Map.of("PANDO_CDS", "install", "PANDO_JAR", "pando.jar"));
-        Files.writeString(dir.resolve("flags"), "-Xlog:class+load:file=loaded");
+        String start = "pando start --listen :0 --http :0 --data d --map m --exit-with-stdin";
 
         installed.output(
-                List.of("sh", "-c", "pando start --listen :0 --http :0 --data d --map m --exit-with-stdin </dev/null"),
-                Map.of("PANDO_CDS", "", "PANDO_JAR", "pando.jar", "PANDO_JVM", "@flags"));
+                List.of("sh", "-c", "echo -Xlog:class+load:file=loaded | " + start),
+                Map.of("PANDO_CDS", "", "PANDO_JAR", "pando.jar", "PANDO_JVM", "@/dev/stdin"));
 
         assertThat(dir.resolve("loaded"))
                 .content()
