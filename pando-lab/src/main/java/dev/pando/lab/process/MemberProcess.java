@@ -103,7 +103,10 @@ public final class MemberProcess {
         process = launched;
         announced = new CompletableFuture<>();
         CompletableFuture<Announcement> announcement = announced;
-        Thread reader = new Thread(() -> readOutput(launched, announcement), "member-" + number + "-stdout");
+        // The reader must create no file, because it may still be running when the directory is deleted.
+        OutputStream log =
+                Files.newOutputStream(home.resolve("stdout.log"), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Thread reader = new Thread(() -> readOutput(launched, log, announcement), "member-" + number + "-stdout");
         reader.setDaemon(true);
         reader.start();
     }
@@ -320,11 +323,11 @@ public final class MemberProcess {
         }
     }
 
-    private void readOutput(Process launched, CompletableFuture<Announcement> announcement) {
-        try (BufferedReader lines = launched.inputReader(StandardCharsets.UTF_8)) {
+    private void readOutput(Process launched, OutputStream log, CompletableFuture<Announcement> announcement) {
+        try (log;
+                BufferedReader lines = launched.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                Files.writeString(
-                        home.resolve("stdout.log"), line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                log.write((line + "\n").getBytes(StandardCharsets.UTF_8));
                 if (!line.startsWith("{")) {
                     continue; // JVM warnings also go to standard output
                 }

@@ -63,6 +63,19 @@ final class MemberProcessTest {
         assertThat(folder.resolve("member-7/stdout.log")).isNotEmptyFile();
     }
 
+    /** A member's last line may be read while its directory is being deleted. A new file would fail that deletion. */
+    @Test
+    void lateOutputDoesNotRecreateADeletedLog() throws Exception {
+        launch("runs");
+        member.awaitUp(RealClock.TIMEOUT);
+        Path log = folder.resolve("member-7/stdout.log");
+        Files.delete(log);
+
+        member.usage(); // makes the member print a line
+
+        assertThat(log).doesNotExist();
+    }
+
     @Test
     void resourceUsageComesFromTheUsageEvent() throws Exception {
         launch("runs");
