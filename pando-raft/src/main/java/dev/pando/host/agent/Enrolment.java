@@ -424,7 +424,8 @@ final class Enrolment {
         return bootstrap.isUndoingRebuild();
     }
 
-    private CompletableFuture<Boolean> run(Operation operation, ClusterId cluster, List<String> via) {
+    /** Runs an operation on this host's replica of the metadata group. */
+    CompletableFuture<Boolean> run(Operation operation, ClusterId cluster, List<String> via) {
         Operate request = new Operate(/* id= */ 0, operation, GroupNames.METADATA, cluster, /* member= */ null, via);
         return async.onLoop(host.run(request)).thenApply(done -> true);
     }

@@ -11,7 +11,6 @@ import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
-import dev.pando.transport.HostPacket.Operate;
 import dev.pando.transport.HostPacket.Operation;
 import java.util.List;
 import java.util.Objects;
@@ -64,7 +63,7 @@ final class FleetBootstrap {
         ClusterId id = new ClusterId(
                 resources.environment().random(), resources.environment().random());
         return setAsideOldReplica()
-                .thenCompose(purged -> startReplica(id))
+                .thenCompose(done -> enrolment.run(Operation.START, id, List.of()))
                 .thenCompose(started -> initialize(Lineage.of(id, isDeclared, predecessors), expected, inheritance))
                 .thenApply(done -> {
                     enrolment.save(
@@ -73,12 +72,6 @@ final class FleetBootstrap {
                     return true;
                 })
                 .whenComplete((done, failure) -> isRunning = false);
-    }
-
-    private CompletableFuture<Boolean> startReplica(ClusterId fleet) {
-        Operate request =
-                new Operate(/* id= */ 0, Operation.START, GroupNames.METADATA, fleet, /* member= */ null, List.of());
-        return async.onLoop(host.run(request)).thenApply(done -> true);
     }
 
     private CompletableFuture<Boolean> initialize(
