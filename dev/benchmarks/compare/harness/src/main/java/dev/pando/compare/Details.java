@@ -28,7 +28,6 @@ final class Details {
                                 + " device_bytes_per_entry gc_ms jit_ms warmup_s peak_rss_mb failed consistent")
                 + table("disk", "payload peer", "disk_bytes_per_payload_byte total_acked")
                 + table("failover", "election_ms signal peer", "failover_ms client_ms")
-                + table("restart", "label entries peer", "start_call_s recovered_s same_as_leader")
                 + table("idle", "peer", "heap_bytes_per_member")
                 + table(
                         "verify",

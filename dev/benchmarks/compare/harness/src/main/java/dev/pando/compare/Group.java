@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
 final class Group implements AutoCloseable {
     private static final Duration ELECTION = Duration.ofSeconds(90);
     private static final Duration SETTLING = Duration.ofSeconds(60);
-    private static final Duration RECOVERY = Duration.ofSeconds(90);
 
     private final Peer peer;
     private final Peer.Config config;
@@ -40,10 +39,6 @@ final class Group implements AutoCloseable {
         LoadGenerator load = new LoadGenerator(peer::append, config.payload(), config.dir());
         loads.add(load);
         return load;
-    }
-
-    int aFollower() {
-        return (peer.leader() + 1) % config.members();
     }
 
     /** Returns the disk space that the first member's data uses. */
@@ -77,31 +72,6 @@ final class Group implements AutoCloseable {
         for (LoadGenerator load : loads) {
             load.lastFailure().ifPresent(failure -> figures.put("last_failure", failure.toString()));
         }
-    }
-
-    void stop(int member) throws Exception {
-        peer.stopMember(member);
-    }
-
-    /** Restarts a member and waits until it has applied the given number of entries. */
-    void restart(int member, long entries, ObjectNode figures) throws Exception {
-        long began = System.nanoTime();
-        peer.startMember(member);
-        long started = System.nanoTime();
-        boolean recovered = Await.holds(RECOVERY, () -> peer.counter(member).count() >= entries);
-        long ended = System.nanoTime();
-        int leader = peer.leader();
-        figures.put("start_call_s", Json.round((started - began) / 1e9, 3));
-        if (recovered) {
-            figures.put("recovered_s", Json.round((ended - began) / 1e9, 3));
-        }
-        figures.put("member_count", peer.counter(member).count())
-                .put(
-                        "same_as_leader",
-                        recovered
-                                && leader >= 0
-                                && peer.counter(member).sum()
-                                        == peer.counter(leader).sum());
     }
 
     @Override

@@ -18,7 +18,6 @@ import picocli.CommandLine.IExecutionExceptionHandler;
             AgainstCommand.class,
             FailoverCommand.class,
             MemberCommand.class,
-            RestartCommand.class,
             IdleCommand.class,
             VerifyCommand.class,
             MachineCommand.class,

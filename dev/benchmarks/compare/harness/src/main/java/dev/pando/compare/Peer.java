@@ -60,9 +60,6 @@ public interface Peer {
     /** Starts or restarts a member. Need not wait for an election. */
     void startMember(int member) throws Exception;
 
-    /** Stops one member gracefully. */
-    void stopMember(int member) throws Exception;
-
     /** Returns the member in this process that is the leader and accepts appends, or -1. Called frequently. */
     int leader();
 

@@ -15,7 +15,6 @@ final class Plan {
         RATES,
         DISK,
         FAILOVER,
-        RESTART,
         MEMORY,
         VERIFY
     }
@@ -48,12 +47,6 @@ final class Plan {
             description = "SIGKILL failovers of Pando. It gets two fifths as many with SIGSTOP, and each other library"
                     + " a tenth as many with SIGKILL. Default: 50.")
     private int failovers;
-
-    @Option(
-            names = "--entries",
-            defaultValue = "1000000",
-            description = "Entries that a restart replays. Default: 1000000.")
-    private long entries;
 
     /** Returns the steps in order, the main comparison first. */
     List<Step> steps() {
@@ -110,23 +103,18 @@ final class Plan {
     }
 
     private void addPandoOnly(List<Step> steps) {
-        for (int repetition = 1; repetition <= repetitions; repetition++) {
-            if (parts.contains(Part.RESTART)) {
-                steps.add(withSmallHeap(repetition, "restart --entries " + entries));
-            }
-        }
         if (parts.contains(Part.DISK)) {
             steps.add(step(Peers.PANDO, 1, "run --disk 256,64 --seconds " + text(seconds)));
         }
         if (parts.contains(Part.MEMORY)) {
             steps.add(step(Peers.PANDO, 1, "idle"));
-            steps.add(withSmallHeap(1, "run --in-flight 256,4096" + durations(warmUp / 4, seconds)));
+            steps.add(withSmallHeap("run --in-flight 256,4096" + durations(warmUp / 4, seconds)));
         }
     }
 
-    private static Step withSmallHeap(int repetition, String command) {
-        Step step = step(Peers.PANDO, repetition, command + " " + SMALL_HEAP_LABEL);
-        return new Step(step.peer(), SMALL_HEAP, step.arguments(), repetition);
+    private static Step withSmallHeap(String command) {
+        Step step = step(Peers.PANDO, 1, command + " " + SMALL_HEAP_LABEL);
+        return new Step(step.peer(), SMALL_HEAP, step.arguments(), step.repetition());
     }
 
     private static Step step(String peer, int repetition, String command) {

@@ -29,8 +29,7 @@ record Results(List<ObjectNode> all) {
     static boolean isValid(ObjectNode result) {
         return !result.has("error")
                 && result.path("failed").asLong() == 0
-                && result.path("consistent").asBoolean(true)
-                && result.path("same_as_leader").asBoolean(true);
+                && result.path("consistent").asBoolean(true);
     }
 
     Results where(Predicate<ObjectNode> condition) {

@@ -147,7 +147,9 @@ final class Summary {
                         "CPU per entry, 4,096 in flight",
                         format("%.1f µs", pando.at(Setting.of(4096)).median("cpu_us_per_entry")));
         addMemory(table, results.peer(Peers.PANDO));
-        addRecovery(table, results.peer(Peers.PANDO));
+        Results verified = results.peer(Peers.PANDO).mode("verify");
+        double delayedMicros = verified.median("p50_us_when_a_sync_takes_20_ms");
+        table.row("Append p50 with every fsync delayed by 20 ms", micros(delayedMicros));
         return table;
     }
 
@@ -163,16 +165,6 @@ final class Summary {
                                     .at(setting)
                                     .median("peak_rss_mb")));
         }
-    }
-
-    private static void addRecovery(Table table, Results runs) {
-        Results restart = runs.mode("restart").where("label", "small-heap");
-        table.row(
-                        "Restart and replay of " + whole(restart.median("entries")) + " entries with `-Xmx256m`",
-                        format("%.2f s", restart.median("recovered_s")))
-                .row(
-                        "Append p50 with every fsync delayed by 20 ms",
-                        micros(runs.mode("verify").median("p50_us_when_a_sync_takes_20_ms")));
     }
 
     /** Lists what the other tables leave out. */

@@ -167,8 +167,7 @@ public final class AeronPeer implements Peer {
         }
     }
 
-    @Override
-    public void stopMember(int i) {
+    private void stopMember(int i) {
         synchronized (pending) {
             if (clientOf == i) {
                 closeClient();

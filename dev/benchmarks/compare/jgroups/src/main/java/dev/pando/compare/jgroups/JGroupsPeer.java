@@ -128,8 +128,7 @@ public final class JGroupsPeer implements Peer {
         handles[i] = h;
     }
 
-    @Override
-    public void stopMember(int i) {
+    private void stopMember(int i) {
         handles[i] = null;
         channels[i].close();
         channels[i] = null;

@@ -93,8 +93,7 @@ public final class JRaftPeer implements Peer {
         return server;
     }
 
-    @Override
-    public void stopMember(int i) throws Exception {
+    private void stopMember(int i) throws Exception {
         nodes[i] = null;
         services[i].shutdown();
         services[i].join();

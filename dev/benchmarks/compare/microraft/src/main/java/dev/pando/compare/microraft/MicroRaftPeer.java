@@ -105,8 +105,7 @@ public final class MicroRaftPeer implements Peer {
         nodes[i].start().get(60, TimeUnit.SECONDS);
     }
 
-    @Override
-    public void stopMember(int i) throws Exception {
+    private void stopMember(int i) throws Exception {
         RaftNode n = nodes[i];
         nodes[i] = null;
         n.terminate().get(60, TimeUnit.SECONDS);

@@ -122,8 +122,7 @@ public final class PandoPeer implements Peer {
         return OptionalLong.of(options(0).electionTimeoutMs());
     }
 
-    @Override
-    public void stopMember(int number) {
+    private void stopMember(int number) {
         Running running = members.getAndSet(number, null);
         if (running != null) {
             running.member().close();

@@ -127,8 +127,7 @@ public final class RatisPeer implements Peer {
         RaftServerConfigKeys.Write.setElementLimit(p, MAX_PENDING);
     }
 
-    @Override
-    public void stopMember(int i) throws Exception {
+    private void stopMember(int i) throws Exception {
         servers[i].close();
         servers[i] = null;
     }
