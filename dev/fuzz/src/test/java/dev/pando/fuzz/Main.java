@@ -22,6 +22,9 @@ import picocli.CommandLine.Option;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:no test failed", "1:a test failed; the table names its log", "2:wrong usage"})
 final class Main implements Callable<Integer> {
+    /** Extra time for a test that starts a member. Instrumenting a member's classes could use up the test's share. */
+    private static final long MEMBER_START_SECONDS = 30;
+
     @Option(names = "--root", hidden = true, description = "The root of the built project.")
     private Path root = Path.of("");
 
@@ -42,7 +45,7 @@ final class Main implements Callable<Integer> {
             description = "Run only tests whose names contain a match of this regular expression.")
     private Pattern only = Pattern.compile("");
 
-    @Option(names = "--minutes", paramLabel = "M", description = "Total running time. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--minutes", paramLabel = "M", description = "Total fuzzing time. Default: ${DEFAULT-VALUE}.")
     private double minutes = 10;
 
     private Main() {}
@@ -68,7 +71,8 @@ final class Main implements Callable<Integer> {
         List<Outcome> outcomes = new ArrayList<>();
         out("%-44s %12s %10s %9s  %s".formatted("fuzz test", "executions", "per second", "coverage", "found"));
         for (Target target : targets) {
-            Outcome outcome = FuzzRun.of(root, target, seconds);
+            long startSeconds = target.startsMember() ? MEMBER_START_SECONDS : 0;
+            Outcome outcome = FuzzRun.of(root, target, startSeconds + seconds);
             outcomes.add(outcome);
             out(outcome.toString());
         }

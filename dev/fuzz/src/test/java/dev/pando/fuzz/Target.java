@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /** A fuzz test. */
 record Target(String className, String method) {
@@ -38,6 +39,12 @@ record Target(String className, String method) {
         } catch (ClassNotFoundException e) {
             throw new IllegalStateException(name + " exists but can't be loaded.", e);
         }
+    }
+
+    /** Returns whether the test starts a member. Such tests have the tag {@code real-clock}. */
+    boolean startsMember() {
+        Tag[] tags = load(className).getAnnotationsByType(Tag.class);
+        return Stream.of(tags).anyMatch(tag -> tag.value().equals("real-clock"));
     }
 
     /** The class without its package, and the method. */
