@@ -9,6 +9,7 @@ import dev.pando.http.access.Authenticator;
 import dev.pando.http.access.InvalidTokenTracker;
 import dev.pando.http.access.TokenFiles;
 import dev.pando.http.connection.ClientConnector;
+import dev.pando.http.connection.ConnectionBuffers;
 import dev.pando.http.connection.Connections;
 import dev.pando.http.connection.CountingTlsFactory;
 import dev.pando.http.connection.ReloadingTlsContext;
@@ -119,7 +120,7 @@ public final class HttpServer implements AutoCloseable {
         String name = "pando-http-" + wanted.port();
         ServerThreads threads = new ServerThreads(name);
         Scheduler scheduler = new ScheduledExecutorScheduler(name + "-timer", true);
-        this.server = new Server(threads, scheduler, null);
+        this.server = new Server(threads, scheduler, ConnectionBuffers.newPool());
         this.connections = new Connections(
                 options.maxFollowers(),
                 options.maxFollowers() + MAX_OTHER_REQUESTS,
@@ -229,7 +230,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private ConnectionFactory[] protocols(HttpConfiguration http) {
-        HttpConnectionFactory plain = new HttpConnectionFactory(http);
+        HttpConnectionFactory plain = ConnectionBuffers.connectionFactory(http);
         return certificates == null
                 ? new ConnectionFactory[] {plain}
                 : new ConnectionFactory[] {new CountingTlsFactory(certificates, plain.getProtocol()), plain};

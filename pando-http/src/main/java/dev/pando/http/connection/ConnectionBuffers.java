@@ -1,0 +1,46 @@
+package dev.pando.http.connection;
+
+import org.eclipse.jetty.io.ArrayByteBufferPool;
+import org.eclipse.jetty.io.ByteBufferPool;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+
+/**
+ * Configures Jetty so that an input buffer never passes from one connection to another.
+ *
+ * <p>Jetty rejects a malformed request on a second thread, which then reads from the connection while the first thread
+ * may still be parsing. One of the threads can release the input buffer while the other still uses it. A pool would
+ * give that buffer to another connection, and so corrupt the request of a different client.
+ */
+public final class ConnectionBuffers {
+    /** Small, because each of thousands of waiting requests may hold an input buffer on the heap. */
+    private static final int INPUT_BUFFER_BYTES = 2 << 10;
+
+    /** Excludes input buffers from the pool. The buffers for response headers and TLS records are larger. */
+    private static final int MIN_POOLED_BYTES = 2 * INPUT_BUFFER_BYTES;
+
+    private static final int JETTY_DEFAULT = -1;
+
+    /** Jetty skips this much of a rejected request's body. If more remains, Jetty closes the connection. */
+    private static final int MAX_SKIPPED_BODY_BYTES = 128 << 10;
+
+    private ConnectionBuffers() {}
+
+    /** Returns a pool that never reuses the input buffers of {@link #connectionFactory}'s connections. */
+    public static ByteBufferPool newPool() {
+        return new ArrayByteBufferPool(MIN_POOLED_BYTES, /* factor= */ JETTY_DEFAULT, /* maxCapacity= */ JETTY_DEFAULT);
+    }
+
+    /**
+     * Switches the configuration to heap buffers, and returns a connection factory that uses it. Direct buffers are too
+     * slow to allocate for each request, or for each chunk of a stream.
+     */
+    public static HttpConnectionFactory connectionFactory(HttpConfiguration http) {
+        http.setUseInputDirectByteBuffers(false);
+        http.setUseOutputDirectByteBuffers(false);
+        http.setMaxUnconsumedRequestContentReads(MAX_SKIPPED_BODY_BYTES / INPUT_BUFFER_BYTES);
+        HttpConnectionFactory factory = new HttpConnectionFactory(http);
+        factory.setInputBufferSize(INPUT_BUFFER_BYTES);
+        return factory;
+    }
+}
