@@ -120,7 +120,7 @@ public final class HttpServer implements AutoCloseable {
         String name = "pando-http-" + wanted.port();
         ServerThreads threads = new ServerThreads(name);
         Scheduler scheduler = new ScheduledExecutorScheduler(name + "-timer", true);
-        this.server = new Server(threads, scheduler, ConnectionBuffers.newPool());
+        this.server = new Server(threads, scheduler, ConnectionBuffers.ALLOCATOR);
         this.connections = new Connections(
                 options.maxFollowers(),
                 options.maxFollowers() + MAX_OTHER_REQUESTS,

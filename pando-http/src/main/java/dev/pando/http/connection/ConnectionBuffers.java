@@ -1,6 +1,5 @@
 package dev.pando.http.connection;
 
-import org.eclipse.jetty.io.ArrayByteBufferPool;
 import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -13,23 +12,16 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
  * give that buffer to another connection, and so corrupt the request of a different client.
  */
 public final class ConnectionBuffers {
+    /** Allocates a new buffer each time, and leaves released buffers to the garbage collector. */
+    public static final ByteBufferPool ALLOCATOR = ByteBufferPool.NON_POOLING;
+
     /** Small, because each of thousands of waiting requests may hold an input buffer on the heap. */
-    private static final int INPUT_BUFFER_BYTES = 2 << 10;
-
-    /** Excludes input buffers from the pool. The buffers for response headers and TLS records are larger. */
-    private static final int MIN_POOLED_BYTES = 2 * INPUT_BUFFER_BYTES;
-
-    private static final int JETTY_DEFAULT = -1;
+    static final int INPUT_BUFFER_BYTES = 2 << 10;
 
     /** Jetty skips this much of a rejected request's body. If more remains, Jetty closes the connection. */
     private static final int MAX_SKIPPED_BODY_BYTES = 128 << 10;
 
     private ConnectionBuffers() {}
-
-    /** Returns a pool that never reuses the input buffers of {@link #connectionFactory}'s connections. */
-    public static ByteBufferPool newPool() {
-        return new ArrayByteBufferPool(MIN_POOLED_BYTES, /* factor= */ JETTY_DEFAULT, /* maxCapacity= */ JETTY_DEFAULT);
-    }
 
     /**
      * Switches the configuration to heap buffers, and returns a connection factory that uses it. Direct buffers are too
