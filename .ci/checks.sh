@@ -40,9 +40,11 @@ lint_files() {
 }
 
 lint_java() {
-  # .mvn/jvm.config turns the optimizing compiler off for short builds, and this build is long. The phase "package"
-  # leaves jars, with which the later steps need not compile again.
-  MAVEN_OPTS="-XX:TieredStopAtLevel=4 ${MAVEN_OPTS:-}" maven package -Plint,full -DskipTests
+  # Each module loads Error Prone again, so the JVM needs space for much compiled code. Only Linux has the last flag.
+  local flags="-XX:ReservedCodeCacheSize=256m -Xms1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages"
+  local -x MAVEN_OPTS="$flags ${MAVEN_OPTS:-}"
+  # The phase "package" leaves jars, with which the later steps need not compile again.
+  maven package -Plint,full -DskipTests
   # The comparison is a separate build. maven.clean.skip keeps the library's classes, which were linted above.
   maven -f dev/benchmarks/compare -pl :compare-harness,:compare-pando,:compare-store,:compare-etcd -am \
     test-compile -Plint -Dmaven.clean.skip
@@ -63,10 +65,13 @@ test_comparison_harness() {
   maven -f dev/benchmarks/compare -pl :compare-harness test
 }
 
+# The command that `simulate` runs.
+simulator=(./pando sim)
+
 # simulate FILE OPTION...: runs the simulator, and keeps its summary in target/FILE.
 simulate() {
   mkdir -p target
-  bounded ./pando sim --json "${@:2}" | tee "target/$1"
+  bounded "${simulator[@]}" --json "${@:2}" | tee "target/$1"
 }
 
 fingerprint() {
