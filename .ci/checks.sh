@@ -40,7 +40,7 @@ lint_files() {
 }
 
 lint_java() {
-  # Each module loads Error Prone again, so the JVM needs space for much compiled code. Only Linux has the last flag.
+  # Each module loads Error Prone again, so the JVM needs a larger code cache. Only Linux has transparent huge pages.
   local flags="-XX:ReservedCodeCacheSize=256m -Xms1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages"
   local -x MAVEN_OPTS="$flags ${MAVEN_OPTS:-}"
   # The phase "package" leaves jars, with which the later steps need not compile again.
