@@ -14,6 +14,9 @@ import org.eclipse.jetty.util.BufferUtil;
 final class DisconnectProbe {
     private static final int PROBE_BYTES = 256;
 
+    /** A disconnect shows only after the bytes that the client has pipelined. One probe reads past this many. */
+    private static final int MAX_DISCARDED_BYTES = 64 << 10;
+
     private final Request request;
     private boolean isStopped;
     private boolean hasConsumedBytes;
@@ -29,9 +32,16 @@ final class DisconnectProbe {
         }
         EndPoint client = request.getConnectionMetaData().getConnection().getEndPoint();
         try {
-            int bytes = client.fill(BufferUtil.allocate(PROBE_BYTES));
-            hasConsumedBytes |= bytes > 0;
-            return bytes < 0;
+            int discardedBytes = 0;
+            while (discardedBytes <= MAX_DISCARDED_BYTES) {
+                int bytes = client.fill(BufferUtil.allocate(PROBE_BYTES));
+                if (bytes <= 0) {
+                    return bytes < 0;
+                }
+                hasConsumedBytes = true;
+                discardedBytes += bytes;
+            }
+            return false;
         } catch (IOException e) {
             return true;
         }

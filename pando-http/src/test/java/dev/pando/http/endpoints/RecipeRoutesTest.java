@@ -172,6 +172,17 @@ class RecipeRoutesTest {
     }
 
     @Test
+    void pipelinedBytesDoNotHideAWaitersDisconnect() throws IOException {
+        try (Socket gone = begin("/queues/jobs/take", WAITING_TAKE)) {
+            String largerThanTheInputBuffer = " ".repeat(6_000);
+            RecipeServer.send(gone, "/queues/jobs/take", largerThanTheInputBuffer);
+            gone.shutdownOutput();
+            served.jobs.offer(new byte[0]);
+            assertThat(response(gone).path("type").asText()).isEqualTo("/problems/not-done");
+        }
+    }
+
+    @Test
     void closingTheServerEndsItsWaits() throws IOException {
         post("/locks/l/acquire", ACQUIRE_AS_ANN);
         try (Socket waiter = joinLine("b", 1)) {
