@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:no test failed", "1:a test failed; the table names its log", "2:wrong usage"})
 final class Main implements Callable<Integer> {
-    /** Extra time for a test that starts a member. Instrumenting a member's classes could use up the test's share. */
+    /** Extra time for a test that starts a member, because Jazzer must first instrument the member's classes. */
     private static final long MEMBER_START_SECONDS = 30;
 
     @Option(names = "--root", hidden = true, description = "The root of the built project.")

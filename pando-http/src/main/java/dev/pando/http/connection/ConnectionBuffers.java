@@ -5,7 +5,7 @@ import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 
 /**
- * Configures Jetty so that an input buffer never passes from one connection to another.
+ * Configures Jetty so that a buffer never passes from one connection to another.
  *
  * <p>Jetty rejects a malformed request on a second thread, which then reads from the connection while the first thread
  * may still be parsing. One of the threads can release the input buffer while the other still uses it. A pool would
@@ -18,7 +18,7 @@ public final class ConnectionBuffers {
     /** Small, because each of thousands of waiting requests may hold an input buffer on the heap. */
     static final int INPUT_BUFFER_BYTES = 2 << 10;
 
-    /** Jetty skips this much of a rejected request's body. If more remains, Jetty closes the connection. */
+    /** Jetty skips up to this much of a body that was left unread. If more remains, it closes the connection. */
     private static final int MAX_SKIPPED_BODY_BYTES = 128 << 10;
 
     private ConnectionBuffers() {}

@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.io.AbstractConnection;
-import org.eclipse.jetty.io.ArrayByteBufferPool;
-import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
@@ -17,22 +15,21 @@ import org.eclipse.jetty.server.SslConnectionFactory;
  * endpoint counts the bytes itself.
  */
 public final class CountingTlsFactory extends SslConnectionFactory {
-    /** Jetty uses these buffers under a lock, so they can be pooled, unlike {@link ConnectionBuffers}. */
-    private final ByteBufferPool tlsBuffers = new ArrayByteBufferPool();
-
     public CountingTlsFactory(ReloadingTlsContext certificates, String protocol) {
         super(certificates, protocol);
     }
 
     @Override
     protected SslConnection newSslConnection(Connector connector, EndPoint client, SSLEngine engine) {
-        return new SslConnection(tlsBuffers, connector.getExecutor(), getSslContextFactory(), client, engine) {
+        return new SslConnection(
+                connector.getByteBufferPool(), connector.getExecutor(), getSslContextFactory(), client, engine) {
             @Override
             protected SslEndPoint newSslEndPoint() {
                 return new SslEndPoint() {
                     @Override
                     public void setConnection(Connection http) {
-                        super.setConnection(http); // enlarges the input buffer to the size of a TLS record
+                        super.setConnection(http);
+                        // Jetty has just enlarged the input buffer to 16 KiB, which every waiting request would hold.
                         ((AbstractConnection) http).setInputBufferSize(ConnectionBuffers.INPUT_BUFFER_BYTES);
                     }
 

@@ -38,8 +38,8 @@ public final class LineAppends {
     /** How long a timeout waits for the member to accept or reject the line that is being submitted. */
     private static final long OFFER_GRACE_NANOS = 1_000_000_000;
 
-    /** Chunks (up to 8 KiB each) to read before yielding the thread to other requests. */
-    private static final int CHUNKS_IN_A_ROW = 32;
+    /** Chunks (up to 2 KiB each) to read before yielding the thread to other requests. */
+    private static final int CHUNKS_IN_A_ROW = 128;
 
     private final Request request;
     private final Admission admission;
