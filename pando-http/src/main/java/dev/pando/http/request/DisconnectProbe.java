@@ -14,7 +14,7 @@ import org.eclipse.jetty.util.BufferUtil;
 final class DisconnectProbe {
     private static final int PROBE_BYTES = 256;
 
-    /** A disconnect shows only after the bytes that the client has pipelined. One probe reads past this many. */
+    /** To see a disconnect, a probe must first read all pipelined bytes. It gives up beyond this many. */
     private static final int MAX_DISCARDED_BYTES = 64 << 10;
 
     private final Request request;
