@@ -49,6 +49,18 @@ public final class AvailabilityMonitor {
         }
     }
 
+    /** Notes that the cluster can commit, because a transfer may begin before the member's first tick. */
+    public void onCanCommit() {
+        if (availableTerm == NEVER) {
+            availableTerm = node.term();
+        }
+    }
+
+    /** Returns whether the member, if it has no leader now, is in a planned change of leader that is not overdue. */
+    public boolean isChangingLeader() {
+        return availableTerm != NEVER && !isReported && graceTimeouts() > 0;
+    }
+
     private void available() {
         if (isReported) {
             MemberId leader = node.core().leader();

@@ -68,9 +68,11 @@ final class ReadinessCheck {
      * Called on the node's event loop.
      *
      * @param obstacle why the cluster cannot commit; empty if it can
+     * @param isChangingLeader whether leadership is being transferred. Calls then wait for the new leader, so the
+     *     member stays ready. Otherwise, a load balancer would lose all members at once
      */
-    void update(String obstacle) {
-        Readiness readiness = checkNode(obstacle);
+    void update(String obstacle, boolean isChangingLeader) {
+        Readiness readiness = checkNode(isChangingLeader ? "" : obstacle);
         if (readiness.isReady()) {
             catchUp.update(
                     applied(node.appliedIndex()),

@@ -340,7 +340,10 @@ public final class StatusPublisher {
     private LoopState capture() {
         RaftCore core = node.core();
         ClusterSurvey.Result cluster = survey.take();
-        readiness.update(cluster.obstacle());
+        if (cluster.obstacle().isEmpty()) {
+            availability.onCanCommit();
+        }
+        readiness.update(cluster.obstacle(), availability.isChangingLeader());
         return new LoopState(
                 components.quiescence == null ? 0 : node.loop().nanoTime(),
                 core.term(),

@@ -177,6 +177,36 @@ final class HealthTest {
     }
 
     @Test
+    void membersStayReadyThroughTransfersUnderLoad() {
+        SimulatedCluster cluster = cluster(3, SMALL.machine(SumMachine.TYPE, SumMachine::new));
+        cluster.machines().forEach(machine -> machine.slowDiskBy(50)); // so that elections span ticks
+        for (int i = 0; i < 5; i++) {
+            CompletableFuture<Void> transfer = member(cluster.leader()).transferLeadershipAsync();
+            for (int ms = 0; ms < 1_013; ms++) {
+                CompletableFuture<?> unused =
+                        SumMachine.on(cluster.machines().get(ms % 3)).submitAsync(1L);
+                cluster.runFor(1);
+                assertThat(cluster.machines()).map(HealthTest::state).containsOnly(State.READY);
+            }
+            cluster.await(transfer);
+        }
+    }
+
+    @Test
+    void aMemberIsNotReadyIfATransferEndsWithoutALeader() {
+        SimulatedCluster cluster = cluster(3, SMALL);
+        SimulatedMachine leader = cluster.leader();
+        long term = member(leader).term().number();
+        CompletableFuture<?> unused = member(leader).transferLeadershipAsync();
+        cluster.runUntil(() -> member(leader).term().number() > term, 1_000, "the election begins");
+
+        cluster.othersThan(leader).forEach(SimulatedMachine::crash);
+        cluster.runFor(2_500);
+
+        assertThat(state(leader)).isEqualTo(State.NO_QUORUM);
+    }
+
+    @Test
     void aMemberThatStartsWithoutAQuorumEventuallyReportsIt() {
         SimulatedCluster cluster = cluster(3, SMALL);
         SimulatedMachine alone = cluster.leader();
