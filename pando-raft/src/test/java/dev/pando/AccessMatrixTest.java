@@ -45,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
  * for routes.
  */
 @Tag("real-clock")
-@Tag("slow")
 final class AccessMatrixTest {
     /** Each test replaces GROUPS with a pattern that covers the group under test. */
     private static final String POLICY = """
@@ -103,7 +102,24 @@ final class AccessMatrixTest {
         servers.close();
     }
 
+    /** The quick case, which every build runs: one packet for each role, and a row for every type of packet. */
     @Test
+    void eachRoleAdmitsItsOwnPacketsAndNoneOfAHigherRole() {
+        String address = servers.member(POLICY.replace("GROUPS", "*")).self().address();
+        addMemberPackets();
+        assertRowsCover(Packet.class);
+
+        Set<Class<?>> onePerRole =
+                Set.of(Packet.Status.class, Packet.ReadIndex.class, Packet.Append.class, Packet.Compact.class);
+        rows.keySet().removeIf(packet -> !onePerRole.contains(packet.getClass()));
+        rows.values().removeIf(NO_CLIENT::equals);
+
+        assertThat(rows.values()).contains(MONITOR, READ, WRITE, ADMIN);
+        assertRows((caller, row) -> memberAdmits(servers.network(caller), address, (Packet) row));
+    }
+
+    @Test
+    @Tag("slow")
     void eachPacketToAMemberNeedsItsRole() {
         String address = servers.member(POLICY.replace("GROUPS", "*")).self().address();
         addMemberPackets();
@@ -115,6 +131,7 @@ final class AccessMatrixTest {
     }
 
     @Test
+    @Tag("slow")
     void eachPacketToAHostedGroupNeedsItsRole() {
         String address = startFleet();
         addMemberPackets();
@@ -124,6 +141,7 @@ final class AccessMatrixTest {
     }
 
     @Test
+    @Tag("slow")
     void onlyMembersReachTheMetadataGroup() {
         String address = startFleet();
         rows.put(new Packet.Status(1, false), MEMBER);
@@ -132,6 +150,7 @@ final class AccessMatrixTest {
     }
 
     @Test
+    @Tag("slow")
     void eachRequestToAHostNeedsItsRole() {
         String address = startFleet();
         HostInfo host =
