@@ -2,13 +2,18 @@ package dev.pando.mutants;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -62,6 +67,19 @@ final class Main implements Callable<Integer> {
             description = "Run only every Nth mutant, beginning with the Kth. The parts 1/N to N/N cover all mutants.")
     private String part = "1/1";
 
+    @Option(
+            names = "--editing",
+            paramLabel = "LIST",
+            description = "Run only mutants that edit a file in LIST, which has one path per line, relative to the"
+                    + " project root. It is no error if there are none.")
+    private @Nullable Path editedFiles;
+
+    @Option(
+            names = "--start-within",
+            paramLabel = "SECONDS",
+            description = "Start no mutant after this time, and list those that were not started.")
+    private long startWithinSeconds = Long.MAX_VALUE;
+
     @Option(names = "--rule-tests-only", description = "Run only the mutated modules' own tests.")
     private boolean ruleTestsOnly;
 
@@ -112,7 +130,7 @@ final class Main implements Callable<Integer> {
     @Option(names = "--json", description = "Print one JSON line per mutant, and one for the totals.")
     private boolean json;
 
-    private Main() {}
+    Main() {}
 
     public static void main(String[] args) {
         System.exit(new CommandLine(new Main()).execute(args));
@@ -120,9 +138,13 @@ final class Main implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<Mutant> mutants = chosen();
+        List<Mutant> mutants = editing(chosen());
         if (list) {
             mutants.forEach(mutant -> out(described(mutant)));
+            return 0;
+        }
+        if (mutants.isEmpty() && !json) {
+            out("No mutant edits these files.");
             return 0;
         }
         List<Outcome> outcomes = run(
@@ -131,14 +153,37 @@ final class Main implements Callable<Integer> {
             LastCatches.read(root).with(outcomes).write(root);
         }
         Totals totals = Totals.of(outcomes);
-        boolean isWholeRun = only.isEmpty() && part().isWhole() && !ruleTestsOnly;
+        boolean isWholeRun = outcomes.size() == Catalogue.ALL.size() && !ruleTestsOnly;
         if (json) {
             out(ResultJson.line(totals));
         } else {
             out(new ResultTable(outcomes).text());
             out(totals.text(isWholeRun));
         }
+        reportNotStarted(mutants, outcomes);
         return totals.isGood(isWholeRun) ? 0 : 1;
+    }
+
+    private void reportNotStarted(List<Mutant> mutants, List<Outcome> outcomes) {
+        List<Mutant> started = outcomes.stream().map(Outcome::mutant).toList();
+        mutants.stream()
+                .filter(mutant -> !started.contains(mutant))
+                .forEach(mutant -> out(json ? ResultJson.notStarted(mutant) : "Not started: " + mutant.name()));
+    }
+
+    private List<Mutant> editing(List<Mutant> mutants) {
+        if (editedFiles == null) {
+            return mutants;
+        }
+        try {
+            Set<Path> files = Files.readAllLines(editedFiles).stream()
+                    .filter(line -> line.endsWith(".java"))
+                    .map(Path::of)
+                    .collect(Collectors.toSet());
+            return mutants.stream().filter(mutant -> mutant.editsAny(files)).toList();
+        } catch (IOException e) {
+            throw new ParameterException(spec.commandLine(), "Cannot read the list " + editedFiles + ": " + e, e);
+        }
     }
 
     private static String described(Mutant mutant) {
@@ -194,8 +239,10 @@ final class Main implements Callable<Integer> {
         MutantRunner runner = new MutantRunner(root.toRealPath(), System.getProperty("java.class.path", ""), options);
         Thread atExit = new Thread(() -> close(runner));
         Runtime.getRuntime().addShutdownHook(atExit);
+        long startNanos = System.nanoTime();
+        BooleanSupplier hasTime = () -> System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(startWithinSeconds);
         try {
-            return runner.runAll(mutants, jobs, this::report);
+            return runner.runAll(mutants, jobs, hasTime, this::report);
         } finally {
             Runtime.getRuntime().removeShutdownHook(atExit);
             close(runner);

@@ -1,5 +1,6 @@
 package dev.pando.mutants;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -74,6 +75,11 @@ record Mutant(
     /** Returns a copy that is simulated in another mode. */
     Mutant simulatedIn(SimulationMode other) {
         return new Mutant(name, rows, breaks, edits, detectors, note, other);
+    }
+
+    /** Returns whether this mutant edits one of these files, whose paths are relative to the project root. */
+    boolean editsAny(Set<Path> files) {
+        return edits.stream().anyMatch(edit -> files.contains(edit.module().source(edit.name())));
     }
 
     /** Returns the modules whose tests are this mutant's rule tests. */

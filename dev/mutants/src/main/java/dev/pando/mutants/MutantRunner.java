@@ -9,10 +9,12 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -47,24 +49,28 @@ final class MutantRunner implements AutoCloseable {
      * Runs mutants in parallel.
      *
      * @param jobs the number of mutants that run at once
+     * @param mayStart is asked before each mutant, on any thread; a mutant that has started runs to its end
      * @param onOutcome receives each outcome as it completes, on any thread
-     * @return the outcomes, in the order of the mutants
+     * @return the outcomes of the mutants that started, in their order
      */
-    List<Outcome> runAll(List<Mutant> mutants, int jobs, Consumer<Outcome> onOutcome)
+    List<Outcome> runAll(List<Mutant> mutants, int jobs, BooleanSupplier mayStart, Consumer<Outcome> onOutcome)
             throws IOException, InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(jobs);
         try {
-            List<Future<Outcome>> running = new ArrayList<>();
+            List<Future<Optional<Outcome>>> running = new ArrayList<>();
             for (Mutant mutant : mutants) {
                 running.add(threads.submit(() -> {
+                    if (!mayStart.getAsBoolean()) {
+                        return Optional.empty();
+                    }
                     Outcome outcome = run(mutant);
                     onOutcome.accept(outcome);
-                    return outcome;
+                    return Optional.of(outcome);
                 }));
             }
             List<Outcome> outcomes = new ArrayList<>();
-            for (Future<Outcome> outcome : running) {
-                outcomes.add(outcome.get());
+            for (Future<Optional<Outcome>> outcome : running) {
+                outcome.get().ifPresent(outcomes::add);
             }
             return outcomes;
         } catch (ExecutionException e) {

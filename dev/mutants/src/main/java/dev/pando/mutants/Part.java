@@ -34,10 +34,6 @@ record Part(int number, int count) {
         return new IllegalArgumentException("A part is K/N with K from 1 to N, such as 2/8, not " + text + ".");
     }
 
-    boolean isWhole() {
-        return count == 1;
-    }
-
     /** Returns this part's elements, in their order. */
     <T> List<T> of(List<T> all) {
         return IntStream.iterate(number - 1, index -> index < all.size(), index -> index + count)

@@ -37,6 +37,10 @@ final class ResultJson {
         return write(json);
     }
 
+    static String notStarted(Mutant mutant) {
+        return write(MAPPER.createObjectNode().put("mutant", mutant.name()).put("state", "not-started"));
+    }
+
     static String line(Totals totals) {
         ObjectNode json = MAPPER.createObjectNode();
         json.put("mutants", totals.all());

@@ -60,7 +60,7 @@ class MutantRunnerTest {
                 .findFirst()
                 .orElseThrow();
         try (MutantRunner runner = runner(LAST_CATCH_ONLY)) {
-            List<Outcome> outcomes = runner.runAll(List.of(mutant), 1, outcome -> {});
+            List<Outcome> outcomes = runner.runAll(List.of(mutant), 1, () -> true, outcome -> {});
 
             assertThat(outcomes).extracting(Outcome::caughtBy).containsExactly(Detector.RULE_TESTS);
         }
