@@ -1,10 +1,10 @@
 package dev.pando.testsupport;
 
+import dev.pando.testsupport.selection.SlowPart;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.TestTag;
@@ -15,36 +15,25 @@ import org.junit.platform.launcher.PostDiscoveryFilter;
  * Runs a part of the tests that {@code mvn verify} leaves out, which are tagged {@code slow} or {@code browser}. JUnit
  * finds this filter on the class path.
  *
- * <p>The system property {@code pando.slowPart}, such as {@code 2/4}, chooses the part. A class's name decides its part,
- * so new classes move no others. Architecture tests are static checks, and belong to every part.
+ * <p>The system property {@code pando.slowPart}, such as {@code 2/4}, chooses a {@link SlowPart}. If the property
+ * {@code pando.slowClasses} lists classes, separated by commas, exactly those run instead. The script
+ * {@code .ci/changed} lists the classes that check a change.
  */
 public final class SlowTestSample implements PostDiscoveryFilter {
     private static final Set<TestTag> SAMPLED_TAGS = Set.of(TestTag.create("slow"), TestTag.create("browser"));
-    private static final Pattern PART = Pattern.compile("([1-9]\\d{0,3})/([1-9]\\d{0,3})");
 
-    /** From 1 to {@link #parts}. */
-    private final int part;
+    private final SlowPart part;
 
-    private final int parts;
+    /** Empty if the part decides. */
+    private final List<String> classes;
 
     public SlowTestSample() {
-        this(System.getProperty("pando.slowPart", "1/1"));
+        this(System.getProperty("pando.slowPart", "1/1"), System.getProperty("pando.slowClasses", ""));
     }
 
-    SlowTestSample(String text) {
-        Matcher numbers = PART.matcher(text);
-        if (!numbers.matches()) {
-            throw invalid(text);
-        }
-        part = Integer.parseInt(numbers.group(1));
-        parts = Integer.parseInt(numbers.group(2));
-        if (part > parts) {
-            throw invalid(text);
-        }
-    }
-
-    private static IllegalArgumentException invalid(String text) {
-        return new IllegalArgumentException("pando.slowPart must be K/N, with K from 1 to N, but is " + text + ".");
+    SlowTestSample(String part, String classes) {
+        this.part = SlowPart.parse(part);
+        this.classes = classes.isEmpty() ? List.of() : List.of(classes.split(",", -1));
     }
 
     @Override
@@ -56,10 +45,7 @@ public final class SlowTestSample implements PostDiscoveryFilter {
     }
 
     boolean includes(String className) {
-        if (className.endsWith("ArchitectureTest")) {
-            return true;
-        }
-        return Math.floorMod(className.hashCode(), parts) == part - 1;
+        return classes.isEmpty() ? part.includes(className) : classes.contains(className);
     }
 
     private static Optional<String> topLevelClassOf(TestDescriptor test) {

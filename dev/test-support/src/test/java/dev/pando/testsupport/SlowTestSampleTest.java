@@ -41,11 +41,19 @@ final class SlowTestSampleTest {
         assertThat(parts()).allMatch(part -> part.includes("dev.pando.ArchitectureTest"));
     }
 
+    @Test
+    void listedClassesRunInsteadOfThePart() {
+        SlowTestSample sample = new SlowTestSample("1/1", "dev.pando.OtherTest," + SlowClass.class.getName());
+
+        assertThat(discover(SlowClass.class, sample)).containsExactly("inner()", "outer()");
+        assertThat(discover(MixedClass.class, sample)).containsExactly("quick()");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"0/4", "5/4", "1/0", "2", ""})
     void aPartThatDoesNotExistIsRejected(String part) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new SlowTestSample(part))
+                .isThrownBy(() -> new SlowTestSample(part, ""))
                 .withMessage("pando.slowPart must be K/N, with K from 1 to N, but is " + part + ".");
     }
 
@@ -54,7 +62,7 @@ final class SlowTestSampleTest {
     }
 
     private static Stream<SlowTestSample> parts() {
-        return IntStream.rangeClosed(1, PARTS).mapToObj(part -> new SlowTestSample(part + "/" + PARTS));
+        return IntStream.rangeClosed(1, PARTS).mapToObj(part -> new SlowTestSample(part + "/" + PARTS, ""));
     }
 
     private static List<String> discover(Class<?> type, SlowTestSample sample) {
