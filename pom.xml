@@ -102,6 +102,8 @@
     <pando.waitingTestForks>3</pando.waitingTestForks>
     <!-- The javac warnings that the profile "lint" turns into errors. A module may exclude more. -->
     <pando.xlint>all,-processing</pando.xlint>
+    <!-- A regular expression for the paths of files that Error Prone skips. CI names the unchanged tests. -->
+    <pando.lintSkips/>
 
     <!-- True for unpublished modules, which also get no sources and Javadoc jars. -->
     <maven.deploy.skip>false</maven.deploy.skip>
@@ -505,7 +507,7 @@
     <profile>
       <id>lint</id>
       <properties>
-        <errorprone.flags>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.flags>
+        <errorprone.flags>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*|${pando.lintSkips} -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.flags>
       </properties>
       <build>
         <plugins>

@@ -1,11 +1,33 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # the scripts that source this file use its variables
-# The checks that both .ci/run and .ci/full run.
+# The checks that .ci/run, .ci/changed and .ci/full share.
 
 # The modules that only the profile "full" builds. None of their tests is tagged slow, and `mvn verify` runs none.
 example_projects=(examples/embedded-map examples/leader-scheduler examples/spring-service examples/sqlite-log-store
   examples/two-servers examples/work-queue)
 spring_boot_projects=(dev/spring-boot-3 dev/spring-boot-4)
+
+# A sample has one of this many parts of the slow tests, and of the mutants.
+slow_parts=16
+mutant_parts=64
+
+is_number() {
+  [[ $1 =~ ^(0|[1-9][0-9]{0,8})$ ]]
+}
+
+# common_commit BASE: prints the last commit that BASE and HEAD have in common.
+common_commit() {
+  if ! git merge-base -- "$1" HEAD 2>/dev/null; then
+    echo "'$1' is not a commit that shares history with HEAD. Name a base such as origin/main, and fetch it first." >&2
+    return 2
+  fi
+}
+
+# changed_files COMMIT: prints the files that differ from that commit. A renamed file appears under both names.
+changed_files() {
+  git -c core.quotePath=false diff --name-only --no-renames "$1" --
+  git -c core.quotePath=false ls-files --others --exclude-standard
+}
 
 # join_by SEPARATOR WORD...
 join_by() {
@@ -16,10 +38,13 @@ join_by() {
   echo "$joined"
 }
 
+# How long `bounded` lets a check run.
+bound=10m
+
 # bounded COMMAND...: ends a check that hangs outside JUnit, whose timeouts cannot name it.
 bounded() (
   # timeout ends the command's whole process group. That group does not receive the terminal's signals.
-  timeout --verbose --kill-after=30s 10m "$@" <&0 &
+  timeout --verbose --kill-after=30s "$bound" "$@" <&0 &
   trap 'kill $!' INT TERM HUP
   wait $!
 )
@@ -39,12 +64,23 @@ lint_files() {
   dev/lint/compose
 }
 
+# unchanged_tests COMMIT: prints a regular expression for the test files whose name no changed test file has.
+unchanged_tests() {
+  local names
+  names=$(changed_files "$1" | sed -n 's|.*/src/test/.*/\([^/]*\)\.java$|\1|p' | sort -u | paste -s -d '|' -) || return
+  echo ".*/src/test/java/.*/(?!($names)[.]java)[^/]*"
+}
+
+# lint_java [COMMIT]: with a commit, Error Prone skips the tests that have not changed since then. It spends more time
+# on tests than on all other code.
 lint_java() {
+  local skips=
+  (($# == 0)) || skips=$(unchanged_tests "$1")
   # Each module loads Error Prone again, so the JVM needs a larger code cache. Only Linux has transparent huge pages.
   local flags="-XX:ReservedCodeCacheSize=256m -Xms1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages"
   local -x MAVEN_OPTS="$flags ${MAVEN_OPTS:-}"
   # The phase "package" leaves jars, with which the later steps need not compile again.
-  maven package -Plint,full -DskipTests
+  maven package -Plint,full -DskipTests "-Dpando.lintSkips=$skips"
   # The comparison is a separate build. maven.clean.skip keeps the library's classes, which were linted above.
   maven -f dev/benchmarks/compare -pl :compare-harness,:compare-pando,:compare-store,:compare-etcd -am \
     test-compile -Plint -Dmaven.clean.skip
@@ -96,34 +132,31 @@ check_jdk25() (
   fi
 )
 
-# .ci/run simulates one part of these seeds, and .ci/full all parts. SeedsTest has the seeds up to 100.
-seed_parts=8
-cluster_seeds_per_part=16
-fleet_seeds_per_part=2
-
-# cluster_seed_options PART [COUNT]: prints the simulator's options for COUNT parts, from that part on.
-cluster_seed_options() {
-  echo "--seed $((101 + ($1 - 1) * cluster_seeds_per_part)) --seeds $((${2:-1} * cluster_seeds_per_part))"
+# The simulator's options for each mode.
+mode_options() {
+  case $1 in
+    cluster) ;;
+    fleet) echo --groups 3 ;;
+    witness) echo --witnesses 1 --operations-per-second 60 ;;
+    witness-operator) echo --witnesses 1 --operator ;;
+    operator) echo --operator ;;
+    fleet-operator) echo --operator --groups 3 ;;
+    faulty-apps) echo --operator --faulty-apps ;;
+  esac
 }
 
-# operator_seeds PART [COUNT]: simulates the operator of clusters, fleets and faulty applications, for COUNT parts.
-operator_seeds() {
-  local clusters=20 fleets=3 applications=3 # seeds per part
-  simulate operator.json --operator --seed $((101 + ($1 - 1) * clusters)) --seeds $((${2:-1} * clusters))
-  simulate fleet-operator.json --operator --groups 3 --seed $((101 + ($1 - 1) * fleets)) --seeds $((${2:-1} * fleets))
-  simulate faulty-apps.json --operator --faulty-apps \
-    --seed $((101 + ($1 - 1) * applications)) --seeds $((${2:-1} * applications))
+# seed_options MODE FIRST COUNT: prints the simulator's options for these seeds.
+seed_options() {
+  echo "$(mode_options "$1") --seed $2 --seeds $3"
 }
 
-# witness_seeds PART [COUNT]: simulates clusters with a witness, without and with an operator, for COUNT parts.
-witness_seeds() {
-  local per_part=6
-  local options=(--witnesses 1 --seed $((101 + ($1 - 1) * per_part)) --seeds $((${2:-1} * per_part)))
-  simulate witness.json "${options[@]}" --operations-per-second 60
-  simulate witness-operator.json "${options[@]}" --operator
+# simulate_seeds MODE FIRST COUNT: simulates these seeds, and keeps the summary in target/MODE.json.
+simulate_seeds() {
+  local options
+  read -ra options <<<"$(seed_options "$@")"
+  echo "\$ ./pando sim ${options[*]}"
+  simulate "$1.json" "${options[@]}"
 }
 
-# fleet_seed_options PART [COUNT]: the same for fleets.
-fleet_seed_options() {
-  echo "--groups 3 --seed $((101 + ($1 - 1) * fleet_seeds_per_part)) --seeds $((${2:-1} * fleet_seeds_per_part))"
-}
+# SeedsTest has the seeds up to 100.
+first_fixed_seed=101

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Finds or installs the tools of .ci/run and .ci/full. The scripts in dev/lint and dev/openapi install their own.
+# Finds or installs the tools of the scripts in .ci. The scripts in dev/lint and dev/openapi install their own.
 
 # shellcheck source=dev/lint/conda.sh
 source dev/lint/conda.sh

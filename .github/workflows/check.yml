@@ -25,8 +25,14 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/tools
       # A step that times out fails, so the reports are still uploaded. A job that times out is cancelled.
-      - run: .ci/run
+      - run: .ci/run ${BASE:+"$BASE"}
         timeout-minutes: 50
+        env:
+          # A push that creates or rewrites the branch has no earlier commit in this history, so it runs only a sample.
+          BASE: >-
+            ${{ github.event.pull_request.base.sha
+            || (!github.event.created && !github.event.forced && github.event.before)
+            || '' }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

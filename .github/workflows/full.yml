@@ -4,6 +4,10 @@ on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+    inputs:
+      seed-date:
+        description: The date whose simulator seeds to run, as YYYYMMDD. The default is today.
+        required: false
 
 permissions:
   contents: read
@@ -27,7 +31,7 @@ jobs:
   suite:
     needs: list
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: ${{ matrix.suite == 'coverage' && 120 || 60 }}
     strategy:
       fail-fast: false
       matrix:
@@ -41,9 +45,10 @@ jobs:
       - uses: ./.github/actions/tools
       # The chaos tests need root for their network and mount namespaces.
       - run: sudo --preserve-env env "PATH=$PATH" "MAVEN_OPTS=-Duser.home=$HOME" .ci/full "$SUITE"
-        timeout-minutes: 50
+        timeout-minutes: ${{ matrix.suite == 'coverage' && 110 || 50 }}
         env:
           SUITE: ${{ matrix.suite }}
+          SEED_DATE: ${{ inputs.seed-date }}
       - if: always()
         run: sudo chown -R "$USER" "$HOME"/.m2 .
       - if: failure()
