@@ -35,11 +35,12 @@ public interface ConcurrentQueryable<Q, A> extends Queryable<Q, A> {
     interface Read<A> extends AutoCloseable {
 
         /**
-         * Runs the query, concurrently with commands and other reads. Whatever it throws fails only this query. Before
-         * Pando closes the state machine, it interrupts this method and waits for it to return. It also interrupts
-         * a read whose caller has gone.
+         * Runs the query, concurrently with commands and other reads. Whatever it throws fails only this query. If
+         * the caller has gone, or the state machine must be closed, Pando signals the read's {@link Cancellation}, and
+         * {@linkplain StateMachine#mayInterruptQueries may interrupt} it. Closing waits for this method to return.
          */
-        @Nullable A run() throws Exception;
+        @Nullable
+        A run() throws Exception;
 
         /** Unpins the version. Called once, on any thread, even if {@link #run} never was. */
         @Override

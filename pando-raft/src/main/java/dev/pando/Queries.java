@@ -26,6 +26,7 @@ public interface Queries<Q, A> {
      * @throws NullPointerException if an argument is null
      * @throws NoLeaderException if, within {@link RaftOptions#appendTimeout}, no leader confirmed the latest commit
      *     index or this member did not apply the log up to it
+     * @throws NotDoneException if that timeout ended while this query, or another ahead of it, was still running
      * @throws MachineHaltedException if the state machine halted on this member before the index that the read must see
      * @throws InterruptedOperationException if the thread is interrupted
      * @throws ClosedException if the member is closed

@@ -55,13 +55,29 @@ public interface StateMachine<C, R> {
     /**
      * Answers a query. Must not modify the state. Whatever this method throws fails only that query, and reaches its
      * caller (see {@link Queries#read(Object)}). A state machine whose queries have their own type implements
-     * {@link Queryable} instead of this method. A query that has run for a second is interrupted if its caller has gone.
+     * {@link Queryable} instead of this method. A slow query should heed its {@link Cancellation}.
      *
      * @return the result, which may be null; must not be modified by later commands
      */
     default R query(C query) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement query()."
                 + (this instanceof Queryable ? " Read through Machine.queries(queryType) instead." : ""));
+    }
+
+    /**
+     * Returns whether Pando may interrupt a query whose caller has gone, besides signalling its {@link Cancellation}.
+     * An interrupt closes any {@code FileChannel} that the thread is using, which breaks a store such as H2. Pando
+     * calls this method once, after the factory.
+     *
+     * <p>When an instance is being closed, Pando interrupts any query that ignores its cancellation for a second. That
+     * loses nothing, because the next instance starts from the last snapshot.
+     *
+     * @return empty (the default) to allow interrupts unless the state machine is registered with
+     *     {@link RaftOptions#machineInDirectory}
+     * @since 0.5
+     */
+    default Optional<Boolean> mayInterruptQueries() {
+        return Optional.empty();
     }
 
     /**

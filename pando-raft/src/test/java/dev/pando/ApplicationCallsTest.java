@@ -73,6 +73,7 @@ final class ApplicationCallsTest {
             new Row("Queryable.waitKeyOfRead", Effect.IGNORED, ApplicationCallsTest::beginWaits),
             new Row("StateMachine.commandIfAbandoned", Effect.IGNORED, ApplicationCallsTest::abandonWaits),
             new Row("StateMachine.commandsIfSessionsEnded", Effect.IGNORED, ApplicationCallsTest::restart),
+            new Row("StateMachine.mayInterruptQueries", Effect.IGNORED, ApplicationCallsTest::restart),
             new Row("AutoCloseable.close", Effect.IGNORED, ApplicationCallsTest::restart),
             new Row("FileStateMachine.storeMetrics", Effect.IGNORED, ApplicationCallsTest::collectMetrics),
             new Row("Member.onTerm", Effect.IGNORED, ApplicationCallsTest::subscribe),

@@ -163,6 +163,12 @@ final class HookedApplication {
         }
 
         @Override
+        public Optional<Boolean> mayInterruptQueries() {
+            hit("StateMachine.mayInterruptQueries");
+            return Optional.empty();
+        }
+
+        @Override
         public Optional<String> waitKey(Long query) {
             hit("StateMachine.waitKey");
             return Optional.empty();

@@ -58,7 +58,7 @@ final class LeaderAffinity {
 
     /** Evaluates the connected member's own status. */
     void onStatus(Packet.StatusReply status) {
-        if (batches >= MIN_BATCHES && status.term() > triedTerm && status.canCommit()) {
+        if (batches >= MIN_BATCHES && status.term() > triedTerm && status.canCommit() && !isQueryRunning()) {
             for (Packet.MemberStatus member : status.members()) {
                 if (member.id().equals(status.leader()) && !member.id().equals(status.self())) {
                     triedTerm = status.term();
@@ -71,18 +71,22 @@ final class LeaderAffinity {
         moveIfDrained();
     }
 
-    /** Completes a move once no append is in flight. An admin operation in flight cancels the move. */
+    /** Completes a move once no append is in flight. An admin operation or a slow query cancels the move. */
     void moveIfDrained() {
         String address = target;
         if (address == null || appender.hasAppendsInFlight()) {
             return;
         }
         reset();
-        if (requests.isAdminResponseDue()) {
+        if (requests.isAdminResponseDue() || isQueryRunning()) {
             appender.proceed();
         } else {
             connection.moveTo(address);
         }
+    }
+
+    private boolean isQueryRunning() {
+        return connection.slowQueries().isOwnRunning();
     }
 
     /** Abandons any move, because the client has left its member or is closing. */

@@ -8,12 +8,15 @@ import dev.pando.Consistency;
 import dev.pando.Entry;
 import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
+import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.admin.AdminOperation;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.request.ClientQuery;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.call.BufferedListener;
+import dev.pando.internal.command.QueryOutcome;
+import dev.pando.status.SlowQueries;
 import dev.pando.transport.Packet;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client of members that are slow to join, behind a slow link, or have a long election timeout, on virtual time. */
 final class SlowClusterTest {
@@ -69,10 +73,72 @@ final class SlowClusterTest {
     @CsvSource({"0, 3", "100, 3", "20000, 60"})
     void stalledQueryFailsOverAfterThreeElectionTimeouts(int electionTimeoutMs, int seconds) {
         ClientEngine client = clientOfStalledMember(electionTimeoutMs);
-        MachineType<String, String> echo = new MachineType<>("echo", Codec.strings(), Codec.strings());
-        ClientQuery query = new ClientQuery(echo, new byte[1], false, Consistency.LINEARIZABLE, false, Long.MAX_VALUE);
 
-        assertFailsOverAfter(seconds, client, client.query(query));
+        assertFailsOverAfter(seconds, client, query(client, Long.MAX_VALUE));
+    }
+
+    /** Makes member a respond only to pings, with this report. */
+    private void report(SlowQueries slow) {
+        world.a.script((connection, packet) -> !(packet instanceof Packet.Status ping)
+                || connection.send(0, slow.addTo(world.a.status(ping.requestId()))));
+    }
+
+    private static CompletableFuture<QueryOutcome> query(ClientEngine client, long timeoutNanos) {
+        MachineType<String, String> echo = new MachineType<>("echo", Codec.strings(), Codec.strings());
+        return client.query(new ClientQuery(echo, new byte[1], false, Consistency.LINEARIZABLE, false, timeoutNanos));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clientStaysWithTheMemberThatRunsItsQuery(boolean isThreadHeld) {
+        ClientEngine client = clientOfStalledMember(0);
+        report(new SlowQueries(/* isOwnRunning= */ true, isThreadHeld));
+        CompletableFuture<?> read = query(client, Long.MAX_VALUE);
+        CompletableFuture<?> append = world.append(client, "second");
+
+        world.pass(seconds(100));
+
+        assertThat(client.member()).isEqualTo(world.a.id());
+        assertThat(world.a.receivedPackets(Packet.Query.class)).hasSize(1);
+
+        report(SlowQueries.NONE);
+        world.pass(seconds(10));
+        assertThat(read).isCompleted();
+        assertThat(append).isCompleted();
+    }
+
+    @Test
+    void clientLeavesAMemberThatAnotherCallersQueryHolds() {
+        ClientEngine client = clientOfStalledMember(0);
+        report(new SlowQueries(/* isOwnRunning= */ false, /* isThreadHeld= */ true));
+
+        assertFailsOverAfter(3, client, query(client, Long.MAX_VALUE));
+    }
+
+    /** The timeout of 100 ms ends before the next regular ping. */
+    @ParameterizedTest
+    @CsvSource({
+        "true, false, 30000, the caller's query was slow",
+        "true, true, 100, the caller's query was slow",
+        "false, true, 100, another query was slow"
+    })
+    void timeoutNamesASlowQuery(boolean isOwnRunning, boolean isThreadHeld, long timeoutMs, String reason) {
+        ClientEngine client = clientOfStalledMember(0);
+        report(new SlowQueries(isOwnRunning, isThreadHeld));
+
+        assertThat(world.failure(query(client, timeoutMs * 1_000_000)))
+                .isExactlyInstanceOf(NotDoneException.class)
+                .hasMessageContaining(reason);
+    }
+
+    @Test
+    void timeoutIgnoresAReportFromBeforeTheQuery() {
+        ClientEngine client = clientOfStalledMember(0);
+        report(new SlowQueries(/* isOwnRunning= */ true, /* isThreadHeld= */ true));
+        world.pass(seconds(1) + 1_000_000);
+        world.a.script((connection, packet) -> true);
+
+        assertThat(world.failure(query(client, 100_000_000))).isInstanceOf(NoLeaderException.class);
     }
 
     @Test

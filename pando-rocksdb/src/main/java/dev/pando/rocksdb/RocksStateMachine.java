@@ -193,6 +193,12 @@ public abstract class RocksStateMachine<C, R, Q, A>
         return Optional.of(betweenCommands(database::hasKeys));
     }
 
+    /** Returns true: an interrupt only ends a scan, because RocksDB does its I/O in native code. */
+    @Override
+    public Optional<Boolean> mayInterruptQueries() {
+        return Optional.of(true);
+    }
+
     /** Reports a stall while RocksDB stops writes, limits them to 1 MiB/s, or delays them after a failed compaction. */
     @Override
     public Optional<String> writeStall() {

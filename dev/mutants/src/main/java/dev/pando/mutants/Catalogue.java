@@ -27,6 +27,7 @@ final class Catalogue {
                     RetentionMutants.ALL,
                     MachineMutants.ALL,
                     ContainmentMutants.ALL,
+                    SlowApplicationMutants.ALL,
                     DivergenceMutants.ALL,
                     SlowLinkMutants.ALL,
                     RuntimeMutants.ALL,

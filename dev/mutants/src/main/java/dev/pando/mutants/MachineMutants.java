@@ -25,8 +25,8 @@ final class MachineMutants {
                     "A linearizable read is served from local state.",
                     RAFT.edit(
                             "runtime/local/LocalQueries",
-                            "if (consistency == Consistency.LOCAL) {",
-                            "if (!machine.name().isEmpty()) {")),
+                            "return consistency == Consistency.LOCAL",
+                            "return !machine.name().isEmpty()")),
             Mutant.of(
                     "s26-machines-snapshot-has-later-sessions",
                     "A snapshot's session table keeps changing while the snapshot is written.",

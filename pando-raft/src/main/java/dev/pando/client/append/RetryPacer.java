@@ -63,7 +63,8 @@ final class RetryPacer {
     }
 
     boolean isStalled() {
-        return link.isOverdue(progressNanos, link.timeoutNanos(ClientTimeout.APPEND_FAILOVER));
+        return !link.shouldStayForQuery()
+                && link.isOverdue(progressNanos, link.timeoutNanos(ClientTimeout.APPEND_FAILOVER));
     }
 
     /** Records the end of an idle period, which does not count as a stall. */

@@ -4,6 +4,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.descent.ClusterChoice;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.status.SlowQueries;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -190,6 +191,35 @@ public final class FailoverConnection {
         return monitor != null
                 && loop.nanoTime() - sinceNanos < MAX_FAILOVER_DELAY_NANOS
                 && monitor.isReceivingResults();
+    }
+
+    /** Returns what the connected member has last reported about slow queries. */
+    public SlowQueries slowQueries() {
+        MemberMonitor monitor = current == null ? null : current.monitor;
+        return monitor == null ? SlowQueries.NONE : monitor.slowQueries();
+    }
+
+    /** Like {@link #slowQueries()}, but ignores a report from before a time on the loop's clock. */
+    public SlowQueries slowQueriesSince(long nanos) {
+        MemberMonitor monitor = current == null ? null : current.monitor;
+        return monitor == null ? SlowQueries.NONE : monitor.slowQueriesSince(nanos);
+    }
+
+    /**
+     * Returns whether overdue commands must wait for a query of this client, which a failover would start again. They
+     * need not if something other than a query has stuck the member's state machines.
+     */
+    public boolean shouldStayForQuery() {
+        MemberMonitor monitor = current == null ? null : current.monitor;
+        SlowQueries queries = slowQueries();
+        return monitor != null && queries.isOwnRunning() && (queries.isThreadHeld() || !monitor.isStuck());
+    }
+
+    /** Asks the connected member for a current report. */
+    public void refreshStatus() {
+        if (current != null && current.monitor != null) {
+            current.monitor.refresh();
+        }
     }
 
     /** Sends a packet now or not at all. Returns false if the connection is down or its send queue is full. */

@@ -1,6 +1,7 @@
 package dev.pando.client.connection;
 
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.status.SlowQueries;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
@@ -35,6 +36,9 @@ final class MemberMonitor {
 
     /** A member's cache cannot hold a whole window of results above this size, so a failover may lose them. */
     private static final int LARGE_RESULT_BYTES = 1 << 10;
+
+    /** The state in which a member lists itself while its state machines make no progress. */
+    private static final String STUCK = "stuck";
 
     /** The longest gap within a transfer of results. */
     private static final long RESULT_GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -85,6 +89,11 @@ final class MemberMonitor {
 
     /** The number of ticks since the oldest leader check that has not succeeded, or -1 if there is none. */
     private int leaderCheckTicks = -1;
+
+    // What the member's latest status has reported, and when that status arrived.
+    private SlowQueries slowQueries = SlowQueries.NONE;
+    private boolean isStuck;
+    private long statusNanos;
 
     /** Called on the loop. */
     interface Listener {
@@ -157,6 +166,26 @@ final class MemberMonitor {
         }
     }
 
+    /** Requests a current status, unless one is on its way. */
+    void refresh() {
+        if (!isPingInFlight) {
+            ping();
+        }
+    }
+
+    /** Returns what the member has reported about slow queries since a time. */
+    SlowQueries slowQueriesSince(long nanos) {
+        return statusNanos - nanos >= 0 ? slowQueries : SlowQueries.NONE;
+    }
+
+    SlowQueries slowQueries() {
+        return slowQueries;
+    }
+
+    boolean isStuck() {
+        return isStuck;
+    }
+
     /** Returns how long ago a slow transfer last made progress, or the connection opened. */
     long nanosSinceTransfer() {
         checkTransfer();
@@ -203,6 +232,11 @@ final class MemberMonitor {
     /** Evaluates the member's own status. */
     void onStatus(Packet.StatusReply status) {
         isStatusCurrent = true;
+        slowQueries = SlowQueries.of(status);
+        isStuck = status.members().stream()
+                .anyMatch(member ->
+                        member.id().equals(status.self()) && member.state().equals(STUCK));
+        statusNanos = loop.nanoTime();
         if (isPingInFlight) {
             isPingInFlight = false;
             roundTripNanos = Math.min(roundTripNanos, loop.nanoTime() - pingSentNanos);

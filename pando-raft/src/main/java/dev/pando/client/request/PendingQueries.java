@@ -6,6 +6,7 @@ import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
+import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.feature.FeatureLevel;
@@ -14,6 +15,7 @@ import dev.pando.internal.call.Reads;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.command.QueryOutcome;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.status.SlowQueries;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.nio.ByteBuffer;
@@ -98,6 +100,7 @@ final class PendingQueries {
         window.queued.add(request);
         request.start(query.isAwaited() ? Math.max(query.timeoutNanos(), Reads.FIRST_RUN_NANOS) : query.timeoutNanos());
         window.fill();
+        request.prepareForShortTimeout();
     }
 
     void onConnected() {
@@ -120,7 +123,11 @@ final class PendingQueries {
             isCheckScheduled = true;
             loop.schedule(TimeUnit.MILLISECONDS.toNanos(CHECK_MS), () -> {
                 isCheckScheduled = false;
-                held.stream().limit(1L + waits.queued.size()).toList().forEach(request -> request.send(1));
+                SlowQueries slow = connection.slowQueries();
+                boolean mayBeRunning = slow.isOwnRunning() && slow.isThreadHeld(); // a repeat would cancel that run
+                if (!mayBeRunning) {
+                    held.stream().limit(1L + waits.queued.size()).toList().forEach(request -> request.send(1));
+                }
                 scheduleCheck();
             });
         }
@@ -190,6 +197,8 @@ final class PendingQueries {
         /** The latest rejection of this query, or empty if there was none. */
         private String lastError = "";
 
+        private EventLoop.Timer pingTimer = () -> {};
+
         QueryRequest(ClientQuery call, Window window, CompletableFuture<QueryOutcome> result) {
             super(context, result::completeExceptionally);
             this.call = call;
@@ -203,6 +212,14 @@ final class PendingQueries {
                 case LOCAL -> Packet.Query.Freshness.LOCAL;
             };
             this.result = result;
+        }
+
+        /** A short timeout may end between two regular pings. An extra ping then finds out whether the query is slow. */
+        void prepareForShortTimeout() {
+            boolean isShort = call.timeoutNanos() < connection.timeoutNanos(ClientTimeout.QUERY_FAILOVER);
+            if (isShort && !call.isAwaited() && isPending()) {
+                pingTimer = loop.schedule(call.timeoutNanos() / 2, connection::refreshStatus);
+            }
         }
 
         @Override
@@ -383,7 +400,8 @@ final class PendingQueries {
         }
 
         @Override
-        @Nullable RaftException rejectionError(Refusal rejection) {
+        @Nullable
+        RaftException rejectionError(Refusal rejection) {
             return rejection.code() == Refusal.Code.INVALID
                     ? new NotDoneException(
                             "The member rejected the read of state " + machine + ": " + rejection.detail())
@@ -392,11 +410,19 @@ final class PendingQueries {
 
         @Override
         RaftException timeoutError(long timeoutNanos) {
-            return halt != null
-                    ? halt
-                    : new NoLeaderException("The read of state " + machine + " got no response within "
-                            + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms. Try again." + lastError
-                            + addresses.errors());
+            if (halt != null) {
+                return halt;
+            }
+            long timeoutMs = TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
+            SlowQueries slow = isAtMember ? connection.slowQueriesSince(startNanos) : SlowQueries.NONE;
+            if (slow.isOwnRunning()) {
+                return Reads.slowQuery(machine, timeoutMs);
+            }
+            if (slow.isThreadHeld()) {
+                return Reads.behindSlowQuery(machine, timeoutMs);
+            }
+            return new NoLeaderException("The read of state " + machine + " got no response within " + timeoutMs
+                    + " ms. Try again." + lastError + addresses.errors());
         }
 
         @Override
@@ -405,6 +431,7 @@ final class PendingQueries {
                 return false;
             }
             held.remove(this);
+            pingTimer.cancel();
             watchdog.onQueryRemoved();
             window.remove(this);
             return true;

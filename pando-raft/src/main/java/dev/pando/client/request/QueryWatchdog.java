@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a client fail over when the connected member stays reachable but responds to none of the pending state machine
- * queries, as when its state machine is stuck. {@link FailoverConnection} itself detects unresponsive and leaderless
- * members. Runs on the client's event loop.
+ * queries, as when its state machine is stuck. The client stays while that member is running one of its queries.
+ * {@link FailoverConnection} itself detects unresponsive and leaderless members. Runs on the client's event loop.
  */
 final class QueryWatchdog {
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -66,7 +66,10 @@ final class QueryWatchdog {
         if (pendingQueries == 0) {
             return;
         }
-        if (connection.isOverdue(sinceNanos, connection.timeoutNanos(ClientTimeout.QUERY_FAILOVER) << doublings)) {
+        if (connection.slowQueries().isOwnRunning()) {
+            sinceNanos = loop.nanoTime();
+        } else if (connection.isOverdue(
+                sinceNanos, connection.timeoutNanos(ClientTimeout.QUERY_FAILOVER) << doublings)) {
             doublings = Math.min(MAX_DOUBLINGS, doublings + 1);
             connection.failOver("The member did not respond to a state machine query.");
         }

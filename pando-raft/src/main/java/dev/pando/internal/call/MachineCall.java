@@ -19,6 +19,7 @@ public enum MachineCall {
     ON_INDEX_ADVANCED("onIndexAdvanced()"),
     COMPACTION_POLICY("the compaction policy"),
     COMPACTION_EVENTS("the events of a compaction"),
+    MAY_INTERRUPT_QUERIES("mayInterruptQueries()"),
     QUERY_TYPE("queryType()"),
     QUERY("a query"),
     BEGIN_READ("beginRead()"),

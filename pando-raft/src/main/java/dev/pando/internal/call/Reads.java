@@ -1,9 +1,13 @@
 package dev.pando.internal.call;
 
 import dev.pando.InterruptedOperationException;
+import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
+import dev.pando.NotDoneException;
+import dev.pando.RaftException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The timeouts of state machine reads, shared by members and clients. */
 public final class Reads {
@@ -12,19 +16,44 @@ public final class Reads {
 
     private Reads() {}
 
-    /** Blocks until a read completes, and cancels the read after a timeout or an interrupt. */
+    /** Like {@link #await(CompletableFuture, long, Supplier)}, for a caller that knows nothing of the read's progress. */
     public static <T> T await(CompletableFuture<T> read, long timeoutMs) {
+        return await(
+                read,
+                timeoutMs,
+                () -> new NoLeaderException("The read timed out after " + timeoutMs + " ms. Try again."));
+    }
+
+    /** Blocks until a read completes, and cancels the read after a timeout or an interrupt. */
+    public static <T> T await(CompletableFuture<T> read, long timeoutMs, Supplier<RaftException> onTimeout) {
         try {
             return Futures.await(
                     read,
                     timeoutMs,
-                    () -> new NoLeaderException("The read timed out after " + timeoutMs
-                            + " ms: no leader confirmed it, or this member has not applied enough of the log. Try"
-                            + " again; if the problem persists, check that a majority of the voters is running."),
+                    onTimeout,
                     e -> new InterruptedOperationException(
                             "The thread was interrupted while waiting for a read. Retrying is safe.", e));
         } finally {
             read.cancel(false);
         }
+    }
+
+    /** Begins the message of a timeout. A reason must follow. */
+    public static String timedOut(MachineType<?, ?> type, long timeoutMs) {
+        return "The read of state " + type + " timed out after " + timeoutMs + " ms, because ";
+    }
+
+    /** Returns the exception for a timeout that ended while the caller's query was running. */
+    public static NotDoneException slowQuery(MachineType<?, ?> type, long timeoutMs) {
+        return new NotDoneException(
+                timedOut(type, timeoutMs)
+                        + "the caller's query was slow: it was still running on the member. Pass a longer timeout, or make the query faster.");
+    }
+
+    /** Returns the exception for a timeout that ended while another query held the state machine thread. */
+    public static NotDoneException behindSlowQuery(MachineType<?, ?> type, long timeoutMs) {
+        return new NotDoneException(
+                timedOut(type, timeoutMs)
+                        + "another query was slow, and held the member's state machine thread. Try again. To run slow queries on other threads, implement ConcurrentQueryable.");
     }
 }

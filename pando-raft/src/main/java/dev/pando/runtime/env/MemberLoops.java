@@ -58,6 +58,8 @@ public final class MemberLoops {
     private final boolean withMachines;
     private final Supplier<EventLoop> queryLoopFactory;
     private final List<EventLoop> queries = new CopyOnWriteArrayList<>();
+    private final Supplier<EventLoop> cancellationLoopFactory;
+    private volatile @Nullable EventLoop cancellations;
     private volatile @Nullable EventLoop access;
     private volatile @Nullable Owner owner;
 
@@ -82,6 +84,8 @@ public final class MemberLoops {
         this.machines = withMachines ? environment.loop(machineKind, name + "-machines", this::failMember) : snapshots;
         this.queryLoopFactory =
                 () -> environment.loop(LoopKind.QUERIES, name + "-queries-" + (queries.size() + 1), this::failMember);
+        this.cancellationLoopFactory =
+                () -> environment.loop(LoopKind.NOTIFIER, name + "-cancellations", this::callbackFailed);
         this.notifier = new Notifier(
                 () -> watched(
                         environment.loop(LoopKind.NOTIFIER, name + "-notifier", this::callbackFailed),
@@ -158,6 +162,16 @@ public final class MemberLoops {
     public EventLoop newQueryLoop() {
         EventLoop loop = queryLoopFactory.get();
         queries.add(loop);
+        return loop;
+    }
+
+    /** Returns the loop that runs the actions of cancelled queries. The first call creates it. */
+    public synchronized EventLoop cancellations() {
+        EventLoop loop = cancellations;
+        if (loop == null) {
+            loop = cancellationLoopFactory.get();
+            cancellations = loop;
+        }
         return loop;
     }
 
@@ -263,9 +277,13 @@ public final class MemberLoops {
         queries.forEach(EventLoop::close);
         callbacks.close();
         notifier.close();
-        EventLoop refresher = access;
-        if (refresher != null) {
-            refresher.close();
+        closeIfCreated(cancellations);
+        closeIfCreated(access);
+    }
+
+    private static void closeIfCreated(@Nullable EventLoop loop) {
+        if (loop != null) {
+            loop.close();
         }
     }
 }

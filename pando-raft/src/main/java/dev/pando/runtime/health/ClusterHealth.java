@@ -10,6 +10,8 @@ import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.transport.Packet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -155,7 +157,8 @@ public final class ClusterHealth {
         }
     }
 
-    @Nullable MachineHealth machines() {
+    @Nullable
+    MachineHealth machines() {
         return machines.find();
     }
 
@@ -224,6 +227,23 @@ public final class ClusterHealth {
         return report == null ? 0 : report.checkedIndex();
     }
 
+    /**
+     * Returns the fewest entries that wait for the state machines of another healthy member; empty if none has reported.
+     * A leader compares its followers, and a follower knows only its leader.
+     */
+    public OptionalLong smallestBacklogOfOthers() {
+        return poller.recentStatuses()
+                .filter(status -> HealthReport.of(status).isHealthy())
+                .filter(status -> status.machines() != null)
+                .mapToLong(ClusterHealth::backlogOf)
+                .min();
+    }
+
+    private static long backlogOf(Packet.StatusReply status) {
+        long machinesIndex = Objects.requireNonNull(status.machines()).appliedIndex();
+        return Math.max(0, status.appliedIndex() - machinesIndex);
+    }
+
     public boolean isKnownUnhealthy(MemberId member) {
         HealthReport report = of(member);
         return report != null && report.problem() != null;
@@ -263,16 +283,19 @@ public final class ClusterHealth {
                 + Failures.sentence(String.valueOf(report.problem()));
     }
 
-    @Nullable HealthReport of(MemberId member) {
+    @Nullable
+    HealthReport of(MemberId member) {
         return parse(poller.of(member));
     }
 
-    @Nullable HealthReport ofLeader() {
+    @Nullable
+    HealthReport ofLeader() {
         return parse(poller.ofLeader());
     }
 
     /** Returns a member's report if that arrived after a time and covers an index. Otherwise polls, and returns null. */
-    @Nullable HealthReport reportOrPoll(MemberId member, long index, long sinceNanos) {
+    @Nullable
+    HealthReport reportOrPoll(MemberId member, long index, long sinceNanos) {
         HealthReport report = parse(poller.since(member, sinceNanos));
         if (report == null || report.checkedIndex() < index) {
             poller.pollSoon(member);

@@ -2,7 +2,10 @@ package dev.pando.runtime.local;
 
 import dev.pando.Consistency;
 import dev.pando.MachineType;
+import dev.pando.NoLeaderException;
+import dev.pando.NotDoneException;
 import dev.pando.Queries;
+import dev.pando.RaftException;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Reads;
@@ -49,19 +52,50 @@ class LocalQueries<Q, A> implements Queries<Q, A> {
     @Override
     public final A read(Q query, Consistency consistency) {
         sync.guard().check();
-        return Reads.await(readAsync(query, consistency), sync.timeoutMs());
+        return readWithin(query, consistency, sync.timeoutMs());
     }
 
     @Override
     public final A read(Q query, Consistency consistency, Duration timeout) {
         sync.guard().check();
-        long timeoutMs = Timeouts.toMillis(timeout);
-        return Reads.await(readAsync(query, consistency), timeoutMs);
+        return readWithin(query, consistency, Timeouts.toMillis(timeout));
+    }
+
+    private A readWithin(Q query, Consistency consistency, long timeoutMs) {
+        MachineQuery<Q> request = request(query, OptionalLong.empty());
+        CompletableFuture<Long> barrier = barrier(consistency);
+        CompletableFuture<A> read = start(request, barrier);
+        return Reads.await(read, timeoutMs, () -> explainTimeout(read, barrier, timeoutMs));
+    }
+
+    /** Returns an exception that names the step at which a read is waiting. */
+    private RaftException explainTimeout(CompletableFuture<A> read, CompletableFuture<Long> barrier, long timeoutMs) {
+        String prefix = Reads.timedOut(machine, timeoutMs);
+        if (!barrier.isDone() || barrier.isCompletedExceptionally()) {
+            return new NoLeaderException(
+                    prefix
+                            + "no leader confirmed it. Try again; if the problem persists, check that a majority of the voters is running.");
+        }
+        if (reader.running().isSlow(read)) {
+            return Reads.slowQuery(machine, timeoutMs);
+        }
+        if (reader.running().isLoopHeld()) {
+            return Reads.behindSlowQuery(machine, timeoutMs);
+        }
+        long appliedIndex = reader.appliedIndex();
+        long requiredIndex = barrier.join();
+        if (appliedIndex < requiredIndex) {
+            return new NoLeaderException(prefix + "this member has applied the log only up to entry " + appliedIndex
+                    + " of " + requiredIndex + ". Try again, or pass a longer timeout.");
+        }
+        return new NotDoneException(
+                prefix
+                        + "this member's state machines were restoring, or busy with other calls. Try again, or pass a longer timeout.");
     }
 
     @Override
     public final CompletableFuture<A> readAsync(Q query, Consistency consistency) {
-        return start(query, consistency, OptionalLong.empty());
+        return start(request(query, OptionalLong.empty()), barrier(consistency));
     }
 
     @Override
@@ -73,8 +107,8 @@ class LocalQueries<Q, A> implements Queries<Q, A> {
     @Override
     public final CompletableFuture<Optional<A>> awaitAsync(Q query, Duration timeout) {
         long timeoutNanos = Timeouts.toNanos(timeout);
-        CompletableFuture<A> read =
-                start(query, Consistency.LINEARIZABLE, OptionalLong.of(reader.nanoTime() + timeoutNanos));
+        MachineQuery<Q> request = request(query, OptionalLong.of(reader.nanoTime() + timeoutNanos));
+        CompletableFuture<A> read = start(request, barrier(Consistency.LINEARIZABLE));
         CompletableFuture<Optional<A>> result = sync.guard().newFuture();
         CompletableFuture<?> unused =
                 read.whenComplete((value, failure) -> Futures.complete(result, Optional.ofNullable(value), failure));
@@ -88,16 +122,21 @@ class LocalQueries<Q, A> implements Queries<Q, A> {
         return result;
     }
 
-    private CompletableFuture<A> start(Q query, Consistency consistency, OptionalLong waitUntilNanos) {
+    private MachineQuery<Q> request(Q query, OptionalLong waitUntilNanos) {
         Objects.requireNonNull(query, "The query must not be null.");
+        return new MachineQuery<>(id, isTyped, query, waitUntilNanos);
+    }
+
+    /** Returns the index that a read at this consistency must see. */
+    private CompletableFuture<Long> barrier(Consistency consistency) {
         Objects.requireNonNull(consistency, "The consistency must not be null.");
-        MachineQuery<Q> request = new MachineQuery<>(id, isTyped, query, waitUntilNanos);
+        return consistency == Consistency.LOCAL
+                ? CompletableFuture.completedFuture(0L)
+                : sync.barrierAsync(consistency == Consistency.LEASE);
+    }
+
+    private CompletableFuture<A> start(MachineQuery<Q> request, CompletableFuture<Long> barrier) {
         CompletableFuture<A> result = sync.guard().newFuture();
-        if (consistency == Consistency.LOCAL) {
-            reader.read(request, 0, result);
-            return result;
-        }
-        CompletableFuture<Long> barrier = sync.barrierAsync(consistency == Consistency.LEASE);
         CompletableFuture<?> unused = barrier.whenComplete((index, failure) -> {
             if (failure == null) {
                 reader.read(request, index, result);

@@ -272,6 +272,9 @@ public final class EntryDispatcher {
         /** Whether this is in {@link #feeds}, which may hold thousands. */
         private boolean isListed;
 
+        /** The entries from {@link #next} on that the sink has returned; otherwise empty. */
+        private List<LogEntry> returned = List.of();
+
         private Feed(long fromIndex, long lastIndex, Sink sink) {
             this.next = fromIndex;
             this.lastIndex = lastIndex;
@@ -284,6 +287,19 @@ public final class EntryDispatcher {
                 credit += bytes;
                 pump();
             });
+        }
+
+        /**
+         * Delivers nothing until the loop has run the tasks that are queued now. Called within {@link Sink#accept}.
+         *
+         * @param rest the end of the current delivery that the sink has not processed, which is delivered again
+         */
+        public void resumeLater(List<LogEntry> rest) {
+            returned = rest;
+            next -= rest.size();
+            credit += Entries.bytesOf(rest);
+            pumping = true;
+            pumpLater();
         }
 
         public void close() {
@@ -311,6 +327,7 @@ public final class EntryDispatcher {
         }
 
         private void deliver(List<LogEntry> entries, long bytes) {
+            returned = List.of();
             next += entries.size();
             credit -= bytes;
             sink.accept(entries);
@@ -335,7 +352,8 @@ public final class EntryDispatcher {
             int count = (int) Math.min(entries.size(), lastIndex - next + 1);
             List<LogEntry> wanted = Entries.of(entries).subList(0, count);
             deliver(wanted, Entries.bytesOf(wanted));
-            if (next > lastIndex || (credit > 0 && next <= applied)) {
+            boolean hasMore = next > lastIndex || (credit > 0 && next <= applied);
+            if (hasMore && !pumping) {
                 // Deliver one chunk per task, so that a lagging listener does not hold up the others.
                 pumping = true;
                 pumpLater();
@@ -359,6 +377,9 @@ public final class EntryDispatcher {
             int maxBytes = (int) Math.min(credit, READ_BYTES);
             if (next <= store.baseIndex()) {
                 return endCompacted(); // even if the entry is still cached, so that all listeners behave alike
+            }
+            if (!returned.isEmpty()) {
+                return returned;
             }
             if (recent.has(next)) {
                 return recent.from(next, maxBytes);

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,6 +139,10 @@ public final class StatusPoller {
     public Packet.@Nullable StatusReply of(MemberId member) {
         Report report = reports.get(member);
         return report == null ? null : report.status;
+    }
+
+    public Stream<Packet.StatusReply> recentStatuses() {
+        return reports.values().stream().map(Report::status);
     }
 
     /** Returns the access policies in the recent reports; none if neither they nor this member have a policy. */

@@ -105,7 +105,7 @@ enum Component {
         @Override
         void tick(RaftNode node, NodeComponents components) {
             if (components.machines != null) {
-                components.machines.stuck().tick();
+                components.machines.tick();
             }
         }
     },

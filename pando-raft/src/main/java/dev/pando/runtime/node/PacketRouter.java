@@ -13,6 +13,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.log.TailServer;
+import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.quiescence.Quiescence;
 import dev.pando.runtime.read.QueryHandler;
 import dev.pando.runtime.repair.RepairRequestHandler;
@@ -84,7 +85,7 @@ final class PacketRouter {
     void rosterChanged(Packet.StatusReply status) {
         clients.forEach((connection, client) -> {
             if (gate.maySeeStatus(client.caller())) {
-                node.respond(connection, gate.redact(client.caller(), status));
+                node.respond(connection, gate.redact(client.caller(), withSlowQueries(client.caller(), status)));
             }
         });
     }
@@ -333,7 +334,15 @@ final class PacketRouter {
     }
 
     private Packet forClient(ClientCaller client, Packet response) {
-        return gate.redact(client, witness == null ? response : WitnessGate.adapt(client, response));
+        return gate.redact(
+                client, witness == null ? withSlowQueries(client, response) : WitnessGate.adapt(client, response));
+    }
+
+    private Packet withSlowQueries(ClientCaller client, Packet response) {
+        if (response instanceof Packet.StatusReply status && status.requestId() == StatusPoller.PING_ID) {
+            return queries.slowQueries(client.connection()).addTo(status);
+        }
+        return response;
     }
 
     private void leave(Connection connection, Packet.Leave request) {

@@ -76,7 +76,7 @@ final class ReadinessCheck {
         if (readiness.isReady()) {
             catchUp.update(
                     applied(node.appliedIndex()),
-                    clusterCommitIndex(),
+                    clusterCommitIndex() - sharedBacklog(),
                     node.loop().nanoTime());
         } else {
             catchUp.reset();
@@ -155,6 +155,24 @@ final class ReadinessCheck {
                     Readiness.State.NO_QUORUM, "This member cannot reach the leader, " + leader.brief() + ".");
         }
         return Objects.requireNonNullElse(components.health.stuck(), Readiness.READY);
+    }
+
+    /**
+     * Returns how many entries the other members' state machines have yet to apply too. Such a backlog does not count as
+     * lag, because a load balancer would otherwise take all members out of service during a bulk load. It does count
+     * until this member has first caught up, because all members may be replaying their logs after a restart.
+     */
+    private long sharedBacklog() {
+        StateMachineRunner machines = components.machines;
+        if (machines == null || !hasCaughtUpOnce()) {
+            return 0;
+        }
+        long ownBacklog = node.appliedIndex() - machines.appliedIndex();
+        if (ownBacklog <= 0) {
+            return 0;
+        }
+        long othersBacklog = components.health.smallestBacklogOfOthers().orElse(node.isLeader() ? ownBacklog : 0);
+        return Math.min(ownBacklog, othersBacklog);
     }
 
     private long applied(long nodeApplied) {

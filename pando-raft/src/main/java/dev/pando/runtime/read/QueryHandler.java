@@ -7,7 +7,9 @@ import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.statemachine.MachineQuery;
 import dev.pando.runtime.statemachine.MachineReader;
+import dev.pando.runtime.statemachine.RunningQueries;
 import dev.pando.runtime.statemachine.StateMachineRunner;
+import dev.pando.status.SlowQueries;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.IdentityHashMap;
@@ -69,6 +71,17 @@ public final class QueryHandler {
                 }
             });
         }
+    }
+
+    /** Returns what a client should know about the queries that are running. */
+    public SlowQueries slowQueries(Connection connection) {
+        QueryResponder responder = responders.get(connection);
+        if (responder == null || machines == null) {
+            return SlowQueries.NONE;
+        }
+        RunningQueries running = machines.reader().running();
+        boolean isOwnRunning = !running.isEmpty() && responder.anyResult(running::isSlow);
+        return new SlowQueries(isOwnRunning, running.isLoopHeld());
     }
 
     public void withdraw(Connection connection, long requestId) {

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +84,8 @@ final class QueryResponder {
     }
 
     /** Admits a query. If too many are unanswered, tells the client to retry and returns null. */
-    @Nullable Slot admit(Packet.Query query) {
+    @Nullable
+    Slot admit(Packet.Query query) {
         withdraw(query.requestId());
         boolean mayWait = query.waitMs() > 0 && waitBytes < waitBudget.limit(Long.MAX_VALUE);
         if (mayWait || (queryBytes < MAX_QUERY_BYTES && share.hasCapacity(Resource.QUERY_BYTES))) {
@@ -115,6 +117,11 @@ final class QueryResponder {
                 .filter(Slot::mayWait)
                 .map(slot -> slot.request)
                 .toList();
+    }
+
+    /** Returns whether the result of any unanswered query passes a test. */
+    boolean anyResult(Predicate<CompletableFuture<?>> test) {
+        return unanswered.values().stream().anyMatch(slot -> test.test(slot.result));
     }
 
     void close() {

@@ -3,6 +3,7 @@ package dev.pando.runtime.statemachine;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.call.MachineCall;
+import dev.pando.internal.call.QueryCancellation;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.MemberLoops;
 import java.util.ArrayDeque;
@@ -34,7 +35,11 @@ final class ConcurrentReads {
      */
     private static final long INTERRUPT_DELAY_NANOS = 100_000_000;
 
+    /** The same for a state machine that is being closed, and that otherwise allows no interrupts. */
+    private static final long CLOSING_INTERRUPT_DELAY_NANOS = 1_000_000_000;
+
     private final MemberLoops loops;
+    private final RunningQueries running;
     private final MachineLifecycle lifecycle;
     /** The retries of the reads that could not begin, because too many were open. */
     private final Set<Runnable> postponed = new LinkedHashSet<>();
@@ -54,8 +59,9 @@ final class ConcurrentReads {
         void report(Callable<?> read, MachineUse use, CallTracker calls);
     }
 
-    ConcurrentReads(MemberLoops loops, MachineLifecycle lifecycle) {
+    ConcurrentReads(MemberLoops loops, MachineLifecycle lifecycle, RunningQueries running) {
         this.loops = loops;
+        this.running = running;
         this.lifecycle = lifecycle;
     }
 
@@ -72,7 +78,7 @@ final class ConcurrentReads {
     /**
      * Runs a read that has begun, and closes it.
      *
-     * @param result completes early if the caller has gone, which interrupts the read
+     * @param result completes early if the caller has gone, which cancels the read
      * @param onCancel runs on the state machine loop if the state machine must be closed first
      */
     void run(
@@ -82,9 +88,10 @@ final class ConcurrentReads {
             Reporter reporter,
             Runnable onCancel) {
         MachineUse use = lifecycle.begin(machine);
-        OpenRead task = new OpenRead(use, read, reporter);
+        OpenRead task = new OpenRead(use, read, result, reporter);
         openCount++;
         use.cancelled.thenRun(() -> {
+            task.stopForClosing();
             onCancel.run();
             task.endIfQueued();
         });
@@ -99,11 +106,14 @@ final class ConcurrentReads {
     private final class OpenRead {
         private final MachineUse use;
         private final ConcurrentQueryable.Read<?> read;
+        private final CompletableFuture<?> result;
         private final Reporter reporter;
+        private final QueryCancellation cancellation = running.newCancellation();
         private volatile boolean isClosed;
 
-        OpenRead(MachineUse use, ConcurrentQueryable.Read<?> read, Reporter reporter) {
+        OpenRead(MachineUse use, ConcurrentQueryable.Read<?> read, CompletableFuture<?> result, Reporter reporter) {
             this.use = use;
+            this.result = result;
             this.read = read;
             this.reporter = reporter;
         }
@@ -118,7 +128,8 @@ final class ConcurrentReads {
 
         private @Nullable Object runAndClose(CallTracker calls) throws Exception {
             try {
-                return use.call(calls, MachineCall.RUN_READ, read::run);
+                return use.call(
+                        calls, MachineCall.RUN_READ, () -> running.runConcurrently(cancellation, result, read::run));
             } finally {
                 close(calls);
             }
@@ -126,9 +137,23 @@ final class ConcurrentReads {
 
         /** Gives up the read, unless it has finished, because its caller no longer waits. Called by any thread. */
         void abandon() {
-            if (!isClosed) {
-                loops.machines.execute(this::endIfQueued);
+            if (isClosed) {
+                return;
+            }
+            cancellation.cancel();
+            loops.machines.execute(this::endIfQueued);
+            if (use.machine.mayInterruptQueries()) {
                 loops.node.schedule(INTERRUPT_DELAY_NANOS, use::interrupt);
+            }
+        }
+
+        /** Stops the read, because its state machine must be closed. Its files are then deleted, so no harm remains. */
+        void stopForClosing() {
+            cancellation.cancel();
+            if (use.machine.mayInterruptQueries()) {
+                use.interrupt();
+            } else {
+                loops.machines.schedule(CLOSING_INTERRUPT_DELAY_NANOS, use::interrupt);
             }
         }
 

@@ -34,6 +34,7 @@ final class EntryApplier {
     private final ResultWaiters resultWaiters;
     private final ClientResultSender clients;
     private final SnapshotScheduler snapshots;
+    private final BatchLimit batchLimit;
 
     /** A reusable view of the payloads being applied. */
     private final PayloadView payloads = new PayloadView();
@@ -44,7 +45,9 @@ final class EntryApplier {
             HaltController halts,
             ResultWaiters resultWaiters,
             ClientResultSender clients,
-            SnapshotScheduler snapshots) {
+            SnapshotScheduler snapshots,
+            BatchLimit batchLimit) {
+        this.batchLimit = batchLimit;
         this.skips = skips;
         this.machines = machines;
         this.halts = halts;
@@ -55,6 +58,7 @@ final class EntryApplier {
 
     /**
      * Applies consecutive entries. Those up to the applied index go only to the state machines that are catching up.
+     * The others are applied until the {@link BatchLimit} is reached, and the applied index shows how far that was.
      *
      * @return false if applying stopped because a state machine must be rebuilt or needs earlier entries
      */
@@ -70,6 +74,9 @@ final class EntryApplier {
             for (EntryRun run : Entries.runsOf(entries.subList(known, entries.size()))) {
                 if (!applyNew(run, state)) {
                     return false;
+                }
+                if (batchLimit.isReached()) {
+                    break;
                 }
             }
             return true;
@@ -149,7 +156,7 @@ final class EntryApplier {
     /**
      * Applies a run of commands, or a timer entry, up to the halt of its state machine.
      *
-     * @return how many entries were applied or passed over: all, unless the member is stopping
+     * @return how many entries were applied or passed over: all, unless the member is stopping or the batch must end
      */
     private int applyToMachine(EntryRun run, boolean isReplay) {
         LogEntry first = run.first();
@@ -162,6 +169,9 @@ final class EntryApplier {
         int count = 0;
         try {
             for (int position = 0; count < end && !machines.isStopped(); count++) {
+                if (count > 0 && !isReplay && halt == null && batchLimit.isReached()) {
+                    break;
+                }
                 if (machines.skips().isSkipped(first.index() + count)) {
                     report(first, count, SKIPPED, isReplay);
                 } else if (machine == null) {

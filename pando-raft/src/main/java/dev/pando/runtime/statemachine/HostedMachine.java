@@ -41,6 +41,7 @@ final class HostedMachine<C, R> {
     private final CallTracker calls;
     private final EntryContext context = new EntryContext();
     private final InstanceRecord record;
+    private final boolean mayInterruptQueries;
     private ResultChecksums checksums;
     private @Nullable PostponedDeadlines postponed;
 
@@ -88,6 +89,8 @@ final class HostedMachine<C, R> {
                 InstanceRecord.of(machine, () -> store == null && Stateless.isProven(machine, type.name(), calls));
         this.needsReset = record.isUsed();
         this.checksums = ResultChecksums.of(type, machine);
+        this.mayInterruptQueries = callOptional(MachineCall.MAY_INTERRUPT_QUERIES, machine::mayInterruptQueries)
+                .orElse(store == null);
     }
 
     /** @param context null unless the state machine is registered with a directory */
@@ -150,7 +153,8 @@ final class HostedMachine<C, R> {
     }
 
     /** Returns the corruption that the store has found, or null. Called by any thread, like the next two methods. */
-    @Nullable CorruptStoreException corruption() {
+    @Nullable
+    CorruptStoreException corruption() {
         return store == null ? null : store.corruption();
     }
 
@@ -204,12 +208,18 @@ final class HostedMachine<C, R> {
         return needsReset;
     }
 
-    @Nullable Path directory() {
+    @Nullable
+    Path directory() {
         return store == null ? null : store.directory();
     }
 
     boolean takesCheckpointsAt(int level) {
         return level >= FeatureLevel.CHECKPOINTS && machine instanceof FileStateMachine;
+    }
+
+    /** Called by any thread. */
+    boolean mayInterruptQueries() {
+        return mayInterruptQueries;
     }
 
     boolean holdsResources() {
@@ -229,7 +239,8 @@ final class HostedMachine<C, R> {
     }
 
     /** Ends the batch if it has changed anything. Returns what the state machine threw, now or at an earlier call. */
-    @Nullable Throwable endBatch() {
+    @Nullable
+    Throwable endBatch() {
         if (batchedChanges != changes && batchFailure == null) {
             batchedChanges = changes;
             try {

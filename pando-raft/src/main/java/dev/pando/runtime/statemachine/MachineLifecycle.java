@@ -217,7 +217,7 @@ final class MachineLifecycle {
             return;
         }
         String message = "State {} cannot be closed, because a read, view or checkpoint is still running."
-                + " This member applies nothing until it ends. Make it respond to an interrupt.";
+                + " This member applies nothing until it ends. Make it respond to its Cancellation or to an interrupt.";
         Optional<MachineUse> blocking =
                 uses.stream().filter(MachineUse::isCancelled).findFirst();
         blocking.ifPresent(use -> resources.log().warn(message, use.machine.type()));

@@ -45,6 +45,7 @@ public final class MachineReader {
     private final AppliedIndexWaiters waiters;
     private final InitialFilesComparison initialFiles;
     private final WaitingQueries waiting;
+    private final RunningQueries running;
     private final ConcurrentReads concurrent;
 
     /** The results of pending reads, in request order. Guarded by itself. */
@@ -56,9 +57,6 @@ public final class MachineReader {
     private final Map<Long, MachineQuery<?>> localWaits = new LinkedHashMap<>();
 
     private volatile @Nullable Member member;
-
-    /** The result of the query that is running on the state machine loop; null if none is. */
-    private volatile @Nullable CompletableFuture<?> running;
 
     MachineReader(
             NodeResources resources,
@@ -73,7 +71,8 @@ public final class MachineReader {
         this.machines = machines;
         this.halts = halts;
         this.waiters = waiters;
-        this.concurrent = new ConcurrentReads(resources.loops(), machines.lifecycle());
+        this.running = new RunningQueries(resources.loops());
+        this.concurrent = new ConcurrentReads(resources.loops(), machines.lifecycle(), running);
         this.waiting = new WaitingQueries(
                 loop,
                 machines,
@@ -248,10 +247,13 @@ public final class MachineReader {
         }
     }
 
-    /** Returns whether the state machine loop is running a query whose caller has gone. */
-    boolean isRunningAbandonedQuery() {
-        CompletableFuture<?> result = running;
-        return result != null && result.isDone();
+    public RunningQueries running() {
+        return running;
+    }
+
+    /** Returns the last index that the state machines have applied. */
+    public long appliedIndex() {
+        return waiters.highestApplied();
     }
 
     /** Runs on the state machine loop. */
@@ -384,12 +386,13 @@ public final class MachineReader {
         }
 
         private @Nullable Object runHere(HostedMachine<?, ?> machine, QueryTarget<?, ?> target) {
-            running = result;
+            CallTracker.Code<Optional<?>, RuntimeException> code =
+                    () -> Optional.ofNullable(target.run(query.query(), isEncoded));
             try {
-                return machine.call(MachineCall.QUERY, () -> Optional.ofNullable(target.run(query.query(), isEncoded)))
+                return machine.call(MachineCall.QUERY, () -> running.runOnLoop(machine, result, code))
                         .orElse(null);
             } finally {
-                running = null;
+                checkNotStopped(); // a stop cancels the query, which may then return a partial result or throw
             }
         }
 
@@ -423,6 +426,13 @@ public final class MachineReader {
                         }
                     },
                     () -> loop.execute(() -> notRun(whyCancelled(machine))));
+        }
+    }
+
+    private void checkNotStopped() {
+        RaftException stopReason = machines.stopReason();
+        if (stopReason != null) {
+            throw Failures.closed("The member has stopped.", stopReason);
         }
     }
 
@@ -469,6 +479,7 @@ public final class MachineReader {
 
     /** Fails all pending reads. Must follow {@link HostedMachines#stop}, after which no read is added. */
     void close(RaftException failure) {
+        running.cancelOnLoop();
         List<CompletableFuture<?>> reads;
         synchronized (pending) {
             reads = List.copyOf(pending.values());

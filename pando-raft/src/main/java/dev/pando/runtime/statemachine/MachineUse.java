@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Work on a state machine instance outside the state machine loop: a concurrent read, or the writing of a snapshot.
  * {@link MachineLifecycle} keeps the instance open until all its uses have finished. When the instance must be closed,
- * the lifecycle cancels them, which interrupts the application's code. Thread-safe.
+ * the lifecycle cancels them, and the owner of each use then stops the application's code. Thread-safe.
  */
 final class MachineUse {
 
@@ -30,7 +30,7 @@ final class MachineUse {
         this.machine = machine;
     }
 
-    /** Runs the application's code unless the use is cancelled. A cancellation interrupts that code, and no other. */
+    /** Runs the application's code unless the use is cancelled. {@link #interrupt} reaches only that code. */
     <T extends @Nullable Object> T call(CallTracker calls, MachineCall call, Callable<T> code) throws Exception {
         try {
             T result = calls.call(machine.type().name(), call, () -> {
@@ -73,7 +73,6 @@ final class MachineUse {
 
     void cancel() {
         isCancelled = true;
-        interrupt();
         cancelled.complete(true);
     }
 }

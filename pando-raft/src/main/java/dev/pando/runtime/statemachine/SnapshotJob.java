@@ -114,7 +114,10 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
         }
         views.put(name, view.get());
         MachineUse use = machines.lifecycle().begin(machine);
-        use.cancelled.thenRun(() -> cancelled = use);
+        use.cancelled.thenRun(() -> {
+            cancelled = use;
+            use.interrupt();
+        });
         uses.add(use);
     }
 
@@ -157,7 +160,8 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
     }
 
     /** Lets go of the state machines. Returns why the snapshot failed, or null if it can become current. */
-    @Nullable Throwable release() {
+    @Nullable
+    Throwable release() {
         views.forEach(this::releaseView);
         uses.forEach(machines.lifecycle()::finish);
         return failure;

@@ -65,6 +65,7 @@ public final class StateMachineRunner
     private final MachineReader reader;
     private final StuckMonitor stuck;
     private final SnapshotScheduler snapshots;
+    private final BatchLimit batchLimit = new BatchLimit();
     private final EntryApplier applier;
     private final SkipApplier skips;
     private final StoreRepair storeRepair;
@@ -115,7 +116,7 @@ public final class StateMachineRunner
         this.skipTargets = new SkipTargets(machines.skips(), halts, snapshots, indexWaiters, this::progress);
         this.storeRepair = new StoreRepair(resources, machines, halts, snapshots, corruption, this::recover);
         this.skips = new SkipApplier(resources, machines, halts, snapshots);
-        this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots);
+        this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots, batchLimit);
         this.dispatcher = new EntryDispatcher(
                 loop,
                 resources.store(),
@@ -136,6 +137,11 @@ public final class StateMachineRunner
             recover();
         });
         snapshots.scheduleCheck();
+    }
+
+    public void tick() {
+        batchLimit.tick(appliedIndex(), node.appliedIndex());
+        stuck.tick();
     }
 
     /** Passes on entries that the node has applied. */
@@ -428,7 +434,7 @@ public final class StateMachineRunner
         Sink sink = new Sink();
         feed = dispatcher.feed(fromIndex, Long.MAX_VALUE, sink);
         sink.source = feed;
-        feed.credit(Long.MAX_VALUE); // no flow control needed: each batch is fully applied before the next
+        feed.credit(Long.MAX_VALUE); // no flow control needed: the sink returns what it has not applied
     }
 
     /** Receives the entries of one feed, and ignores them once a newer feed has replaced it. */
@@ -444,12 +450,23 @@ public final class StateMachineRunner
             boolean mayContinue = applier.apply(entries, state);
             progressed(state);
             if (mayContinue) {
+                pauseIfDue(source, entries, state.index());
                 snapshots.takeIfDue();
             } else if (skips.isWaiting()) {
                 closeFeed();
                 loop.schedule(node.config().tickNanos(), StateMachineRunner.this::recover);
             } else {
                 recover();
+            }
+        }
+
+        /** After a batch that has reached its limit, lets the loop run its other tasks, such as reads. */
+        private void pauseIfDue(EntryDispatcher.Feed from, List<LogEntry> entries, long appliedIndex) {
+            if (batchLimit.isReached()) {
+                batchLimit.reset();
+                int appliedCount = (int) Math.min(
+                        entries.size(), appliedIndex + 1 - entries.get(0).index());
+                from.resumeLater(entries.subList(appliedCount, entries.size()));
             }
         }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>One call into the application has not returned.
- *   <li>Entries wait to be applied, and the state machine loop runs no further task.
+ *   <li>Entries wait to be applied, and the state machine loop neither finishes a call nor runs a further task.
  *   <li>A state machine's store reports a write stall.
  * </ul>
  *
@@ -39,7 +39,7 @@ public final class StuckMonitor implements MachineHealth.Stuck {
      */
     private static final int MIN_SAMPLES_PER_LIMIT = 5;
 
-    /** A query whose caller has gone is interrupted once it has run for this long. */
+    /** A query whose caller has gone may be interrupted once it has run for this long. */
     private static final long ABANDONED_QUERY_NANOS = SECOND_NANOS;
 
     private static final long PROBE_DELAY_NANOS = SECOND_NANOS;
@@ -54,13 +54,14 @@ public final class StuckMonitor implements MachineHealth.Stuck {
 
     private long sampledNanos;
     private long sampledIndex;
+    private long sampledCallNumber;
     /** The call that the state machine loop was in at the last sample; null if it was in none. */
     private CallTracker.@Nullable Running call;
 
     /** For how long {@link #call} has run. Like the next two times, it leaves out pauses of the whole process. */
     private long callNanos;
 
-    /** For how long entries have waited while the state machines' loop ran no further task. */
+    /** For how long entries have waited while the state machines' loop made no progress. */
     private long waitingNanos;
 
     /** Grows during a write stall and shrinks otherwise, because a throttled store alternates between the two. */
@@ -117,7 +118,7 @@ public final class StuckMonitor implements MachineHealth.Stuck {
         return slowUntilNanos - node.loop().nanoTime() > 0;
     }
 
-    public void tick() {
+    void tick() {
         long now = node.loop().nanoTime();
         long elapsedNanos = Math.min(now - sampledNanos, limitNanos / MIN_SAMPLES_PER_LIMIT);
         sampledNanos = now;
@@ -136,26 +137,25 @@ public final class StuckMonitor implements MachineHealth.Stuck {
         boolean isSameCall = current != null && call != null && current.number() == call.number();
         call = current;
         callNanos = isSameCall ? callNanos + elapsedNanos : 0;
-        if (current == null) {
-            return;
-        }
-        boolean isLongQuery = current.call() == MachineCall.QUERY && callNanos >= ABANDONED_QUERY_NANOS;
-        if (isLongQuery && runner.reader().isRunningAbandonedQuery()) {
-            loops.machineCalls.interrupt(current.number());
-        }
+        runner.reader().running().cancelIfAbandoned(/* isInterruptDue= */ callNanos >= ABANDONED_QUERY_NANOS);
     }
 
     /**
-     * Measures how long entries have waited. If the loop runs the probe, the wait does not count: the entries then wait
-     * for the disk or for a repair, which is reported elsewhere.
+     * Measures how long entries have waited. The wait does not count if calls into the application finish, because the
+     * loop is then only busy. Nor does it count if the loop runs the probe: the entries then wait for the disk or for a
+     * repair, which is reported elsewhere.
      */
     private void sampleProgress(long elapsedNanos) {
         long index = runner.appliedIndex();
         boolean areEntriesWaiting = index == sampledIndex && index < node.appliedIndex();
         boolean hasProbeRun = hasProbed && !isProbeQueued;
-        boolean isLoopFree = hasProbeRun && !machines.lifecycle().awaitsUse();
+        long callNumber = loops.machineCalls.number();
+        boolean hasMadeCall = callNumber != sampledCallNumber;
+        boolean isLoopWorking =
+                (hasMadeCall || hasProbeRun) && !machines.lifecycle().awaitsUse();
         sampledIndex = index;
-        waitingNanos = areEntriesWaiting && !isLoopFree ? waitingNanos + elapsedNanos : 0;
+        sampledCallNumber = callNumber;
+        waitingNanos = areEntriesWaiting && !isLoopWorking ? waitingNanos + elapsedNanos : 0;
         hasProbed = waitingNanos >= PROBE_DELAY_NANOS;
         if (hasProbed) {
             probe();
@@ -215,8 +215,7 @@ public final class StuckMonitor implements MachineHealth.Stuck {
     }
 
     private Readiness diagnoseWait() {
-        String delay =
-                "The state machines have finished no batch of entries for " + waitingNanos / SECOND_NANOS + " s. ";
+        String delay = "The state machines have applied no entry for " + waitingNanos / SECOND_NANOS + " s. ";
         if (machines.lifecycle().awaitsUse()) {
             return stuck(delay + "An instance cannot be replaced while it is in use. " + loops.describeCalls());
         }

@@ -56,6 +56,10 @@ public final class SimulatedMachine {
     private UnaryOperator<RaftOptions> tuning = UnaryOperator.identity();
     private boolean isWitness;
     private int processes;
+
+    /** The virtual time that calls into state machines have spent, and that their loop has yet to wait for. */
+    private long spentNanos;
+
     private @Nullable SimulatedProcess process;
     private @Nullable LocalMember member;
 
@@ -457,6 +461,20 @@ public final class SimulatedMachine {
     /** Stalls snapshot I/O for the given time, while log I/O continues. */
     public void stallSnapshotsFor(long nanos) {
         snapshotPace.stallFor(nanos);
+    }
+
+    /**
+     * Lets a call into a state machine take virtual time. Time cannot pass within a task, so the state machine loop
+     * waits for this long before its next batch of tasks.
+     */
+    void spendInStateMachine(long nanos) {
+        spentNanos += nanos;
+    }
+
+    long takeSpentNanos() {
+        long nanos = spentNanos;
+        spentNanos = 0;
+        return nanos;
     }
 
     /** Sets the clock's rate relative to virtual time. */

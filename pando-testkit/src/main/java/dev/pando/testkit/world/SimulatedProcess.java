@@ -49,7 +49,10 @@ class SimulatedProcess implements Environment {
         if (kind == LoopKind.MACHINES && random.nextBoolean()) {
             pace = machine.snapshotPace(); // state machines write snapshots between commands
         }
-        return pace != machine.pace() || kind == LoopKind.MACHINES
+        if (kind == LoopKind.MACHINES) {
+            return loop(this::runAfterSlowCalls, pace, reported(onFailure), machine::endIfDiskIsDead);
+        }
+        return pace != machine.pace()
                 ? loop(this::runOnOwnThread, pace, reported(onFailure), machine::endIfDiskIsDead)
                 : loop(pace, reported(onFailure));
     }
@@ -81,6 +84,18 @@ class SimulatedProcess implements Environment {
         SimulatedLoop loop = new SimulatedLoop(threads, machine.clock(), pace, onFailure, afterEach);
         loops.add(loop);
         return loop;
+    }
+
+    /** Runs a batch of the state machine loop, once the time that earlier calls have spent has passed. */
+    private void runAfterSlowCalls(LatencyModel pace, Runnable batch) {
+        runOnOwnThread(pace, () -> {
+            long spentNanos = machine.takeSpentNanos();
+            if (spentNanos == 0) {
+                batch.run();
+            } else {
+                world.time().schedule(spentNanos, batch);
+            }
+        });
     }
 
     private void runOnOwnThread(LatencyModel pace, Runnable batch) {
