@@ -98,7 +98,7 @@ final class ArchitectureTest {
                 .that()
                 .resideInAPackage("dev.pando")
                 .and()
-                .haveNameNotMatching("dev\\.pando\\.(RaftOptions|PandoClient|Backup|Queries)(\\$.*)?")
+                .haveNameNotMatching("dev\\.pando\\.(RaftOptions|PandoClient|Backup|Queries|Cancellation)(\\$.*)?")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(

@@ -128,8 +128,7 @@ final class ConcurrentReads {
 
         private @Nullable Object runAndClose(CallTracker calls) throws Exception {
             try {
-                return use.call(
-                        calls, MachineCall.RUN_READ, () -> running.runConcurrently(cancellation, result, read::run));
+                return use.call(calls, MachineCall.RUN_READ, () -> running.runConcurrently(cancellation, result, read));
             } finally {
                 close(calls);
             }

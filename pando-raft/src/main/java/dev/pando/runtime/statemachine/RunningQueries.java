@@ -1,9 +1,11 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.ConcurrentQueryable;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.call.QueryCancellation;
 import dev.pando.runtime.env.MemberLoops;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -54,12 +56,13 @@ public final class RunningQueries {
     }
 
     /** Runs a concurrent read on its worker. */
-    <T extends @Nullable Object> T runConcurrently(
-            QueryCancellation cancellation, CompletableFuture<?> result, CallTracker.Code<T, Exception> read)
+    @Nullable
+    Object runConcurrently(
+            QueryCancellation cancellation, CompletableFuture<?> result, ConcurrentQueryable.Read<?> read)
             throws Exception {
         concurrent.put(result, now());
         try {
-            return cancellation.during(read);
+            return cancellation.during(() -> Optional.ofNullable(read.run())).orElse(null);
         } finally {
             concurrent.remove(result);
         }
