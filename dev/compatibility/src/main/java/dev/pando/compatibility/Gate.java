@@ -9,6 +9,8 @@ import dev.pando.compatibility.hosts.HostDataCheck;
 import dev.pando.compatibility.hosts.HostUpgradeCheck;
 import dev.pando.compatibility.mistakes.MismatchedJoinCheck;
 import dev.pando.compatibility.mistakes.MixedLogCheck;
+import dev.pando.compatibility.storage.AccessFileCheck;
+import dev.pando.compatibility.storage.ClusterDataCheck;
 import dev.pando.compatibility.storage.FleetDataCheck;
 import dev.pando.compatibility.storage.StoredDataCheck;
 import dev.pando.compatibility.surface.SurfaceCheck;
@@ -17,8 +19,11 @@ import dev.pando.compatibility.upgrade.ApplicationUpgradeCheck;
 import dev.pando.compatibility.upgrade.LockUpgradeCheck;
 import dev.pando.compatibility.upgrade.LogWorkload;
 import dev.pando.compatibility.upgrade.MapWorkload;
+import dev.pando.compatibility.upgrade.PolicyUpgradeCheck;
 import dev.pando.compatibility.upgrade.RocksUpgradeCheck;
 import dev.pando.compatibility.upgrade.UpgradeCheck;
+import dev.pando.compatibility.upgrade.VersionUpgradeCheck;
+import dev.pando.compatibility.upgrade.WitnessUpgradeCheck;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -63,6 +68,7 @@ public final class Gate implements Callable<Integer> {
     @Option(names = "--work", required = true)
     private Path work = Path.of("");
 
+    /** Oldest first. */
     @Option(names = "--release", required = true)
     private List<Path> releases = new ArrayList<>();
 
@@ -72,14 +78,19 @@ public final class Gate implements Callable<Integer> {
     @Parameters(paramLabel = "CHECK[@RELEASE]")
     private List<String> selectors = new ArrayList<>();
 
-    /** One check against one release. */
-    private record Run(String name, Check check, Build release) {
+    /**
+     * One check against one release.
+     *
+     * @param isQuick whether every change runs it. Each release costs a build and its own checks, so that holds only
+     *     for the newest release
+     */
+    private record Run(String name, Check check, Build release, boolean isQuick) {
         String id() {
             return name + "@" + release.name();
         }
 
         boolean matches(String selector) {
-            return Stream.of(name, check.isQuick() ? "quick" : "slow")
+            return Stream.of(name, isQuick ? "quick" : "slow")
                     .anyMatch(word -> selector.equals(word) || selector.equals(word + "@" + release.name()));
         }
     }
@@ -98,14 +109,20 @@ public final class Gate implements Callable<Integer> {
         checks.put("upgrade-log", new UpgradeCheck(new LogWorkload()));
         checks.put("upgrade-access", new AccessUpgradeCheck());
         checks.put("upgrade-locks", new LockUpgradeCheck());
-        checks.put("fleet-data", new FleetDataCheck());
+        checks.put("upgrade-witness", new WitnessUpgradeCheck());
+        checks.put("upgrade-policy", new PolicyUpgradeCheck());
+        checks.put("fleet-recovery-data", FleetDataCheck.ofRecoveries());
+        checks.put("fleet-data", FleetDataCheck.ofMetadata());
         checks.put("surface", new SurfaceCheck());
         checks.put("stored-data", new StoredDataCheck());
+        checks.put("cluster-data", new ClusterDataCheck());
         checks.put("host-data", new HostDataCheck());
         checks.put("upgrade-application", new ApplicationUpgradeCheck());
+        checks.put("upgrade-versions", new VersionUpgradeCheck());
         checks.put("upgrade-rocksdb", new RocksUpgradeCheck());
         checks.put("mismatched-join", new MismatchedJoinCheck());
         checks.put("mixed-log", new MixedLogCheck());
+        checks.put("access-file", new AccessFileCheck());
         checks.put("api", new ApiCheck());
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         System.exit(new CommandLine(new Gate(checks, CHECK_TIMEOUT, out)).execute(args));
@@ -134,10 +151,12 @@ public final class Gate implements Callable<Integer> {
 
     private List<Run> possibleRuns() {
         List<Run> runs = new ArrayList<>();
+        Build newest = new Build(releases.get(releases.size() - 1));
         checks.forEach((name, check) -> releases.stream()
                 .map(Build::new)
                 .filter(check::appliesTo)
-                .forEach(release -> runs.add(new Run(name, check, release))));
+                .forEach(
+                        release -> runs.add(new Run(name, check, release, check.isQuick() && release.equals(newest)))));
         return runs;
     }
 

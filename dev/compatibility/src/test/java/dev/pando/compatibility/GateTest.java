@@ -90,6 +90,18 @@ class GateTest {
     }
 
     @Test
+    void aQuickCheckOfAnOlderReleaseIsListedAsSlow() {
+        Map<String, Check> checks = Map.of("hosts", new HostDataCheck());
+
+        gate(checks, "--release=0.2", "--release=0.3", "--release=0.4", "--list", "quick");
+        assertThat(output.toString().lines()).containsExactly("hosts@0.4");
+
+        output.getBuffer().setLength(0);
+        gate(checks, "--release=0.2", "--release=0.3", "--release=0.4", "--list", "slow");
+        assertThat(output.toString().lines()).containsExactly("hosts@0.2", "hosts@0.3");
+    }
+
+    @Test
     void aHungCheckFailsByName() {
         Check hangs = (release, current, sandbox) -> {
             new CountDownLatch(1).await();

@@ -12,7 +12,7 @@ public interface Check {
         return true;
     }
 
-    /** Whether the check is cheap enough to run for every change. */
+    /** Whether the check is cheap enough to run for every change, against the newest release. */
     default boolean isQuick() {
         return false;
     }

@@ -65,6 +65,12 @@ public final class Cli {
         return output;
     }
 
+    public int highestProtocolLevel() throws IOException, InterruptedException {
+        return Json.parse(runSuccessfully("version", "--json"))
+                .requiredAt("/formats/wire")
+                .asInt();
+    }
+
     /** Describes the failure of the last command, and quotes the end of the log. */
     public String describe(List<String> arguments, String what) throws IOException {
         return process.describe("ran `" + String.join(" ", arguments) + "`, which " + what);

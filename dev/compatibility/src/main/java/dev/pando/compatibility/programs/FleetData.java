@@ -11,7 +11,6 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.recipes.ReplicatedMap;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * A program that checks whether one build can read a fleet that another build has stored. It runs the hosts in this
@@ -35,14 +32,12 @@ public final class FleetData {
     /** Each host has the zone of its name. The last one is drained. */
     public static final List<String> HOSTS = List.of("a", "b", "c", "d");
 
+    static final String MAP = "map";
+
     private static final int REPLICAS = 3;
-    private static final String MAP = "map";
     private static final String KEY = "key";
     private static final String DELETED = "deleted";
     private static final String DELETED_LATE = "deleted-late";
-
-    /** Two commands with this many long names exceed the 4 MiB after which the metadata group takes a snapshot. */
-    private static final int PADDING_NAMES = 35_000;
 
     private final Path directory;
 
@@ -62,7 +57,7 @@ public final class FleetData {
     private void write() throws IOException, InterruptedException {
         List<Host> hosts = new ArrayList<>();
         for (String name : HOSTS) {
-            hosts.add(start(name, StoredData.LISTEN));
+            hosts.add(start(directory, name, StoredData.LISTEN));
         }
         List<String> addresses = hosts.stream().map(Host::address).toList();
         Files.write(addressFile(), addresses);
@@ -74,7 +69,7 @@ public final class FleetData {
         groups.drain(addresses.get(HOSTS.indexOf("d")));
         awaitVoters(groups, addresses.subList(0, REPLICAS));
         groups.delete(List.of(DELETED));
-        forceMetadataSnapshot(groups);
+        MetadataSnapshots.force(groups, HOSTS.stream().map(directory::resolve).toList());
 
         groups.create(List.of("users", DELETED_LATE), REPLICAS);
         putOwnName(client, "users");
@@ -87,7 +82,7 @@ public final class FleetData {
         List<String> addresses = Files.readAllLines(addressFile()).subList(0, REPLICAS);
         List<Host> hosts = new ArrayList<>();
         for (int i = 0; i < REPLICAS; i++) {
-            hosts.add(start(HOSTS.get(i), addresses.get(i)));
+            hosts.add(start(directory, HOSTS.get(i), addresses.get(i)));
         }
         PandoClient client = PandoClient.connect(addresses, StoredData.TIMEOUT);
         awaitVoters(client.groups(), addresses);
@@ -103,7 +98,8 @@ public final class FleetData {
         Runtime.getRuntime().halt(0); // closing a fleet host by host takes longer than the rest
     }
 
-    private Host start(String name, String listen) {
+    /** Starts a host whose groups each have a map. */
+    static Host start(Path directory, String name, String listen) {
         RaftOptions group = ReplicatedMap.register(Raft.options().segmentBytes(StoredData.SEGMENT_BYTES), MAP);
         return StoredData.options(directory.resolve(name))
                 .host(listen, unused -> group, HostOptions.defaults().zone("zone-" + name));
@@ -114,7 +110,7 @@ public final class FleetData {
     }
 
     /** Waits until the fleet has a controller, and exactly these hosts are healthy voters of its metadata group. */
-    private static void awaitVoters(Groups groups, List<String> addresses) throws InterruptedException {
+    static void awaitVoters(Groups groups, List<String> addresses) throws InterruptedException {
         StoredData.await("the voters " + addresses, () -> healthyVoters(groups).equals(Set.copyOf(addresses)));
     }
 
@@ -125,27 +121,6 @@ public final class FleetData {
                 .filter(host -> host.isVoter() && host.condition().equals("ok"))
                 .map(Fleet.HostState::address)
                 .collect(Collectors.toSet());
-    }
-
-    /** No method compacts the metadata group, so this fills its log by deleting names that do not exist. */
-    private void forceMetadataSnapshot(Groups groups) throws InterruptedException {
-        List<String> names = IntStream.range(0, PADDING_NAMES)
-                .mapToObj(number -> "x".repeat(58) + number)
-                .toList();
-        groups.delete(names);
-        groups.delete(names);
-        StoredData.await("a snapshot of the metadata group on each host", () -> HOSTS.stream()
-                .allMatch(this::hasMetadataSnapshot));
-    }
-
-    private boolean hasMetadataSnapshot(String host) {
-        File[] replicas = directory.resolve(host).resolve("replicas").toFile().listFiles();
-        return Stream.ofNullable(replicas)
-                .flatMap(Stream::of)
-                .filter(replica -> replica.getName().endsWith("-_fleet"))
-                .flatMap(replica -> Stream.ofNullable(new File(replica, "groups/0000000000000000/snapshots").list()))
-                .flatMap(Stream::of)
-                .anyMatch(name -> name.endsWith(".snapshot"));
     }
 
     private static List<String> describe(PandoClient client) {

@@ -17,12 +17,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * scenario's directory.
  *
  * <p>{@code write} leaves a snapshot, a compacted log, and commands of every state machine after the snapshot. For the
- * sets that need protocol level 3, it also leaves a backup. {@code write-log-only} takes no snapshot. {@code read}
- * resumes the data directory; {@code restore} starts a new cluster from the backup.
+ * sets {@code level-3} and {@code on-disk}, it also leaves a backup. {@code write-log-only} takes no snapshot.
+ * {@code read} resumes the data directory; {@code restore} starts a new cluster from the backup.
  */
 public final class RecipeData {
     /** A snapshot follows each round but the last. Only the second snapshot lets the member compact its log. */
-    private static final int ROUNDS = 3;
+    static final int LAST_ROUND = 2;
 
     private static final Set<String> SETS_WITH_BACKUP = Set.of("level-3", "on-disk");
 
@@ -65,6 +65,12 @@ public final class RecipeData {
                         new QueueSample(directory.resolve("leases")));
             case "level-2" -> List.of(new MapHistorySample(), new DeadLetterSample());
             case "level-3" -> List.of(new QuotaSample(), new LockSessionSample());
+            case "level-4" ->
+                List.of(
+                        new CounterSample(), // gives the earlier rounds something to take a snapshot of
+                        new BatchedRenewalSample(),
+                        new ConfirmationSample(directory.resolve("confirmations")));
+            case "halts" -> List.of(new HaltSample());
             case "on-disk" -> List.of(new FilesSample(), new RocksSample());
             default -> throw new IllegalArgumentException("Unknown set: " + set);
         };
@@ -81,7 +87,7 @@ public final class RecipeData {
                 snapshotsTaken.release();
             }
         });
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round <= LAST_ROUND; round++) {
             if (round > 0 && takesSnapshots) {
                 snapshotDue.set(true);
                 snapshotsTaken.acquire();

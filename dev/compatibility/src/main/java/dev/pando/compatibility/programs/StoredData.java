@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** What the programs that write and read stored data share: their output protocol, options and payloads. */
 public final class StoredData {
@@ -60,6 +61,21 @@ public final class StoredData {
             }
             Thread.sleep(POLL_MS);
         }
+    }
+
+    /** Fails unless opening a member throws, with a message that contains this text. */
+    static void expectRejection(String text, Supplier<Member> open) {
+        Member member;
+        try {
+            member = open.get();
+        } catch (RuntimeException e) {
+            if (String.valueOf(e.getMessage()).contains(text)) {
+                return;
+            }
+            throw e;
+        }
+        member.close();
+        throw new IllegalStateException("A member started instead of failing with '" + text + "'.");
     }
 
     /** The data directory that the writer's member uses within a scenario's directory. */

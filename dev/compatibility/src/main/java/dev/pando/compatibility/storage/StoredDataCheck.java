@@ -11,6 +11,7 @@ import dev.pando.compatibility.programs.LogData;
 import dev.pando.compatibility.programs.RandomData;
 import dev.pando.compatibility.programs.RecipeData;
 import dev.pando.compatibility.programs.StoredData;
+import dev.pando.compatibility.programs.VersionData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Has the release write data and be killed, then compares what the current build reads with what was acknowledged. Also
@@ -26,15 +26,6 @@ import java.util.stream.Stream;
  * format, which it must reject unchanged.
  */
 public final class StoredDataCheck implements Check {
-    /**
-     * Data of one kind.
-     *
-     * @param since the first release that can write it
-     * @param write the arguments of the program that writes, after which comes the scenario's directory
-     * @param reads the same for each way to read the data
-     */
-    private record Scenario(String name, String since, Class<?> program, String write, List<String> reads) {}
-
     private static final List<Scenario> SCENARIOS = List.of(
             new Scenario("log", "0.1", LogData.class, "write", List.of("read", "restore")),
             new Scenario("compacted-log", "0.1", LogData.class, "write-compacted", List.of("read")),
@@ -60,7 +51,10 @@ public final class StoredDataCheck implements Check {
                     "write on-disk",
                     List.of("read on-disk", "restore on-disk")),
             new Scenario(
-                    "live-directories", "0.3", RecipeData.class, "write-log-only on-disk", List.of("read on-disk")));
+                    "live-directories", "0.3", RecipeData.class, "write-log-only on-disk", List.of("read on-disk")),
+            new Scenario("level-4-recipes", "0.4", RecipeData.class, "write level-4", List.of("read level-4")),
+            new Scenario("halts", "0.4", RecipeData.class, "write halts", List.of("read halts")),
+            new Scenario("versions", "0.4", VersionData.class, "write", List.of("read", "restore")));
 
     private static final Pattern BACKUP_REJECTION =
             Pattern.compile("is a backup of format|has format version|protocol level");
@@ -72,18 +66,8 @@ public final class StoredDataCheck implements Check {
 
     @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws InterruptedException {
-        List<String> counts = new ArrayList<>();
-        List<String> problems = new ArrayList<>();
-        for (Scenario scenario : SCENARIOS) {
-            if (!release.isAtLeast(scenario.since())) {
-                continue;
-            }
-            try {
-                counts.add(scenario.name() + " " + writeAndRead(scenario, release, current, sandbox));
-            } catch (IOException e) {
-                problems.add(scenario.name() + ": " + e.getMessage());
-            }
-        }
+        Result stored = Scenario.runAll(SCENARIOS, release, current, sandbox);
+        List<String> problems = new ArrayList<>(stored.problems());
         try {
             offerBackupWithSnapshot(release, current, sandbox);
         } catch (IOException e) {
@@ -94,31 +78,7 @@ public final class StoredDataCheck implements Check {
         } catch (IOException e) {
             problems.add("newer-log-format: " + e.getMessage());
         }
-        return new Result("stored items: " + String.join(", ", counts), problems);
-    }
-
-    /** Returns the number of stored items; fails unless each way to read them yields exactly those. */
-    private static int writeAndRead(Scenario scenario, Build release, Build current, Sandbox sandbox)
-            throws IOException, InterruptedException {
-        Path directory = Files.createDirectory(sandbox.path(scenario.name()));
-        List<String> acknowledged = readUntilWrittenAndKill(
-                sandbox.program(release, scenario.program(), arguments(scenario.write(), directory)));
-        sandbox.cli(current)
-                .runSuccessfully("verify", StoredData.dataDirectory(directory).toString());
-        for (String action : scenario.reads()) {
-            List<String> read = sandbox.program(current, scenario.program(), arguments(action, directory))
-                    .finishSuccessfully();
-            Optional<String> difference = Transcripts.difference(acknowledged, read);
-            if (difference.isPresent()) {
-                throw new IOException(action + ": " + difference.get());
-            }
-        }
-        return acknowledged.size();
-    }
-
-    private static List<String> arguments(String action, Path directory) {
-        return Stream.concat(Stream.of(action.split(" ")), Stream.of(directory.toString()))
-                .toList();
+        return new Result(stored.summary(), problems);
     }
 
     /** Has the current build continue the release's log, which then has segments of both builds' formats. */
@@ -130,7 +90,7 @@ public final class StoredDataCheck implements Check {
         }
         Path directory = Files.createDirectory(sandbox.path("newer-log-format"));
         Path data = StoredData.dataDirectory(directory);
-        List<String> acknowledged = readUntilWrittenAndKill(
+        List<String> acknowledged = Scenario.readUntilWrittenAndKill(
                 sandbox.program(release, LogData.class, List.of("write", directory.toString())));
         acknowledged.addAll(sandbox.program(current, LogData.class, List.of("extend", directory.toString()))
                 .finishSuccessfully());
@@ -168,11 +128,5 @@ public final class StoredDataCheck implements Check {
                 && !BACKUP_REJECTION.matcher(restore.errorOutput()).find()) {
             throw new IOException(restore.describe("neither restored the backup nor named its format or level"));
         }
-    }
-
-    private static List<String> readUntilWrittenAndKill(Child writer) throws IOException, InterruptedException {
-        List<String> acknowledged = writer.linesBefore(StoredData.WRITTEN);
-        writer.kill();
-        return acknowledged;
     }
 }

@@ -24,7 +24,7 @@ import java.util.Set;
  */
 final class CommandRecorder {
     /** The commands whose first argument is a subcommand. */
-    private static final Set<String> PARENTS = Set.of("groups", "queue", "counter");
+    private static final Set<String> PARENTS = Set.of("groups", "queue", "counter", "access");
 
     private final Sandbox sandbox;
     private final Build build;
@@ -52,6 +52,11 @@ final class CommandRecorder {
 
     RunningHost host(String name, String... options) throws IOException, InterruptedException {
         return RunningHost.launch(sandbox, build, path(name), RunningMember.ANY_PORT, List.of(options));
+    }
+
+    /** Starts one of the gate's programs with the build's library. */
+    Child program(Class<?> main, String... arguments) throws IOException {
+        return sandbox.program(build, main, List.of(arguments));
     }
 
     /** Runs a short command. Returns the last object that it printed. */

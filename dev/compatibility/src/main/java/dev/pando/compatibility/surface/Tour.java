@@ -47,6 +47,10 @@ final class Tour {
         if (build.isAtLeast("0.3")) {
             RecipeTour.run(commands, surface);
         }
+        if (build.isAtLeast("0.4")) {
+            new AccessTour(commands, surface).run();
+            new RecoveryTour(commands, surface).run();
+        }
     }
 
     /** Visits hosts, and the other commands that the first release lacks. */

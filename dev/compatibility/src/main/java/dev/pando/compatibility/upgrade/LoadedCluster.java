@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Three member processes, and a client process of the release that writes to them continuously. */
+/** Member processes, three by default, and a client process of the release that writes to them continuously. */
 final class LoadedCluster {
-    private static final int SIZE = 3;
+    private static final int DEFAULT_SIZE = 3;
 
     /** How many writes each combination of builds and leader must acknowledge. */
     private static final int WRITES_PER_STEP = 40;
@@ -42,8 +42,13 @@ final class LoadedCluster {
 
     static LoadedCluster start(Sandbox sandbox, Build release, Workload workload)
             throws IOException, InterruptedException {
+        return start(sandbox, release, workload, DEFAULT_SIZE);
+    }
+
+    static LoadedCluster start(Sandbox sandbox, Build release, Workload workload, int size)
+            throws IOException, InterruptedException {
         List<RunningMember> members = new ArrayList<>();
-        for (int i = 0; i < SIZE; i++) {
+        for (int i = 0; i < size; i++) {
             List<String> command = i == 0
                     ? List.of("start")
                     : List.of("join", "--via", members.get(0).address());
@@ -56,7 +61,7 @@ final class LoadedCluster {
         }
         workload.prepare(release, members.get(0));
         LoadedCluster cluster = new LoadedCluster(sandbox, release, workload, members);
-        cluster.makeLeader(members.get(SIZE - 1));
+        cluster.makeLeader(members.get(size - 1));
         return cluster;
     }
 
@@ -65,7 +70,7 @@ final class LoadedCluster {
      * that both builds lead followers of the other build.
      */
     void rollTo(Build build, List<String> options) throws IOException, InterruptedException {
-        for (int i = 0; i < SIZE; i++) {
+        for (int i = 0; i < members.size(); i++) {
             awaitEnoughWrites(members.get(i));
             restart(i, build, options);
         }
@@ -77,7 +82,7 @@ final class LoadedCluster {
      */
     void upgradeTo(Build build) throws IOException, InterruptedException {
         load = startLoad();
-        for (int i = 0; i < SIZE; i++) {
+        for (int i = 0; i < members.size(); i++) {
             restart(i, build, List.of());
             if (i == 0) {
                 workload.checkMixed(release, members.get(0));
@@ -86,7 +91,8 @@ final class LoadedCluster {
         long deadlineNanos = System.nanoTime() + Child.TIMEOUT.toNanos();
         while (!Statuses.isAtDefaultLevel(members.get(0).http().getJson("/status"))) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                throw new IOException(members.get(SIZE - 1).process().describe("did not raise the protocol level"));
+                throw new IOException(
+                        members.get(members.size() - 1).process().describe("did not raise the protocol level"));
             }
             awaitWritesOnAllMembers();
         }
@@ -148,8 +154,16 @@ final class LoadedCluster {
 
     /** Returns a problem for each member that does not hold exactly the acknowledged writes, in their order. */
     List<String> stopLoadAndCompare() throws IOException, InterruptedException {
-        acknowledged.addAll(load.finishSuccessfully());
+        stopLoad();
+        return compareMembers();
+    }
+
+    List<String> compareMembers() throws IOException, InterruptedException {
         return compare(members);
+    }
+
+    void stopLoad() throws IOException, InterruptedException {
+        acknowledged.addAll(load.finishSuccessfully());
     }
 
     private List<String> compare(List<RunningMember> readers) throws IOException, InterruptedException {
@@ -165,7 +179,7 @@ final class LoadedCluster {
         return acknowledged.size();
     }
 
-    private List<String> restoreAndCompare(Build build, Path backup) throws IOException, InterruptedException {
+    List<String> restoreAndCompare(Build build, Path backup) throws IOException, InterruptedException {
         List<String> command = concat(List.of("start", "--restore", backup.toString()), workload.memberOptions());
         RunningMember restored = RunningMember.launch(
                 sandbox, build, sandbox.path("restored-" + build.name()), RunningMember.ANY_PORT, command);
@@ -181,12 +195,20 @@ final class LoadedCluster {
     }
 
     private void restart(int position, Build build, List<String> options) throws IOException, InterruptedException {
-        List<String> command = concat(concat(List.of("resume"), workload.memberOptions()), options);
-        RunningMember stopped = members.get(position);
-        stopped.process().terminate();
-        members.set(position, RunningMember.launch(sandbox, build, stopped.data(), stopped.address(), command));
+        stop(position);
+        resume(position, build, options);
         awaitWritesOnAllMembers();
         makeLeader(members.get(position));
+    }
+
+    void stop(int position) throws IOException, InterruptedException {
+        members.get(position).process().terminate();
+    }
+
+    void resume(int position, Build build, List<String> options) throws IOException, InterruptedException {
+        List<String> command = concat(concat(List.of("resume"), workload.memberOptions()), options);
+        RunningMember stopped = members.get(position);
+        members.set(position, RunningMember.launch(sandbox, build, stopped.data(), stopped.address(), command));
     }
 
     private void awaitEnoughWrites(RunningMember member) throws IOException, InterruptedException {
@@ -204,12 +226,17 @@ final class LoadedCluster {
         awaitWritesOnAllMembers();
     }
 
-    /** Waits for new acknowledgements, and then until every member has applied them: a quorum is not enough. */
-    private void awaitWritesOnAllMembers() throws IOException, InterruptedException {
+    /** Waits for new acknowledgements. */
+    void awaitWrites() throws IOException, InterruptedException {
         acknowledged.addAll(load.availableLines());
         for (int i = 0; i < WRITES_PER_STEP; i++) {
             acknowledged.add(load.line());
         }
+    }
+
+    /** Waits for new acknowledgements, and then until every member has applied them: a quorum is not enough. */
+    void awaitWritesOnAllMembers() throws IOException, InterruptedException {
+        awaitWrites();
         awaitOnAllMembers(acknowledged.get(acknowledged.size() - 1));
     }
 

@@ -2,7 +2,6 @@ package dev.pando.compatibility.upgrade;
 
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
-import dev.pando.compatibility.harness.Json;
 import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.harness.Sandbox;
 import java.io.IOException;
@@ -44,17 +43,12 @@ public final class UpgradeCheck implements Check {
         problems.addAll(cluster.visitWith(release, current));
         cluster.useNewFeatures();
         upgradedLevel = cluster.protocolLevel();
-        if (upgradedLevel > highestLevel(release, sandbox)) {
+        if (upgradedLevel > sandbox.cli(release).highestProtocolLevel()) {
             cluster.expectNoRollback();
         }
         return new Result(
                 "%d acknowledged writes, from protocol level %d to %d"
                         .formatted(cluster.acknowledgedWrites(), level, upgradedLevel),
                 problems);
-    }
-
-    private static int highestLevel(Build build, Sandbox sandbox) throws IOException, InterruptedException {
-        String printed = sandbox.cli(build).runSuccessfully("version", "--json");
-        return Json.parse(printed).requiredAt("/formats/wire").asInt();
     }
 }
