@@ -27,8 +27,12 @@ public enum Consistency {
      */
     LEASE,
     /**
-     * A read of the state that this member has applied. It never waits and works without a leader, but may be
-     * arbitrarily stale. Reads of one state machine on one member are monotonic while that member runs.
+     * A read of the state that this member has applied. It works without a leader, but may be arbitrarily stale. Reads
+     * of one state machine on one member are monotonic while that member runs.
+     *
+     * <p>After a restart, the read waits until the member has replayed the entries that it knows to be committed. If the
+     * member was closed, these include every write that was made through it. After a crash, the latest writes may be
+     * missing until the member reaches a leader.
      */
     LOCAL
 }

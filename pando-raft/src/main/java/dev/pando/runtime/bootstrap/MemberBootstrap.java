@@ -266,7 +266,7 @@ public final class MemberBootstrap {
             RaftNode node = new RaftNode(resources);
             CompletableFuture<Void> closed = loops.snapshotsGuard.newFuture();
             LocalMember member = new LocalMember(node, resources, closed);
-            node.onStop(new MemberShutdown(resources, node.components(), member, listening, directory, closed));
+            node.onStop(new MemberShutdown(resources, node, member, listening, directory, closed));
             loops.attach(identity.member(), node::fail, node.components().repairCoordinator::found, log);
             if (environment.groupName() != null
                     && options.machines().stream()

@@ -22,7 +22,7 @@ import org.slf4j.event.Level;
  */
 record MemberShutdown(
         NodeResources resources,
-        NodeComponents components,
+        RaftNode node,
         LocalMember member,
         Transport.Listening listening,
         DataDirectory directory,
@@ -31,6 +31,7 @@ record MemberShutdown(
 
     @Override
     public void stopped(RaftException reason, @Nullable Throwable cause) {
+        NodeComponents components = node.components();
         member.nodeStopped(reason);
         if (components.machines != null) {
             components.machines.close(reason);
@@ -43,12 +44,13 @@ record MemberShutdown(
         Cleanup.closeTransport(listening::close, resources.log());
         components.dispatcher.end(cause);
         Cleanup.closeTransport(resources.environment()::close, resources.log());
+        Runnable saveCommitIndex = cause == null ? components.savedCommitIndex.prepareSave(node.core()) : () -> {};
         MemberLoops loops = resources.loops();
         // Pass through each loop that uses the disk, so that its queued work finishes before the data is closed.
         Executor afterMachines = components.machines == null ? loops.machines : components.machines::closeInstances;
         afterMachines.execute(
                 () -> loops.snapshots.execute(() -> loops.reader.execute(() -> loops.writer.execute(() -> {
-                    closeData();
+                    closeData(saveCommitIndex);
                     loops.callbacks.execute(() -> {
                         loops.close();
                         Futures.complete(closed, null, cause);
@@ -56,9 +58,10 @@ record MemberShutdown(
                 }))));
     }
 
-    private void closeData() {
+    private void closeData(Runnable saveCommitIndex) {
         try {
             resources.store().close();
+            saveCommitIndex.run();
         } catch (IOException e) {
             resources.log().log(Level.WARN, e, "The log in {} could not be closed cleanly.", directory.path());
         } finally {

@@ -25,6 +25,7 @@ import dev.pando.runtime.log.Applier;
 import dev.pando.runtime.log.AsyncLogWriter;
 import dev.pando.runtime.log.CatchUpLimiter;
 import dev.pando.runtime.log.EntryDispatcher;
+import dev.pando.runtime.log.SavedCommitIndex;
 import dev.pando.runtime.membership.AddressUpdater;
 import dev.pando.runtime.membership.ClusterBootstrap;
 import dev.pando.runtime.membership.ConfigChangeQueue;
@@ -84,6 +85,7 @@ public final class NodeComponents {
     public final LogCompactor compactor;
     public final CompactionRequests compactions;
     public final StatusPublisher statusPublisher;
+    public final SavedCommitIndex savedCommitIndex;
 
     /** Null if no state machines are registered, and the application uses the log directly. */
     public final @Nullable StateMachineRunner machines;
@@ -137,7 +139,8 @@ public final class NodeComponents {
     final PacketRouter packetRouter;
     final StateChangeNotifier stateChanges;
 
-    NodeComponents(RaftNode node, NodeResources resources) {
+    NodeComponents(RaftNode node, NodeResources resources, SavedCommitIndex savedCommitIndex) {
+        this.savedCommitIndex = savedCommitIndex;
         NodeConfig config = resources.config();
         MemberLoops loops = resources.loops();
         LogStore store = resources.store();

@@ -29,6 +29,7 @@ import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.env.ReplicaBudgets;
+import dev.pando.runtime.log.SavedCommitIndex;
 import dev.pando.runtime.quiescence.Quiescence;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
@@ -87,16 +88,17 @@ public final class RaftNode implements NodeContext {
     public RaftNode(NodeResources resources) {
         this.resources = resources;
         long randomSeed = resources.environment().random();
+        SavedCommitIndex savedCommitIndex = new SavedCommitIndex(resources);
         this.core = new RaftCore(
                 config().core(),
                 group(),
                 self(),
                 resources.store().recoveredHardState(),
-                resources.store().recoveredLog(),
+                savedCommitIndex.recover(),
                 randomSeed);
         core.avoidPastTerms(randomSeed);
         this.observer = resources.environment().observer();
-        this.components = new NodeComponents(this, resources);
+        this.components = new NodeComponents(this, resources, savedCommitIndex);
         this.quiescence = components.quiescence;
         loop().afterTasks(this::flush);
         observer.onStart(core, resources.store());
@@ -426,7 +428,8 @@ public final class RaftNode implements NodeContext {
         return stopped;
     }
 
-    @Nullable Throwable stopCause() {
+    @Nullable
+    Throwable stopCause() {
         return stopCause;
     }
 

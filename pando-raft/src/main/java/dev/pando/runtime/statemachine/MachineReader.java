@@ -48,6 +48,9 @@ public final class MachineReader {
     private final RunningQueries running;
     private final ConcurrentReads concurrent;
 
+    /** The commit index at the member's start. No read runs before it is applied, not even a local one. */
+    private final long startIndex;
+
     /** The results of pending reads, in request order. Guarded by itself. */
     private final Map<Long, CompletableFuture<?>> pending = new LinkedHashMap<>();
 
@@ -60,10 +63,12 @@ public final class MachineReader {
 
     MachineReader(
             NodeResources resources,
+            long startIndex,
             HostedMachines machines,
             HaltController halts,
             AppliedIndexWaiters waiters,
             InitialFilesComparison initialFiles) {
+        this.startIndex = startIndex;
         this.initialFiles = initialFiles;
         this.loop = resources.loops().machines;
         this.callbackLoop = resources.loops().callbacks;
@@ -168,7 +173,7 @@ public final class MachineReader {
             if (machines.isStopped()) {
                 task.run();
             } else {
-                waiters.await(index, task, stopped -> task.run());
+                waiters.await(Math.max(index, startIndex), task, stopped -> task.run());
             }
         });
     }
@@ -294,7 +299,7 @@ public final class MachineReader {
         abstract void notRun(RaftException reason);
 
         void start(long index) {
-            loop.execute(() -> whenApplied(index, () -> begin(index)));
+            loop.execute(() -> whenApplied(Math.max(index, startIndex), () -> begin(index)));
         }
 
         void whenApplied(long index, Runnable task) {
