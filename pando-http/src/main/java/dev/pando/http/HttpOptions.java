@@ -71,7 +71,7 @@ public final class HttpOptions {
      * @param keepAlive how long a stream may be idle before a keep-alive is sent
      * @param bodyBytes the limit on the total size of buffered request bodies
      * @param nanoTime the clock for client timeouts
-     * @param stopTimeout how long closing waits for the requests in flight
+     * @param stopTimeout how long closing waits for the requests in flight while no entry is applied
      */
     record Tuning(Duration keepAlive, long bodyBytes, LongSupplier nanoTime, Duration stopTimeout) {
         static final Tuning DEFAULTS = new Tuning(
@@ -345,7 +345,8 @@ public final class HttpOptions {
         return tokens;
     }
 
-    @Nullable TlsOptions tls() {
+    @Nullable
+    TlsOptions tls() {
         return tls;
     }
 

@@ -79,6 +79,9 @@ public final class HttpServer implements AutoCloseable {
     /** Timeout for idle connections during shutdown. */
     private static final long SHUTDOWN_IDLE_MS = 50;
 
+    /** How long the progress of a state machine may prolong the shutdown. */
+    private static final long MAX_SHUTDOWN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final Server server;
     private final GracefulHandler requests;
     private final ClientConnector connector;
@@ -277,8 +280,8 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * Stops the server. Ends all streams, and waits up to 2 s for other requests in flight to complete. The member or
-     * host keeps running. Idempotent.
+     * Stops the server. Ends all streams, and waits up to 2 s for other requests in flight to complete. While entries are
+     * being applied, it waits longer, up to 30 s. The member or host keeps running. Idempotent.
      */
     @Override
     public synchronized void close() {
@@ -299,12 +302,21 @@ public final class HttpServer implements AutoCloseable {
      * response that is just being written. Waits even if interrupted, but not for stalled clients.
      */
     private void awaitRequests(CompletableFuture<Void> finished) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(server.getStopTimeout());
+        long endNanos = System.nanoTime() + MAX_SHUTDOWN_NANOS;
         while (!finished.isDone()) {
-            if (System.nanoTime() - deadlineNanos >= 0) {
+            long progress = api.progress();
+            awaitStopTimeout(finished);
+            boolean mayBeBehindBacklog = api.progress() != progress && System.nanoTime() - endNanos < 0;
+            if (!finished.isDone() && !mayBeBehindBacklog) {
                 server.setStopTimeout(0);
                 return;
             }
+        }
+    }
+
+    private void awaitStopTimeout(CompletableFuture<Void> finished) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(server.getStopTimeout());
+        while (!finished.isDone() && System.nanoTime() - deadlineNanos < 0) {
             connector.timeOutStalledClients();
             finished.handle((done, failure) -> true)
                     .completeOnTimeout(false, SHUTDOWN_IDLE_MS, TimeUnit.MILLISECONDS)

@@ -1,6 +1,8 @@
 package dev.pando.http.endpoints;
 
+import dev.pando.MachinesStatus;
 import dev.pando.Member;
+import dev.pando.Status;
 import dev.pando.http.context.ServerContext;
 import dev.pando.http.request.Api;
 import dev.pando.http.request.Route;
@@ -53,6 +55,12 @@ public final class MemberApi implements Api {
     @Override
     public List<Route> routes() {
         return routes;
+    }
+
+    @Override
+    public long progress() {
+        Status status = service.member().status();
+        return status.machines().map(MachinesStatus::appliedIndex).orElse(status.appliedIndex());
     }
 
     @Override

@@ -147,6 +147,10 @@ public final class GroupApis {
         known.api.close();
     }
 
+    long progress() {
+        return served.values().stream().mapToLong(known -> known.api.progress()).sum();
+    }
+
     void close() {
         served.values().forEach(known -> known.api.close());
     }

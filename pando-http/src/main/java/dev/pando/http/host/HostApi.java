@@ -92,6 +92,11 @@ public final class HostApi implements Api {
     }
 
     @Override
+    public long progress() {
+        return groups.progress();
+    }
+
+    @Override
     public void close() {
         groups.close();
         hosts.ifPresent(HostsClient::close);

@@ -23,6 +23,9 @@ public interface Api {
         return RecipePaths.candidates(routes(), path);
     }
 
+    /** Returns a number that changes whenever a member that is served applies entries. */
+    long progress();
+
     /** Called every second. */
     void tick();
 
