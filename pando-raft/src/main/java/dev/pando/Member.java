@@ -394,6 +394,10 @@ public interface Member extends AutoCloseable {
      * election timeouts. A failure to leave is logged, not thrown; call {@link #leave} to learn the outcome. This method
      * is idempotent. An interrupt does not end the wait, and the interrupt status stays set.
      *
+     * <p>The member first finishes the appends, commands and reads that it has accepted. Later appends and commands fail
+     * without effect, and callers that wait for a lock leave its queue. The member waits up to 30 s, and gives up earlier
+     * if it has no quorum or applies nothing. Only then can an accepted call fail with {@link OutcomeUnknownException}.
+     *
      * <p>A snapshot that is being written or restored is abandoned: the state machine's next call on its stream throws
      * {@link ClosedException}. No data is lost, because the log and the previous snapshot remain.
      *

@@ -483,9 +483,10 @@ public interface PandoClient extends AutoCloseable {
     }
 
     /**
-     * Closes the client. Pending appends fail with {@link OutcomeUnknownException} if they were sent, and with
-     * {@link NotDoneException} otherwise. It waits up to 500 ms for the cluster to end the client's session, which
-     * otherwise expires. This method is idempotent.
+     * Closes the client. Appends and commands that were not sent yet fail with {@link NotDoneException}. This method
+     * waits for the responses to those that were sent, for up to 30 s. If no response arrives for 2 s, the remaining ones
+     * fail with {@link OutcomeUnknownException}. It then waits up to 500 ms for the cluster to end the client's session,
+     * which otherwise expires. Callers that wait for a lock fail, and leave its queue. This method is idempotent.
      */
     @Override
     void close();

@@ -12,6 +12,7 @@ import dev.pando.client.append.AppendCompleter;
 import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.append.ClientAppender;
+import dev.pando.client.append.LastAppends;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.client.request.ClientQuery;
@@ -71,6 +72,10 @@ final class ClientEngine implements FailoverConnection.Owner {
     private final Collection<LeaveRequest> leaveRequests = new ArrayList<>();
     private final Collection<CompactRequest> compactRequests = new ArrayList<>();
     private @Nullable CompletableFuture<FailoverConnection.Peer> connecting;
+
+    /** Whether a closed client has stopped waiting for its appends in flight. */
+    private boolean isAppenderClosed;
+
     private long lastRequestId = FailoverConnection.PING;
 
     /** The member of a leave request that is in flight or in doubt. A retry must not remove another member. */
@@ -174,7 +179,8 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     /** Returns the member that the client is, or was last, connected to. */
-    @Nullable MemberId member() {
+    @Nullable
+    MemberId member() {
         return member;
     }
 
@@ -264,7 +270,8 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     /**
-     * Fails all pending calls, ends the session if the cluster responds promptly, then stops the loop.
+     * Waits for the {@link LastAppends}, fails all other calls, ends the session if the cluster responds promptly, then
+     * stops the loop.
      *
      * @param cause the failure that stops the client, or null if the application closed it
      */
@@ -322,7 +329,7 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     @Override
     public void onPacket(Packet packet) {
-        if (closed != null) {
+        if (isAppenderClosed) {
             appender.receivedAfterClose(packet);
         } else if (packet instanceof Packet.Appended appended) {
             appender.received(appended);
@@ -413,7 +420,7 @@ final class ClientEngine implements FailoverConnection.Owner {
                 affinity.reset();
             }
             batcher.close().forEach(append -> failUnsent(append, why));
-            appender.close("The client was closed.");
+            appender.failUnsent("The client was closed.");
             completer.flush();
             List.copyOf(leaveRequests).forEach(request -> request.fail("The client was closed."));
             List.copyOf(compactRequests).forEach(request -> request.fail("The client was closed."));
@@ -425,6 +432,20 @@ final class ClientEngine implements FailoverConnection.Owner {
             calls.failAll();
             limiter.close();
             if (isGraceful) {
+                new LastAppends(loop, appender, () -> closeAppender(true)).await();
+            } else {
+                closeAppender(false);
+            }
+        }
+    }
+
+    private void closeAppender(boolean endsSession) {
+        isAppenderClosed = true;
+        try {
+            appender.close("The client was closed.");
+            completer.flush();
+        } finally {
+            if (endsSession) {
                 appender.endSession(this::terminate);
             } else {
                 terminate();

@@ -22,6 +22,7 @@ import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.client.append.ClientPayload;
+import dev.pando.client.append.LastAppends;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
@@ -65,7 +66,7 @@ public final class RemoteClient implements PandoClient {
 
     private static final int MAX_PENDING = 1024;
     private static final long MAX_PENDING_BYTES = 16 << 20;
-    private static final long SHUTDOWN_TIMEOUT_MS = 5_000;
+    private static final long SHUTDOWN_TIMEOUT_MS = TimeUnit.NANOSECONDS.toMillis(LastAppends.TIMEOUT_NANOS) + 5_000;
 
     private final ClientResources resources;
     private final KnownAddresses addresses;
@@ -460,7 +461,8 @@ public final class RemoteClient implements PandoClient {
         if (engine.withdraw(append)) {
             throw new NotDoneException(why + " The request was not sent.", cause);
         }
-        if (result.isDone() && !result.isCompletedExceptionally()) {
+        result.cancel(false); // so that closing the client does not wait for the response
+        if (!result.isCompletedExceptionally()) {
             return result.join();
         }
         throw new OutcomeUnknownException(
@@ -494,7 +496,7 @@ public final class RemoteClient implements PandoClient {
         return new IllegalStateException("The client failed with an unexpected error.", e.getCause());
     }
 
-    /** Waits for the engine to shut down, which takes half a second at most. */
+    /** Waits for the engine to shut down, which has timeouts of its own. */
     private void awaitShutdown(CompletableFuture<?> ended) throws InterruptedException {
         try {
             ended.get(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);

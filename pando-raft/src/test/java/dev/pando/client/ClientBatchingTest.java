@@ -5,7 +5,6 @@ import static dev.pando.client.ClientWorld.seconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Appended;
-import dev.pando.OutcomeUnknownException;
 import dev.pando.client.append.ClientPayload;
 import dev.pando.transport.Packet;
 import dev.pando.transport.testing.MemoryOptions;
@@ -82,7 +81,7 @@ final class ClientBatchingTest {
 
         world.await(client.close(null));
 
-        assertThat(world.failure(batched)).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(batched).isCompleted();
         assertThat(world.cluster.texts()).containsExactly("opens the session", "in flight", "batched");
     }
 }

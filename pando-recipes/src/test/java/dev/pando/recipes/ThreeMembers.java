@@ -59,6 +59,7 @@ final class ThreeMembers<C, R> implements SimulatedMachine.Owner {
     private int crashes;
 
     private SimulatedMachine lastClient;
+    private ThreadlessClient lastStarted;
 
     /** @param factory creates the state machine for member 0, 1 or 2 */
     ThreeMembers(long seed, MachineType<C, R> type, Function<Integer, StateMachine<C, R>> factory) {
@@ -90,7 +91,8 @@ final class ThreeMembers<C, R> implements SimulatedMachine.Owner {
     record Submitted<K, T>(K key, CompletableFuture<T> future) {
 
         /** Returns the result, or null if the operation failed or has not completed. */
-        @Nullable T result() {
+        @Nullable
+        T result() {
             return future.isDone() && !future.isCompletedExceptionally() ? future.join() : null;
         }
 
@@ -166,7 +168,12 @@ final class ThreeMembers<C, R> implements SimulatedMachine.Owner {
         lastClient = world.machine(this);
         lastClient.startClient(
                 (loop, transport) -> started.add(new ThreadlessClient(loop, transport, random.split(), via)));
-        return started.get(0);
+        lastStarted = started.get(0);
+        return lastStarted;
+    }
+
+    void closeLastClient() {
+        lastStarted.close();
     }
 
     /** Returns the host of the client that was started last. */

@@ -145,6 +145,23 @@ public final class ClientAppender {
         return !window.isEmpty();
     }
 
+    /** Returns the number of appends in flight whose callers have not given up. */
+    int awaitedInFlight() {
+        int count = 0;
+        for (long sequence = window.first(); sequence < window.first() + window.size(); sequence++) {
+            ClientAppend append = window.get(sequence);
+            if (append != null && !append.result().isDone()) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    /** Fails the appends that were not sent, because the client is closing. Those in flight continue. */
+    public void failUnsent(String why) {
+        failWaiting(why + " The request was not sent.", NotDoneException::new);
+    }
+
     /** While held, no further append gets a sequence number. Afterwards, {@link #proceed} sends them. */
     public void holdNewAppends(boolean isHeld) {
         isHoldingNewAppends = isHeld;

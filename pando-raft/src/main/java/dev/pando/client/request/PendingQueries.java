@@ -72,6 +72,7 @@ final class PendingQueries {
     private final Set<QueryRequest> held = new LinkedHashSet<>();
 
     private boolean isCheckScheduled;
+    private boolean isClosed;
 
     /** By state machine id, the latest halt that every reachable member has reported. */
     private final Map<Integer, ClusterHalt> clusterHalts = new HashMap<>();
@@ -109,6 +110,7 @@ final class PendingQueries {
     }
 
     void close() {
+        isClosed = true;
         watchdog.close();
     }
 
@@ -270,7 +272,9 @@ final class PendingQueries {
 
         /** Called when the result is complete, which the caller may have caused. */
         void withdraw() {
-            if (isAtMember && hasLongWaits() && connection.isUp()) {
+            // A closed client leaves its waits at the member, which cleans up after them when the connection ends.
+            boolean isAbandoned = isClosed && call.isAwaited();
+            if (isAtMember && !isAbandoned && hasLongWaits() && connection.isUp()) {
                 connection.send(new Packet.TailCancel(id));
             }
             remove();

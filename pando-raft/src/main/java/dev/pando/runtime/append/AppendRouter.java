@@ -16,6 +16,7 @@ import dev.pando.transport.Packet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -216,11 +217,14 @@ public final class AppendRouter {
         opener.fromMember(connection, sender, open);
     }
 
-    /** Handles a request to close a client's session, from the client or from the member that forwards it. */
-    public void closeSession(Connection sender, Packet.CloseSession close) {
-        if (!close.forwarded()) {
-            clients.attach(close.session(), sender);
-        }
+    /** Handles a client's request to close its session, once a future has completed on the node's loop. */
+    public void closeForClient(Connection client, Packet.CloseSession close, CompletableFuture<Void> mayClose) {
+        clients.attach(close.session(), client);
+        CompletableFuture<?> unused = mayClose.thenRun(() -> opener.close(client, close));
+    }
+
+    /** Handles a request to close a client's session that another member has forwarded. */
+    public void closeForMember(Connection sender, Packet.CloseSession close) {
         opener.close(sender, close);
     }
 

@@ -88,7 +88,8 @@ public final class MemberSession {
     /** Checks an append before it gets a sequence number. */
     public interface Precheck {
         /** Returns why the payload must not be sent, or null if it may. */
-        @Nullable String problemWith(int machine, byte[] payload);
+        @Nullable
+        String problemWith(int machine, byte[] payload);
 
         /** Returns whether a problem may end with a protocol level that has yet to be committed or truncated. */
         default boolean isLevelPending() {
@@ -152,11 +153,14 @@ public final class MemberSession {
             complete(failures(appends, closeCause));
             return;
         }
-        if (rejectionMessage != null) {
-            complete(failures(appends, new ClosedException(rejectionMessage)));
-            return;
+        if (rejectionMessage == null) {
+            enqueue(appends);
+        } else {
+            List<PendingAppend<?>> rejected =
+                    appends.stream().filter(append -> !append.isCleanup()).toList();
+            complete(failures(rejected, new ClosedException(rejectionMessage)));
+            enqueue(appends.stream().filter(PendingAppend::isCleanup).toList());
         }
-        enqueue(appends);
         sendPending();
     }
 
@@ -172,7 +176,7 @@ public final class MemberSession {
         }
     }
 
-    /** Rejects new appends. Earlier ones still complete. */
+    /** Rejects new appends, except cleanups. Earlier ones still complete. */
     public void rejectAppends(String why) {
         batcher.flush();
         rejectionMessage = why;

@@ -44,6 +44,11 @@ public abstract sealed class PendingAppend<T> extends GuardedFuture<T> implement
 
     abstract PendingBytesLimiter limiter();
 
+    /** Returns whether the member itself submits this, to clean up after a caller. A closing member still sends it. */
+    boolean isCleanup() {
+        return false;
+    }
+
     @Override
     protected final BlockingGuard guard() {
         return limiter().guard();

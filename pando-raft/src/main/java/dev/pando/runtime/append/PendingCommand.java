@@ -16,8 +16,11 @@ public final class PendingCommand<R> extends PendingAppend<R> {
         private final MachineType<C, R> type;
         private final int id;
         private final PendingBytesLimiter limiter;
+        private final boolean isCleanup;
 
-        public Target(MachineType<C, R> type, PendingBytesLimiter limiter) {
+        /** @param isCleanup see {@link PendingAppend#isCleanup} */
+        public Target(MachineType<C, R> type, PendingBytesLimiter limiter, boolean isCleanup) {
+            this.isCleanup = isCleanup;
             this.type = type;
             this.id = type.id();
             this.limiter = limiter;
@@ -43,6 +46,11 @@ public final class PendingCommand<R> extends PendingAppend<R> {
     @Override
     PendingBytesLimiter limiter() {
         return target.limiter;
+    }
+
+    @Override
+    boolean isCleanup() {
+        return target.isCleanup;
     }
 
     @Override

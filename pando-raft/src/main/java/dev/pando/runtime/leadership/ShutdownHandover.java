@@ -2,7 +2,6 @@ package dev.pando.runtime.leadership;
 
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.health.ClusterHealth;
@@ -12,13 +11,12 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shuts a leader down gracefully: finishes its own appends, then transfers leadership (§3.10) so that the other members
- * need not wait for an election timeout. It waits at most one election timeout, and not at all if no voter can take
- * over. Runs on the node's event loop.
+ * Stops a closing member. A leader first transfers leadership (§3.10), so that the other members need not wait for an
+ * election timeout. It waits at most one election timeout, and not at all if no voter can take over. Runs on the node's
+ * event loop.
  */
 public final class ShutdownHandover {
     private final NodeContext node;
-    private final MemberSession memberSession;
     private final LeaderRequests leaderRequests;
     private final PeerConnections peers;
     private final ClusterHealth health;
@@ -26,14 +24,9 @@ public final class ShutdownHandover {
     private boolean isTransferring;
 
     public ShutdownHandover(
-            NodeContext node,
-            MemberSession memberSession,
-            LeaderRequests leaderRequests,
-            PeerConnections peers,
-            ClusterHealth health) {
+            NodeContext node, LeaderRequests leaderRequests, PeerConnections peers, ClusterHealth health) {
         this.health = health;
         this.node = node;
-        this.memberSession = memberSession;
         this.leaderRequests = leaderRequests;
         this.peers = peers;
         this.ticksLeft = node.config().electionTicks();
@@ -41,9 +34,6 @@ public final class ShutdownHandover {
 
     /** Stops the node, either immediately or after the transfer. */
     public void begin() {
-        if (successor() != null) {
-            memberSession.rejectAppends("The member is closing.");
-        }
         proceed();
     }
 
@@ -60,7 +50,7 @@ public final class ShutdownHandover {
         boolean isLost = successor != null && !peers.isOpen(successor);
         if (isLost || (successor == null && !isTransferring)) {
             node.stop(null);
-        } else if (!isTransferring && memberSession.isIdle()) {
+        } else if (!isTransferring) {
             isTransferring = true;
             Packet.Transfer request = new Packet.Transfer(node.nextRequestId(), successor, false);
             leaderRequests.handle(request, response -> node.stop(null)); // stop whether or not it succeeded

@@ -130,7 +130,12 @@ public final class LocalLog implements Log {
     }
 
     <C, R> PendingCommand.Target<C, R> target(MachineType<C, R> type) {
-        return new PendingCommand.Target<>(type, limiter);
+        return new PendingCommand.Target<>(type, limiter, /* isCleanup= */ false);
+    }
+
+    <C, R> CompletableFuture<R> submitCleanup(MachineType<C, R> type, C command) {
+        PendingCommand.Target<C, R> target = new PendingCommand.Target<>(type, limiter, /* isCleanup= */ true);
+        return submitAsync(target.pending(command), /* hasReserve= */ true);
     }
 
     <R> R submit(PendingCommand<R> command, Duration timeout) {
@@ -174,11 +179,10 @@ public final class LocalLog implements Log {
         List<PendingPayload> appends = new ArrayList<>(payloads.size());
         List<Appended> where = new ArrayList<>(payloads.size());
         try {
-            for (byte[] payload : payloads) {
-                PendingPayload append = new PendingPayload(limiter, payload);
-                awaitCapacity(payload.length, deadlineNanos);
-                enqueue(append);
-                appends.add(append);
+            if (payloads.size() > 1) {
+                enqueueBatch(payloads, deadlineNanos, appends);
+            } else {
+                enqueueEach(payloads, deadlineNanos, appends);
             }
             for (PendingPayload append : appends) {
                 where.add(await(append, deadlineNanos));
@@ -195,6 +199,32 @@ public final class LocalLog implements Log {
             throw e;
         }
         return where;
+    }
+
+    /** Enqueues several payloads. A member that begins to close accepts either all of them or none. */
+    private void enqueueBatch(List<byte[]> payloads, long deadlineNanos, List<PendingPayload> enqueued) {
+        RaftException reason = closed;
+        if (reason != null) {
+            throw new ClosedException(reason.getMessage() + " No payload was appended.", reason);
+        }
+        String rejection = components.acceptedCalls.tryQueueBatch();
+        if (rejection != null) {
+            throw new NotDoneException(rejection + " No payload was appended.", new ClosedException(rejection));
+        }
+        try {
+            enqueueEach(payloads, deadlineNanos, enqueued);
+        } finally {
+            components.acceptedCalls.batchQueued();
+        }
+    }
+
+    private void enqueueEach(List<byte[]> payloads, long deadlineNanos, List<PendingPayload> enqueued) {
+        for (byte[] payload : payloads) {
+            PendingPayload append = new PendingPayload(limiter, payload);
+            awaitCapacity(payload.length, deadlineNanos);
+            enqueue(append);
+            enqueued.add(append);
+        }
     }
 
     private void checkNoStateMachines() {

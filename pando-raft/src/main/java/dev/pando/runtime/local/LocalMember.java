@@ -80,7 +80,7 @@ public final class LocalMember implements Member, AccessControlled {
         this.loops = resources.loops();
         this.callbacks = resources.loops().callbacks;
         this.log = new LocalLog(node, components, resources.store(), loops);
-        this.sync = new LocalSync(node, components.requests, callbacks, loops.guard);
+        this.sync = new LocalSync(node, components.requests, components.acceptedCalls, callbacks, loops.guard);
         this.self = new Peer(node.self(), node.advertised(), node.config().isWitness());
         this.group = resources.environment().groupName();
         this.access = resources.access();
@@ -91,7 +91,7 @@ public final class LocalMember implements Member, AccessControlled {
         this.halts = new HaltCalls(node, components.skips, loops, closer);
         this.sessions = new LocalSessions(node, resources, log, sync, closer);
         if (components.machines != null) {
-            components.machines.reader().submitThrough(this);
+            components.machines.reader().submitThrough(log::submitCleanup);
         }
         ControlledServers.add(this, this.closed);
     }

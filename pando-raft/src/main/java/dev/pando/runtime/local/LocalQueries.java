@@ -137,6 +137,9 @@ class LocalQueries<Q, A> implements Queries<Q, A> {
 
     private CompletableFuture<A> start(MachineQuery<Q> request, CompletableFuture<Long> barrier) {
         CompletableFuture<A> result = sync.guard().newFuture();
+        if (request.waitUntilNanos().isEmpty()) {
+            sync.finishBeforeStop(result);
+        }
         CompletableFuture<?> unused = barrier.whenComplete((index, failure) -> {
             if (failure == null) {
                 reader.read(request, index, result);

@@ -1,11 +1,13 @@
 package dev.pando.runtime.local;
 
 import dev.pando.ClientSession;
+import dev.pando.ClosedException;
 import dev.pando.EntryTooLargeException;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
+import dev.pando.RaftException;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.BlockingGuard;
@@ -49,10 +51,25 @@ final class LocalSessions {
     }
 
     CompletableFuture<ClientSession> open(Member member, long ttlMs) {
+        CompletableFuture<Long> opened = new CompletableFuture<>();
+        RaftException rejection = tryAccept(opened);
+        if (rejection != null) {
+            return CompletableFuture.failedFuture(rejection);
+        }
         long session = proxy.newSessionId();
-        CompletableFuture<Long> opened = proxy.open(session, ttlMs);
+        proxy.open(session, ttlMs, opened);
         closer.failOnStop(opened, SessionProxy::memberClosed);
         return loops.guard.wrap(opened).thenApply(index -> new LocalClientSession(member, this, session, index));
+    }
+
+    /** Makes a graceful stop wait for a request, or returns the error if the member is stopping or has stopped. */
+    private @Nullable RaftException tryAccept(CompletableFuture<?> request) {
+        if (closer.isClosed()) {
+            return Failures.closed(
+                    "The member is closed, and the request was not sent. Use another member.", closer.stopCause());
+        }
+        String why = components.acceptedCalls.tryAdd(request);
+        return why == null ? null : new ClosedException(why + " The request was not sent. Use another member.");
     }
 
     BlockingGuard guard() {
@@ -60,7 +77,8 @@ final class LocalSessions {
     }
 
     /** Returns the error for a payload that is too large, or null if the size is allowed. */
-    @Nullable EntryTooLargeException checkSize(int bytes) {
+    @Nullable
+    EntryTooLargeException checkSize(int bytes) {
         if (bytes <= node.config().maxEntryBytes()) {
             return null;
         }
@@ -73,7 +91,8 @@ final class LocalSessions {
      * invalid one by a rejection entry, so that the session continues. This member checks the command itself only if
      * the cluster's protocol level, or the state machine's active version, is too low to rely on that.
      */
-    @Nullable NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
+    @Nullable
+    NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
         int level = components.level.committed();
         int version = components.statusPublisher.activeVersion(type.name());
         boolean isCheckedByLeader = level >= FeatureLevel.REJECTION_ENTRIES && version >= type.version();
@@ -93,6 +112,7 @@ final class LocalSessions {
                         "The member was closed before it had compared the request with the log. Send the same"
                                 + " request to another member.",
                         cause)));
+        components.acceptedCalls.addStep(result);
         new ReuseCheck(request, proxy, log, sync, loops.callbacks, result).begin();
         return result;
     }
@@ -104,9 +124,9 @@ final class LocalSessions {
         if (tooLarge != null) {
             return CompletableFuture.failedFuture(tooLarge);
         }
-        if (closer.isClosed()) {
-            return CompletableFuture.failedFuture(Failures.closed(
-                    "The member is closed, and the request was not sent. Use another member.", closer.stopCause()));
+        RaftException rejection = tryAccept(outcomes);
+        if (rejection != null) {
+            return CompletableFuture.failedFuture(rejection);
         }
         closer.failOnStop(outcomes, SessionProxy::closedInFlight);
         proxy.begin(append);

@@ -11,6 +11,7 @@ import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.runtime.append.AcceptedCalls;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class LocalSync implements Sync {
     private final NodeContext node;
     private final LeaderRequests requests;
+    private final AcceptedCalls calls;
     private final EventLoop callbacks;
     private final BlockingGuard guard;
     private final long timeoutMs;
@@ -48,7 +50,9 @@ public final class LocalSync implements Sync {
 
     private @Nullable RaftException closed;
 
-    LocalSync(NodeContext node, LeaderRequests requests, EventLoop callbacks, BlockingGuard guard) {
+    LocalSync(
+            NodeContext node, LeaderRequests requests, AcceptedCalls calls, EventLoop callbacks, BlockingGuard guard) {
+        this.calls = calls;
         this.guard = guard;
         this.node = node;
         this.requests = requests;
@@ -108,7 +112,14 @@ public final class LocalSync implements Sync {
 
     @Override
     public CompletableFuture<Long> barrierAsync() {
-        return barrierAsync(false);
+        CompletableFuture<Long> barrier = barrierAsync(false);
+        finishBeforeStop(barrier);
+        return barrier;
+    }
+
+    /** Makes a graceful stop wait for a read. */
+    void finishBeforeStop(CompletableFuture<?> read) {
+        calls.addRead(read);
     }
 
     /** @param leaseSuffices whether the leader may respond from its lease */

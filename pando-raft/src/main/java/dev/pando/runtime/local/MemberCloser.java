@@ -15,6 +15,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.membership.MembershipLifecycle;
+import dev.pando.runtime.node.CallWindDown;
 import dev.pando.runtime.node.NodeComponents;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +26,7 @@ import org.slf4j.event.Level;
 /**
  * Implements the two ways to end a {@link LocalMember}. <em>Leaving</em> removes the member from its cluster, and then
  * stops it. <em>Closing</em> stops it gracefully, and first tries to leave only if the member is ephemeral or has the
- * option to leave on close. This class also fails the calls that are pending when the member stops. Called by any
+ * option to leave on close. Both first {@linkplain CallWindDown finish the accepted calls}. This class also fails the calls that are pending when the member stops. Called by any
  * thread.
  */
 final class MemberCloser {
@@ -78,7 +79,8 @@ final class MemberCloser {
     }
 
     /** Returns the failure that stopped the member; null if it is running or was closed normally. */
-    @Nullable Throwable stopCause() {
+    @Nullable
+    Throwable stopCause() {
         return closed.isDone() ? closed.handle((done, cause) -> cause).join() : null;
     }
 
@@ -141,23 +143,42 @@ final class MemberCloser {
     void close() {
         checkMayAwaitStop();
         watch.start();
+        awaitCalls();
         RaftOptions options = node.config().options();
         if ((options.leavesOnClose() || options.isEphemeral()) && !closed.isDone()) {
             tryToLeave(leaveTimeoutMs());
         }
-        windDown();
+        checkpointAndStop();
         awaitStop();
         loops.notifier.awaitLastNotifications();
     }
 
+    private void awaitCalls() {
+        CompletableFuture<?> finished = CompletableFuture.anyOf(finishCalls(), watch.stopped());
+        long timeoutMs = TimeUnit.NANOSECONDS.toMillis(CallWindDown.TIMEOUT_NANOS) + MIN_STOP_TIMEOUT_MS;
+        try {
+            Interrupts.runUninterruptibly(() -> await(finished, timeoutMs, "The member's calls did not finish."));
+        } catch (RaftException blocked) {
+            // The wait for the stop reports what blocks the member.
+        }
+    }
+
+    /** Returns a future that completes when the accepted calls have finished, or never if the member has stopped. */
+    private CompletableFuture<Void> finishCalls() {
+        CompletableFuture<Void> finished = new CompletableFuture<>();
+        node.loop().execute(() -> components.lifecycle.beginClosing().thenRun(() -> finished.complete(null)));
+        return finished;
+    }
+
     void closeAsync(boolean isEphemeral) {
         watch.start();
-        if (node.config().options().leavesOnClose() || isEphemeral) {
-            node.loop().schedule(TimeUnit.MILLISECONDS.toNanos(leaveTimeoutMs()), components.lifecycle::stopGracefully);
-            leaveAsync().whenComplete((left, failure) -> node.loop().execute(components.lifecycle::stopGracefully));
-        } else {
-            windDown();
-        }
+        boolean leaves = node.config().options().leavesOnClose() || isEphemeral;
+        finishCalls().thenRun(leaves ? this::leaveAndStop : this::checkpointAndStop);
+    }
+
+    private void leaveAndStop() {
+        node.loop().schedule(TimeUnit.MILLISECONDS.toNanos(leaveTimeoutMs()), components.lifecycle::stopGracefully);
+        leaveAsync().whenComplete((left, failure) -> node.loop().execute(components.lifecycle::stopGracefully));
     }
 
     private long leaveTimeoutMs() {
@@ -186,22 +207,10 @@ final class MemberCloser {
         }
     }
 
-    /** Stops the node gracefully after two steps that run at the same time, each with a timeout. */
-    private void windDown() {
-        CompletableFuture<?> cleanup = abandonLocalWaits();
-        cancelAfter(cleanup, node.config().electionTimeoutNanos());
+    private void checkpointAndStop() {
         CompletableFuture<?> checkpoint = takeLastCheckpoint();
         cancelAfter(checkpoint, LAST_CHECKPOINT_TIMEOUT_NANOS);
-        CompletableFuture.allOf(cleanup, checkpoint)
-                .whenComplete((result, failure) -> node.loop().execute(components.lifecycle::stopGracefully));
-    }
-
-    /** Fails the callers that wait on a state machine and need a cleanup. Completes after that cleanup. */
-    private CompletableFuture<?> abandonLocalWaits() {
-        if (components.machines == null) {
-            return completedFuture(true);
-        }
-        return components.machines.reader().abandonLocalWaits();
+        checkpoint.whenComplete((result, failure) -> node.loop().execute(components.lifecycle::stopGracefully));
     }
 
     /** Saves the state machines' state, if that costs less than replaying the log at the next start. */

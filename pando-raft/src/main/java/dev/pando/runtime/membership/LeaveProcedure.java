@@ -14,18 +14,22 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes this member from its cluster gracefully: waits for its own appends to finish, transfers leadership, and then
+ * Removes this member from its cluster gracefully: finishes the accepted calls, transfers leadership, and then
  * requests its removal, retrying until the removal commits. Runs on the node's event loop.
  */
 final class LeaveProcedure {
     private final NodeContext node;
     private final MembershipLifecycle lifecycle;
     private final MemberSession memberSession;
+    private final WindDown windDown;
     private final LeaderRequests leaderRequests;
     private final CompletableFuture<Void> future = new CompletableFuture<>();
 
     /** The procedure times out once this falls below 0. */
     private long ticksLeft;
+
+    /** Completes when the accepted calls have finished; null until the member rejects new ones. */
+    private @Nullable CompletableFuture<Void> calls;
 
     private boolean drained;
     private boolean isRequestInFlight;
@@ -40,11 +44,13 @@ final class LeaveProcedure {
             NodeContext node,
             MembershipLifecycle lifecycle,
             MemberSession memberSession,
+            WindDown windDown,
             LeaderRequests leaderRequests,
             long timeoutTicks) {
         this.node = node;
         this.lifecycle = lifecycle;
         this.memberSession = memberSession;
+        this.windDown = windDown;
         this.leaderRequests = leaderRequests;
         this.ticksLeft = timeoutTicks;
         this.transferTicksLeft = 2 * node.config().electionTicks();
@@ -60,9 +66,7 @@ final class LeaveProcedure {
         }
         if (--ticksLeft < 0) {
             fail(new OutcomeUnknownException("Timed out leaving the cluster; the member keeps running. "
-                    + (lastRejection == null
-                            ? "Appends submitted through this member were still pending."
-                            : lastRejection)
+                    + (lastRejection == null ? "Calls made through this member were still pending." : lastRejection)
                     + " Retry the request to leave."));
             return;
         }
@@ -74,13 +78,9 @@ final class LeaveProcedure {
     }
 
     void proceed() {
-        if (isFinished || isRequestInFlight) {
+        if (isFinished || isRequestInFlight || node.isStopped()) {
             return;
         }
-        if (!drained && !memberSession.isIdle()) {
-            return;
-        }
-        drained = true;
         if (node.configuration().voters().size() == 1 && node.configuration().isLastingVoter(node.self())) {
             fail(new NotDoneException(
                     "The last voter cannot leave its cluster, because the log would be lost. Stop it instead."));
@@ -89,6 +89,15 @@ final class LeaveProcedure {
         if (isLastFullVoter()) {
             fail(new NotDoneException("The last full voter cannot leave its cluster, because witnesses cannot serve"
                     + " the application. Stop it instead, or first have another full member join."));
+            return;
+        }
+        if (calls == null) {
+            calls = windDown.begin("The member is leaving its cluster.");
+            CompletableFuture<?> unused = calls.thenRun(this::proceed);
+            return;
+        }
+        drained |= calls.isDone() && memberSession.isIdle();
+        if (!drained) {
             return;
         }
         if (node.isLeader() && transferTicksLeft > 0) {

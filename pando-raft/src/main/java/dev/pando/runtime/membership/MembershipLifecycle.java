@@ -31,6 +31,7 @@ public final class MembershipLifecycle {
 
     private final NodeContext node;
     private final MemberSession memberSession;
+    private final WindDown windDown;
     private final LeaderRequests leaderRequests;
     private final PeerConnections peers;
     private final ProtocolLevelManager levels;
@@ -46,6 +47,7 @@ public final class MembershipLifecycle {
     private @Nullable JoinAbandonment abandonment;
     private @Nullable LeaveProcedure leaving;
     private @Nullable ShutdownHandover handover;
+    private boolean isClosing;
 
     /** The index of the latest applied configuration that contains this member; 0 before the first. */
     private long lastMemberIndex;
@@ -69,6 +71,7 @@ public final class MembershipLifecycle {
             NodeContext node,
             NodeResources resources,
             MemberSession memberSession,
+            WindDown windDown,
             LeaderRequests leaderRequests,
             PeerConnections peers,
             ProtocolLevelManager levels,
@@ -78,6 +81,7 @@ public final class MembershipLifecycle {
         this.health = health;
         this.node = node;
         this.memberSession = memberSession;
+        this.windDown = windDown;
         this.leaderRequests = leaderRequests;
         this.peers = peers;
         this.levels = levels;
@@ -104,9 +108,9 @@ public final class MembershipLifecycle {
         }
     }
 
-    /** Returns whether this member has joined, is listed at its current address, and is not about to stop. */
+    /** Returns whether this member has joined, is listed at its current address, and is not leaving or stopping. */
     public boolean isIdle() {
-        return hasJoined() && isAddressCurrent() && abandonment == null && !isStopping();
+        return hasJoined() && isAddressCurrent() && abandonment == null && handover == null && leaving == null;
     }
 
     // ---- joining ----
@@ -258,11 +262,11 @@ public final class MembershipLifecycle {
                 node,
                 this,
                 memberSession,
+                windDown,
                 leaderRequests,
                 resources.config().joinTimeoutMs() / node.config().core().tickMs());
         leaving = procedure;
         hasAskedToLeave = false;
-        memberSession.rejectAppends("The member is leaving its cluster.");
         procedure.proceed();
         return procedure.future();
     }
@@ -285,7 +289,9 @@ public final class MembershipLifecycle {
     void leaveFailed(LeaveProcedure failed, RaftException cause) {
         leaving = null;
         isLeaveRequestedByOperator = false;
-        memberSession.acceptAppends();
+        if (!isClosing) {
+            windDown.cancel();
+        }
         resources.loops().callbacks.execute(() -> failed.future().completeExceptionally(cause));
     }
 
@@ -328,19 +334,23 @@ public final class MembershipLifecycle {
                         + " again. Join as a new member with an empty data directory."));
     }
 
-    /**
-     * Stops the member gracefully, transferring leadership first if possible. Called when the application closes it.
-     */
+    /** Begins to close the member. The future completes on the node's loop when the accepted calls have finished. */
+    public CompletableFuture<Void> beginClosing() {
+        isClosing = true;
+        return windDown.begin("The member is closing.");
+    }
+
+    /** Stops the member after {@link #beginClosing}, transferring leadership first if possible. */
     public void stopGracefully() {
         if (!node.isStopped() && handover == null) {
-            handover = new ShutdownHandover(node, memberSession, leaderRequests, peers, health);
+            handover = new ShutdownHandover(node, leaderRequests, peers, health);
             handover.begin();
         }
     }
 
     /** Returns whether the member is closing or leaving its cluster. */
     public boolean isStopping() {
-        return handover != null || leaving != null;
+        return isClosing || leaving != null;
     }
 
     public void close() {

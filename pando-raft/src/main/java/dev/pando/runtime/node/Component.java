@@ -324,6 +324,14 @@ enum Component {
         }
     },
 
+    /** Needs ticks only without a quorum, when {@link #STATUS_PUBLISHER} is not idle. */
+    WIND_DOWN {
+        @Override
+        void tick(RaftNode node, NodeComponents components) {
+            components.windDown.tick();
+        }
+    },
+
     LIFECYCLE(StopStage.MEMBERSHIP) {
         @Override
         void tick(RaftNode node, NodeComponents components) {

@@ -2,6 +2,7 @@ package dev.pando.runtime.node;
 
 import dev.pando.core.Ready;
 import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.append.AcceptedCalls;
 import dev.pando.runtime.append.AppendRouter;
 import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.catalog.ActivationCheck;
@@ -53,6 +54,7 @@ import dev.pando.runtime.snapshot.PressureCompaction;
 import dev.pando.runtime.snapshot.SnapshotInstaller;
 import dev.pando.runtime.snapshot.SnapshotRouter;
 import dev.pando.runtime.statemachine.RestartCleanup;
+import dev.pando.runtime.statemachine.SessionCleanup;
 import dev.pando.runtime.statemachine.SkipHandler;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.runtime.statemachine.TimerScheduler;
@@ -79,6 +81,7 @@ public final class NodeComponents {
     public final EntryDispatcher dispatcher;
     public final RepairCoordinator repairCoordinator;
     public final MemberSession memberSession;
+    public final AcceptedCalls acceptedCalls;
     public final LeaderRequestRouter requests;
     public final MembershipLifecycle lifecycle;
     public final ClusterBootstrap bootstrap;
@@ -106,6 +109,8 @@ public final class NodeComponents {
     final CatalogManager catalog;
     final @Nullable TimerScheduler timers;
     final @Nullable RestartCleanup restartCleanup;
+    final SessionCleanup sessionCleanup;
+    final CallWindDown windDown;
     final @Nullable DivergenceDetector divergence;
     final IncarnationRegistry incarnations = new IncarnationRegistry();
     final AsyncLogWriter writer;
@@ -195,8 +200,10 @@ public final class NodeComponents {
         bootstrap = new ClusterBootstrap(node, registry, configChanges);
         unresponsiveMembers = new UnresponsiveMemberRemover(
                 node, configChanges, config.removeUnresponsiveMs(), LEARNERS_JOIN_TIMEOUTS * config.joinTimeoutMs());
+        acceptedCalls = new AcceptedCalls(loops.callbacks);
+        windDown = new CallWindDown(node, this);
         lifecycle = new MembershipLifecycle(
-                node, resources, memberSession, requests, peers, level, dialer, seedGate, health);
+                node, resources, memberSession, windDown, requests, peers, level, dialer, seedGate, health);
         addressUpdater = new AddressUpdater(node, lifecycle, level, requests);
         compactor = new LogCompactor(node, resources, monitor, repairCoordinator, pipeline, peers);
         haltedCompaction = new HaltedCompaction(node, resources, dialer, health, compactor);
@@ -225,6 +232,7 @@ public final class NodeComponents {
         appends = new AppendRouter(node, sessions, memberSession, validator, seedGate, peers, machines);
         timers = machines == null ? null : new TimerScheduler(node, machines, validator);
         restartCleanup = machines == null ? null : new RestartCleanup(node, sessions, memberSession, machines.reader());
+        sessionCleanup = new SessionCleanup(node, sessions, machines);
         divergence = machines == null
                 ? null
                 : new DivergenceDetector(node, resources, peers, monitor, machines, readiness::hasCaughtUpOnce);

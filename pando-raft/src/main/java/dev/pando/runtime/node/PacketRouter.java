@@ -195,7 +195,7 @@ final class PacketRouter {
                 components.divergence.received(sender, checksums);
             }
         } else if (packet instanceof Packet.CloseSession close) {
-            components.appends.closeSession(connection, close);
+            components.appends.closeForMember(connection, close);
         } else if (!(packet instanceof Packet.Refused)) { // a rejection here is for an abandoned snapshot fetch
             request(connection, packet);
         }
@@ -207,7 +207,7 @@ final class PacketRouter {
         } else if (packet instanceof Packet.OpenSession open) {
             components.appends.openForClient(connection, open);
         } else if (packet instanceof Packet.CloseSession close) {
-            components.appends.closeSession(connection, close);
+            components.appends.closeForClient(connection, close, components.sessionCleanup.beforeClosing(close));
         } else if (packet instanceof Packet.Tail tail) {
             tails.begin(connection, shareOf(connection), tail);
         } else if (packet instanceof Packet.TailCredit credit) {

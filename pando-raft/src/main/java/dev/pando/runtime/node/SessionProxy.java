@@ -85,14 +85,12 @@ public final class SessionProxy implements Connection {
         return random.getAsLong();
     }
 
-    /** Opens a session and returns the index of the entry that opened it. May be called from any thread. */
-    public CompletableFuture<Long> open(long session, long ttlMs) {
-        CompletableFuture<Long> result = new CompletableFuture<>();
+    /** Opens a session, and completes the result with the index of the entry that opened it. Called by any thread. */
+    public void open(long session, long ttlMs, CompletableFuture<Long> result) {
         loop.execute(() -> {
             openings.put(session, new Opening(node.nextRequestId(), ttlMs, result, loop.nanoTime() + timeoutNanos));
             sendOpening(session);
         });
-        return result;
     }
 
     private void sendOpening(long session) {

@@ -6,7 +6,6 @@ import dev.pando.CommandRejectedException;
 import dev.pando.CorruptStoreException;
 import dev.pando.FileStateMachine;
 import dev.pando.MachineType;
-import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.Queryable;
 import dev.pando.RegisteredMachine;
@@ -432,8 +431,8 @@ final class HostedMachine<C, R> {
 
     /** See {@link StateMachine#commandIfAbandoned}. */
     record Cleanup<C>(MachineType<C, ?> type, C command) {
-        CompletableFuture<?> submitTo(Member member) {
-            return Async.start(() -> member.machine(type).withReserve().submitAsync(command));
+        CompletableFuture<?> submitTo(CleanupSubmitter submitter) {
+            return Async.start(() -> submitter.submitCleanup(type, command));
         }
     }
 

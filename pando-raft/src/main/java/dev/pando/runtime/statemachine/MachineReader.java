@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.pando.ClosedException;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.CorruptStoreException;
-import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.internal.Failures;
@@ -59,7 +58,7 @@ public final class MachineReader {
     /** The pending reads that may wait, by their key in {@link #pending}. Guarded by that map. */
     private final Map<Long, MachineQuery<?>> localWaits = new LinkedHashMap<>();
 
-    private volatile @Nullable Member member;
+    private volatile @Nullable CleanupSubmitter submitter;
 
     MachineReader(
             NodeResources resources,
@@ -178,9 +177,9 @@ public final class MachineReader {
         });
     }
 
-    /** Sets the member that submits the commands of abandoned queries. */
-    public void submitThrough(Member local) {
-        member = local;
+    /** Sets what submits the commands of abandoned queries. */
+    public void submitThrough(CleanupSubmitter local) {
+        submitter = local;
     }
 
     /** Cleans up after the waiting queries of a client that has disconnected. */
@@ -242,10 +241,11 @@ public final class MachineReader {
         loop.execute(() -> submit(cleanups.stream()));
     }
 
-    private CompletableFuture<?> submit(Stream<HostedMachine.Cleanup<?>> cleanups) {
+    /** Runs on the state machine loop. */
+    CompletableFuture<?> submit(Stream<HostedMachine.Cleanup<?>> cleanups) {
         try {
             return CompletableFuture.allOf(cleanups.distinct()
-                    .map(cleanup -> cleanup.submitTo(Objects.requireNonNull(member)))
+                    .map(cleanup -> cleanup.submitTo(Objects.requireNonNull(submitter)))
                     .toArray(CompletableFuture<?>[]::new));
         } catch (Throwable thrown) { // from a command's codec, equals() or hashCode(). A cleanup is optional
             return completedFuture(false);

@@ -35,8 +35,8 @@ public final class SkipHandler {
     private final MemberSession session;
 
     /** Skip requests are tiny and must get through when the application's own appends are backed up. */
-    private final PendingCommand.Target<byte[], String> target =
-            new PendingCommand.Target<>(SkipRegistry.TYPE, new PendingBytesLimiter(Long.MAX_VALUE));
+    private final PendingCommand.Target<byte[], String> target = new PendingCommand.Target<>(
+            SkipRegistry.TYPE, new PendingBytesLimiter(Long.MAX_VALUE), /* isCleanup= */ false);
 
     public SkipHandler(
             NodeContext node,

@@ -18,7 +18,7 @@ final class CommittedCommandsTest {
     private static final MachineType<String, String> TYPE = new MachineType<>("echo", Codec.strings(), Codec.strings());
 
     private final List<PendingCommand<String>> commands = Stream.of("a", "b", "c", "d")
-            .map(new PendingCommand.Target<>(TYPE, new PendingBytesLimiter(1))::pending)
+            .map(new PendingCommand.Target<>(TYPE, new PendingBytesLimiter(1), false)::pending)
             .toList();
     private final CommittedCommands committed =
             new CommittedCommands(SESSION, 21, 101, commands.toArray(new PendingAppend<?>[0]));

@@ -1,0 +1,168 @@
+package dev.pando.runtime.node;
+
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.membership.WindDown;
+import dev.pando.runtime.session.Session;
+import dev.pando.runtime.statemachine.StateMachineRunner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a graceful stop invisible to the application's callers. The member rejects new calls, and then waits for three
+ * things in turn:
+ *
+ * <ol>
+ *   <li>The accepted calls are committed, and their results are applied.
+ *   <li>The commands are committed that remove its waiting callers from the state machines, such as from a lock's queue.
+ *   <li>Its own disk has the acknowledged entries, so that a local read sees them after a restart.
+ * </ol>
+ *
+ * <p>The member gives up after {@link #TIMEOUT_NANOS}, or earlier if it applies nothing. It does not wait for commits
+ * once it has long been without a quorum. Runs on the node's event loop.
+ */
+public final class CallWindDown implements WindDown {
+    public static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** How long the member may apply nothing, unless {@link #ELECTION_TIMEOUTS} take longer. */
+    private static final long MIN_STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Long enough to replace a leader that has just failed. */
+    private static final int ELECTION_TIMEOUTS = 2;
+
+    /** The conditions change on several loops, and a tick would add too much to every close. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final NodeContext node;
+    private final NodeComponents components;
+
+    /** Counted from the loss of the quorum, which may long precede the close. */
+    private long ticksWithoutQuorum;
+
+    /** Null while the member accepts calls. */
+    private @Nullable Attempt current;
+
+    CallWindDown(NodeContext node, NodeComponents components) {
+        this.node = node;
+        this.components = components;
+    }
+
+    void tick() {
+        ticksWithoutQuorum = node.core().canCommit() ? 0 : ticksWithoutQuorum + 1;
+    }
+
+    @Override
+    public CompletableFuture<Void> begin(String rejection) {
+        if (current != null) {
+            return current.finished;
+        }
+        Attempt attempt = new Attempt();
+        current = attempt;
+        attempt.rejectCalls(rejection);
+        return attempt.finished;
+    }
+
+    @Override
+    public void cancel() {
+        current = null;
+        components.memberSession.acceptAppends();
+        components.acceptedCalls.acceptRequests();
+    }
+
+    private boolean hasLostQuorum() {
+        long limit = (long) ELECTION_TIMEOUTS * node.config().electionTicks();
+        return ticksWithoutQuorum >= limit && !node.core().canCommit();
+    }
+
+    private boolean areCallsFinished() {
+        boolean areAllCommitted = components.memberSession.isIdle() && components.acceptedCalls.isEmpty();
+        return (areAllCommitted || hasLostQuorum()) && areResultsApplied();
+    }
+
+    private boolean areResultsApplied() {
+        Session own = components.sessions.get(components.memberSession.id());
+        return own == null || appliedIndex() >= own.lastIndex();
+    }
+
+    private long appliedIndex() {
+        StateMachineRunner machines = components.machines;
+        return machines == null ? node.appliedIndex() : machines.progress().index();
+    }
+
+    private boolean isStuck() {
+        return components.machines != null && components.machines.stuck().problem() != null;
+    }
+
+    /** One wind-down. A leave that fails cancels it. */
+    private final class Attempt {
+        private final CompletableFuture<Void> finished = new CompletableFuture<>();
+        private final long startNanos = node.loop().nanoTime();
+
+        /** The applied index at the last poll. The next field is when that index last changed. */
+        private long progressIndex;
+
+        private long progressNanos = startNanos;
+
+        void rejectCalls(String rejection) {
+            components.acceptedCalls.rejectRequests(rejection);
+            await(() -> !components.acceptedCalls.isQueueingBatch() || hasLostQuorum(), () -> {
+                components.memberSession.rejectAppends(rejection);
+                finishCalls();
+            });
+        }
+
+        private void finishCalls() {
+            StateMachineRunner machines = components.machines;
+            if (machines == null) {
+                await(CallWindDown.this::areCallsFinished, this::persist);
+                return;
+            }
+            CompletableFuture<?> abandoned = machines.reader().abandonLocalWaits();
+            await(() -> areCallsFinished() || isStuck(), () -> cleanUp(abandoned));
+        }
+
+        /** The session's cleanup covers the callers that began to wait after the others were abandoned. */
+        private void cleanUp(CompletableFuture<?> abandoned) {
+            CompletableFuture<?> ended = components.sessionCleanup.submitFor(components.memberSession.id());
+            long deadlineNanos = node.loop().nanoTime() + node.config().electionTimeoutNanos();
+            BooleanSupplier isDone = () -> abandoned.isDone() && ended.isDone();
+            BooleanSupplier isLate = () -> node.loop().nanoTime() - deadlineNanos >= 0;
+            await(() -> isDone.getAsBoolean() || isLate.getAsBoolean() || hasLostQuorum() || isStuck(), this::persist);
+        }
+
+        private void persist() {
+            long committed = node.commitIndex();
+            await(
+                    () -> node.core().durableIndex() >= committed || components.writer.awaitsSpace(),
+                    () -> finished.complete(null));
+        }
+
+        private void await(BooleanSupplier condition, Runnable next) {
+            if (current != this) {
+                return;
+            }
+            noteProgress();
+            if (node.isStopped() || isOutOfTime() || condition.getAsBoolean()) {
+                next.run();
+            } else {
+                node.loop().schedule(POLL_NANOS, () -> await(condition, next));
+            }
+        }
+
+        private void noteProgress() {
+            long applied = appliedIndex();
+            if (applied != progressIndex) {
+                progressIndex = applied;
+                progressNanos = node.loop().nanoTime();
+            }
+        }
+
+        private boolean isOutOfTime() {
+            long nowNanos = node.loop().nanoTime();
+            long stallNanos =
+                    Math.max(MIN_STALL_NANOS, ELECTION_TIMEOUTS * node.config().electionTimeoutNanos());
+            return nowNanos - startNanos >= TIMEOUT_NANOS || nowNanos - progressNanos >= stallNanos;
+        }
+    }
+}
