@@ -16,7 +16,10 @@ public enum FaultKind {
     CRASH,
     /** Like {@link #CRASH}, but in the middle of a write or fsync. */
     CRASH_IN_WRITE,
-    /** A process is killed while its machine keeps running, so nothing on disk is lost. */
+    /**
+     * A process is killed while its machine keeps running, so nothing on disk is lost. A single cluster's member is
+     * sometimes closed gracefully first.
+     */
     KILL,
     /** All machines lose power at once. */
     BLACKOUT,

@@ -28,6 +28,14 @@ final class MachineMutants {
                             "return consistency == Consistency.LOCAL",
                             "return !machine.name().isEmpty()")),
             Mutant.of(
+                    "close-abandons-accepted-calls",
+                    "A closing member stops without finishing the calls that it has accepted.",
+                    RAFT.edit("runtime/node/CallWindDown", "(areAllCommitted || hasLostQuorum())", "true")),
+            Mutant.of(
+                    "close-forgets-commit-index",
+                    "A member that was closed restarts without the commit index that it had.",
+                    RAFT.edit("runtime/log/SavedCommitIndex", "log = file().applyTo(log);", "file().applyTo(log);")),
+            Mutant.of(
                     "s26-machines-snapshot-has-later-sessions",
                     "A snapshot's session table keeps changing while the snapshot is written.",
                     RAFT.edit("runtime/statemachine/SnapshotJob", "state.sessions().copy();", "state.sessions();")),

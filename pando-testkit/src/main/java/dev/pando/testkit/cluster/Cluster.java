@@ -66,6 +66,7 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
     private final QuorumGuard quorumGuard;
     private final Versions versions;
     private final DiskFaultTracker disks;
+    private final GracefulCloses closes;
     private final Map<SimulatedMachine, MembershipStatus> memberships = new LinkedHashMap<>();
 
     /** Machines whose removal was ever requested. The removal may take effect later even if the request failed. */
@@ -131,6 +132,7 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
         this.administration = new AdminOperations(this, history, world::nowNanos, onViolation);
         this.quorumGuard = new QuorumGuard(this, history);
         this.disks = new DiskFaultTracker(history, reached);
+        this.closes = new GracefulCloses(disks::hasTrouble, onViolation);
         this.versions = new Versions(olderPerMille, world.newRandom("versions of starts"));
     }
 
@@ -605,6 +607,9 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
 
     @Override
     public void started(SimulatedMachine machine, LocalMember member, Executor executor) {
+        MemberHistory known =
+                Objects.requireNonNull(history.member(member.self().id()));
+        closes.started(machine, member, known.core().commitIndex());
         disks.started(machine);
         member.onEvent(event -> {
             if (event.kind() == MemberEvent.Kind.MENDED) {
@@ -617,6 +622,15 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
         if (memberships.get(machine) == MembershipStatus.LEAVING) {
             leave(machine);
         }
+    }
+
+    @Override
+    public boolean close(SimulatedMachine machine) {
+        return memberships.get(machine) == MembershipStatus.MEMBER && machine.isReady() && closes.close(machine);
+    }
+
+    public GracefulCloses closes() {
+        return closes;
     }
 
     private void repairedOnline(SimulatedMachine machine) {
@@ -640,7 +654,10 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
         host.stopped(machine);
         MembershipStatus membership = memberships.get(machine);
         boolean isRemoved = cause instanceof RemovedException && mayBeRemoved.contains(machine);
-        if (isTooOld(machine, cause)) {
+        boolean isClosed = cause == null && membership != MembershipStatus.LEFT && closes.stopped(machine);
+        if (isClosed) {
+            host.noted(machine, "has closed");
+        } else if (isTooOld(machine, cause)) {
             leftBehind(machine);
         } else if (membership == MembershipStatus.LEFT
                 || isRemoved

@@ -13,10 +13,16 @@ public interface FaultTargets {
     List<SimulatedMachine> runningWithClients();
 
     /** Returns the machine of a leader, which faults prefer, or null. */
-    @Nullable SimulatedMachine leader();
+    @Nullable
+    SimulatedMachine leader();
 
     /** Starts the machine's member or host, unless it is running. */
     void start(SimulatedMachine machine);
+
+    /** Begins to close the machine's member gracefully. Returns false if that is not supported or not possible now. */
+    default boolean close(SimulatedMachine machine) {
+        return false;
+    }
 
     /** Records that a write, fsync or read on the machine is about to fail. */
     void noteFailing(SimulatedMachine machine);

@@ -109,6 +109,7 @@ public abstract sealed class Faults permits ClusterFaults, HostFaults, OperatorF
     /** @param servers the machines of the members or hosts */
     final void heal(Collection<SimulatedMachine> servers) {
         isOver = true;
+        processes.endClosing();
         network.healAll();
         world.machines().forEach(SimulatedMachine::recover);
         for (SimulatedMachine machine : servers) {

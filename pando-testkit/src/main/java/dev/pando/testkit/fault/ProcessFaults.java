@@ -37,6 +37,8 @@ final class ProcessFaults implements Observer {
     /** Faults that are waiting for a snapshot installation. */
     private final ArrayDeque<Injection> atInstalls = new ArrayDeque<>();
 
+    private final List<Closing> closing = new ArrayList<>();
+
     /** The number of disk operations in a snapshot installation. */
     private static final int INSTALL_OPERATIONS = 12;
     /** About the number of disk operations that store the files of a checkpoint. */
@@ -95,11 +97,7 @@ final class ProcessFaults implements Observer {
                 crash(injection, victim); // so that it falls behind
                 crashAfterCreating(".file-part", injection, victim);
             }
-            case KILL -> {
-                listener.happened(victim, "is killed");
-                victim.kill();
-                scheduleRestart(injection, victim);
-            }
+            case KILL -> closeOrKill(injection, victim);
             case BLACKOUT -> blackout(injection);
             case PAUSE -> {
                 victim.pauseFor(injection.lastsNanos());
@@ -121,6 +119,34 @@ final class ProcessFaults implements Observer {
             default -> throw new IllegalArgumentException(injection.kind() + " is not a process fault.");
         }
         return true;
+    }
+
+    /** Like a supervisor, kills a process that has not closed within a grace period. */
+    private void closeOrKill(Injection injection, SimulatedMachine victim) {
+        boolean isClosing = injection.random().nextBoolean() && targets.close(victim);
+        if (isClosing) {
+            listener.happened(victim, "begins to close");
+            Closing process = new Closing(victim, victim.processes());
+            closing.add(process);
+            world.time().schedule(injection.lastsNanos(), process::kill);
+        } else {
+            listener.happened(victim, "is killed");
+            victim.kill();
+        }
+        scheduleRestart(injection, victim);
+    }
+
+    /** Kills the processes that were asked to close, because the faults have ended. */
+    void endClosing() {
+        closing.forEach(Closing::kill);
+    }
+
+    private record Closing(SimulatedMachine machine, int process) {
+        void kill() {
+            if (machine.processes() == process) {
+                machine.kill();
+            }
+        }
     }
 
     private void crash(Injection injection, SimulatedMachine victim) {

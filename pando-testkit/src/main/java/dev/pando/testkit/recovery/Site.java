@@ -169,7 +169,8 @@ public final class Site implements FaultTargets, FaultListener {
     }
 
     /** Returns the member that a working cluster lists at an address, or null. */
-    @Nullable MemberId memberListedAt(String address) {
+    @Nullable
+    MemberId memberListedAt(String address) {
         return nodes(Node::canCommit).stream()
                 .flatMap(node -> Objects.requireNonNull(node.serving()).briefStatus().members().stream())
                 .filter(member -> member.address().equals(address))
@@ -264,6 +265,16 @@ public final class Site implements FaultTargets, FaultListener {
                 .map(node -> node.machine)
                 .findFirst()
                 .orElse(null);
+    }
+
+    @Override
+    public boolean close(SimulatedMachine machine) {
+        LocalMember member = machine.member();
+        if (member == null || !machine.isReady()) {
+            return false;
+        }
+        member.closeAsync(/* isEphemeral= */ false);
+        return true;
     }
 
     @Override

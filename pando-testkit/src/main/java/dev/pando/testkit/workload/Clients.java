@@ -358,7 +358,9 @@ public final class Clients implements Load {
         LocalMember member = memberOn(machine);
         Payload payload = new Payload(key, ++lastValue);
         long call = invoke(sessions.getOrDefault(machine, -1), new Operation.Write(Payload.name(key), payload.value()));
-        return recordWrite(machine, call, store.write(member, payload.encode(bytes)));
+        CompletableFuture<Appended> write = store.write(member, payload.encode(bytes));
+        cluster.closes().watch(machine, write);
+        return recordWrite(machine, call, write);
     }
 
     private CompletableFuture<?> read(int key, SimulatedMachine machine) {
