@@ -47,7 +47,7 @@ final class RemoteCallerMutants {
             Mutant.of(
                     "local-barrier-by-lease",
                     "A barrier is served from the lease.",
-                    RAFT.edit("runtime/local/LocalSync", "return barrierAsync(false);", "return barrierAsync(true);")),
+                    RAFT.edit("runtime/local/LocalSync", "= barrierAsync(false);", "= barrierAsync(true);")),
             Mutant.of(
                     "leader-accepts-oversized-payload",
                     "Only the sender checks the size of a payload.",
