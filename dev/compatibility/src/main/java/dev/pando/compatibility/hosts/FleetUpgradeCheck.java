@@ -29,7 +29,7 @@ public final class FleetUpgradeCheck implements Check {
         LoadedHosts hosts = LoadedHosts.start(sandbox, release, current);
         hosts.awaitFleet(current, LoadedHosts.SIZE);
         String fleet = hosts.fleetId(release);
-        String holdLevel = "--max-protocol-level=" + hosts.protocolLevel();
+        String holdLevel = "--max-protocol-level=" + sandbox.cli(release).highestProtocolLevel();
         Path releasedBackup = hosts.backUp(release);
         hosts.createAndDeleteCopy(current, release);
 

@@ -64,7 +64,7 @@ public final class HostDataCheck implements Check {
         }
         createAndDelete(sandbox.cli(release), sandbox.cli(release), via);
         List<String> withLevelHeld = new ArrayList<>(ONE_SEGMENT);
-        withLevelHeld.add("--max-protocol-level=" + host.protocolLevel(GROUPS.get(0)));
+        withLevelHeld.add("--max-protocol-level=" + sandbox.cli(release).highestProtocolLevel());
         host.process().terminate(); // the restart empties the journal
         host = RunningHost.launch(sandbox, release, host.data(), host.address(), ONE_SEGMENT);
 
