@@ -31,6 +31,7 @@ nav:
       - guide/extending.md
   - Operations:
       - operations/running.md
+      - operations/options.md
       - operations/deployment.md
       - operations/upgrading.md
       - operations/groups.md

@@ -19,11 +19,11 @@ public enum Consistency {
      * to the leader, or none on the leader itself. An occasional round of heartbeats renews the lease, and few reads
      * wait for it. The price is a slower failover: after the leader crashes, the others wait until its lease has ended.
      *
-     * <p>Lease reads assume that all members have the same {@code electionTimeout}, even while that setting is being
-     * changed, and that the rates of their monotonic clocks ({@link System#nanoTime}) differ by less than 10%. Wall
-     * clocks, process pauses and message delays do not matter. However, the clock may stop while a host is suspended,
-     * or while a running virtual machine is migrated or restored from an image. If that happens to a leader, lease
-     * reads may be stale by the time that the clock was stopped. Use {@code LINEARIZABLE} in such environments.
+     * <p>Lease reads assume that the rates of the members' monotonic clocks ({@link System#nanoTime}) differ by less
+     * than 10%. Wall clocks, process pauses and message delays do not matter. However, the clock may stop while a host
+     * is suspended, or while a running virtual machine is migrated or restored from an image. If that happens to a
+     * leader, lease reads may be stale by the time that the clock was stopped. Use {@code LINEARIZABLE} in such
+     * environments.
      */
     LEASE,
     /**

@@ -2,7 +2,7 @@ package dev.pando;
 
 /**
  * A payload exceeds the cluster's maximum entry size. Split the payload, or raise {@link RaftOptions#maxEntryBytes} on
- * all members.
+ * all members, in a rolling restart.
  *
  * @apiNote Application API.
  * @since 0.1

@@ -40,7 +40,10 @@ public interface Log {
      */
     long syncs();
 
-    /** Returns the maximum payload size in bytes, which all members set with {@link RaftOptions#maxEntryBytes}. */
+    /**
+     * Returns the maximum payload size in bytes: this member's {@link RaftOptions#maxEntryBytes}, or the lower limit of
+     * a member that runs a release before 0.5.
+     */
     int maxEntryBytes();
 
     /**

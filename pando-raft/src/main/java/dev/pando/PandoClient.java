@@ -194,8 +194,8 @@ public interface PandoClient extends AutoCloseable {
     }
 
     /**
-     * Returns the maximum payload size in bytes, which all members set with {@link RaftOptions#maxEntryBytes}. The
-     * default implementation returns the highest possible setting, 64 MiB.
+     * Returns the maximum payload size in bytes: the {@link RaftOptions#maxEntryBytes} of the member that this client
+     * is, or was last, connected to. The default implementation returns the highest possible setting, 64 MiB.
      */
     default int maxEntryBytes() {
         return LogEntry.MAX_PAYLOAD_BYTES;

@@ -180,9 +180,8 @@ public final class RaftOptions {
      * @param listen the address to listen on, as for {@link #start}
      * @param backup a file written by {@link PandoClient#backup}; it is read in full before anything is written
      * @throws StartException if the address is unusable
-     * @throws InvalidDataException if the file is not a backup, is corrupt, is truncated or has an entry above
-     *     {@link #maxEntryBytes}, or if the data directory already holds a member or is unusable. If writing to the
-     *     directory failed, empty it before retrying
+     * @throws InvalidDataException if the file is not a backup, is corrupt or is truncated, or if the data directory
+     *     already holds a member or is unusable. If writing to the directory failed, empty it before retrying
      */
     public Member restore(String listen, Path backup) {
         return restore(listen, backup, 0);
@@ -264,9 +263,8 @@ public final class RaftOptions {
     /**
      * Makes the member join as a witness: a voter that stores the log and the other members' snapshots, but runs no
      * state machines and serves no application. Two full members and a witness tolerate the loss of any one of them.
-     * Set it at every start, with the cluster's {@link #electionTimeout} and {@link #maxEntryBytes(int)}. The join raises
-     * the cluster to protocol level 4. A witness cannot bootstrap a cluster, run on a host, be a read replica or have a
-     * priority.
+     * Set it at every start. The join raises the cluster to protocol level 4. A witness cannot bootstrap a cluster, run
+     * on a host, be a read replica or have a priority.
      *
      * @since 0.4
      */
@@ -427,8 +425,8 @@ public final class RaftOptions {
 
     /**
      * Sets how long a member waits without contact from the leader before it starts an election: 50 ms to 1 min,
-     * default 1 s. The heartbeat interval is one tenth of this. All members must use the same value. Stop all members
-     * before changing it; otherwise {@link Consistency#LEASE} reads may be stale until all members have the new value.
+     * default 1 s. The heartbeat interval is one tenth of this. It can change in a rolling restart: while the members'
+     * values differ, followers wait for the longest. All hosts must use the same value, so stop them all to change it.
      * If the leader's process ends and its connections close, an election starts without this wait.
      */
     public RaftOptions electionTimeout(Duration timeout) {
@@ -437,7 +435,10 @@ public final class RaftOptions {
         return with(b -> b.electionTimeoutMs = (int) ms);
     }
 
-    /** Sets the maximum payload size: 1 byte to 64 MiB, default 1 MiB. All members must use the same value. */
+    /**
+     * Sets the maximum payload size of the calls made through this member: 1 byte to 64 MiB, default 1 MiB. It can
+     * change in a rolling restart, because a member replicates and serves entries of any size.
+     */
     public RaftOptions maxEntryBytes(int bytes) {
         require(
                 bytes >= 1 && bytes <= LogEntry.MAX_PAYLOAD_BYTES,

@@ -270,16 +270,15 @@ final class CorruptLogTest {
         }
     }
 
-    /** A member that repairs its log must pass the same option checks as a running member. */
     @Test
-    void repairWithMismatchedOptionsIsRejected() throws IOException {
+    void memberWithALowerEntryLimitRepairsItsLog() throws IOException {
         corrupt(2, lines.get(20));
         try (Member first = resume(0);
                 Member second = resume(1)) {
             assertThat(GrowingTest.read(second, ENTRIES)).isEqualTo(GrowingTest.read(first, ENTRIES));
-            assertThatThrownBy(() -> options(2).maxEntryBytes(1 << 10).resume(addresses.get(2)))
-                    .isInstanceOf(InvalidDataException.class)
-                    .hasMessageContaining("All members must use the same options. The maximum entry size");
+            try (Member repaired = options(2).maxEntryBytes(1).resume(addresses.get(2))) {
+                assertThat(GrowingTest.read(repaired, ENTRIES)).isEqualTo(GrowingTest.read(first, ENTRIES));
+            }
         }
     }
 

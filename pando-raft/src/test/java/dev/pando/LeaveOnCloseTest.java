@@ -198,7 +198,7 @@ final class LeaveOnCloseTest {
             Map<Path, Integer> before = files(dir.resolve("2"));
 
             for (int attempt = 0; attempt < 2; attempt++) {
-                assertThatThrownBy(() -> guest.maxEntryBytes(1 << 16).join(":0", via(seed)))
+                assertThatThrownBy(() -> guest.maxProtocolLevel(1).join(":0", via(seed)))
                         .isInstanceOf(JoinException.class);
                 assertThat(files(dir.resolve("2/before-rejoin"))).isEqualTo(before);
             }

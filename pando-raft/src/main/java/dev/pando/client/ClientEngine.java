@@ -92,8 +92,10 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     private volatile @Nullable MemberId member;
 
-    /** Taken from the first member's handshake; all members have the same value. */
+    /** The size limit of the member that is, or was last, connected. */
     private volatile int maxEntryBytes = LogEntry.MAX_PAYLOAD_BYTES;
+
+    private volatile boolean isConnected;
 
     /** Set by the loop before it fails the pending calls. A thread that submits a call later fails that call itself. */
     private volatile @Nullable ClosedException closed;
@@ -184,8 +186,17 @@ final class ClientEngine implements FailoverConnection.Owner {
         return member;
     }
 
+    /** Returns the last known size limit. An idle client that has lost its connection reconnects, to update it. */
     int maxEntryBytes() {
+        if (!isConnected && member != null) {
+            loop.execute(connection::ensureConnected);
+        }
         return maxEntryBytes;
+    }
+
+    /** Returns the size above which an append fails at once. Without a connection, the next member's limit decides. */
+    int maxQueuedEntryBytes() {
+        return isConnected ? maxEntryBytes : LogEntry.MAX_PAYLOAD_BYTES;
     }
 
     /** Returns why pending commands are stalled, for error messages; empty if unknown. */
@@ -288,10 +299,9 @@ final class ClientEngine implements FailoverConnection.Owner {
     @Override
     public void onConnected() {
         FailoverConnection.Peer peer = Objects.requireNonNull(connection.peer());
-        if (member == null) {
-            maxEntryBytes = peer.maxEntryBytes();
-            failOversizedAppends();
-        }
+        maxEntryBytes = peer.maxAppendBytes();
+        isConnected = true;
+        failOversizedAppends();
         member = peer.id();
         CompletableFuture<FailoverConnection.Peer> waiting = connecting;
         if (waiting != null) {
@@ -313,6 +323,7 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     @Override
     public void onDisconnected() {
+        isConnected = false;
         requests.onDisconnected();
         appender.onDisconnected();
         if (affinity != null) {
@@ -357,20 +368,18 @@ final class ClientEngine implements FailoverConnection.Owner {
         batch.forEach(appender::add);
         if (affinity != null) {
             affinity.onBatch();
-            if (batch.stream().anyMatch(append -> append.payload().length > maxEntryBytes)) {
-                failOversizedAppends();
-            }
+        }
+        if (isConnected && batch.stream().anyMatch(append -> append.payload().length > maxEntryBytes)) {
+            failOversizedAppends();
         }
         connection.ensureConnected();
         appender.proceed();
     }
 
-    /** A group's client may accept appends before it has connected and learned the size limit. */
+    /** Fails the appends that were queued without a connection, or under another member's size limit. */
     private void failOversizedAppends() {
-        if (addresses.isOfGroup()) {
-            appender.failLargerThan(maxEntryBytes);
-            completer.flush();
-        }
+        appender.failLargerThan(maxEntryBytes);
+        completer.flush();
     }
 
     /** Fails the pending calls because the cluster is gone, exists twice or rejects the client. Later calls retry. */

@@ -451,7 +451,7 @@ public final class RemoteClient implements PandoClient {
 
     private void checkSize(ClientAppend append) {
         int size = append.payload().length;
-        int maxBytes = engine.maxEntryBytes();
+        int maxBytes = engine.maxQueuedEntryBytes();
         if (size > maxBytes) {
             throw ClientAppend.tooLarge(size, maxBytes);
         }

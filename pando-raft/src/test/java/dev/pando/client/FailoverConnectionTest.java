@@ -28,7 +28,8 @@ class FailoverConnectionTest {
         ClientEngine client = world.engine("nowhere:1", "a:1", "c:1", "b:1");
 
         assertThat(world.await(client.connect(seconds(10))))
-                .isEqualTo(new FailoverConnection.Peer("c:1", world.c.id(), FakeMember.MAX_ENTRY_BYTES, Hello.LEVEL));
+                .isEqualTo(new FailoverConnection.Peer(
+                        "c:1", world.c.id(), FakeMember.MAX_ENTRY_BYTES, FakeMember.MAX_ENTRY_BYTES, Hello.LEVEL));
     }
 
     @Test

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the sender's cluster; {@link ClusterId#UNKNOWN} for a client or joining member that accepts any
  * @param sender the connecting member, or null for a client
  * @param expected the member expected at the address, or null for any
- * @param maxEntryBytes the sender's payload size limit, on which members must agree; 0 for a client
- * @param electionTimeoutMs the sender's election timeout, on which members must agree; 0 for a client
+ * @param maxEntryBytes the sender's size limit for new appends; 0 for a client
+ * @param electionTimeoutMs the sender's election timeout, on which hosts must agree; 0 for a client
  * @param incarnation a random number generated at process start, which distinguishes two processes that claim the same
  *     member id; 0 for a client
  * @param address the address at which the sender accepts connections; empty if it does not state one
@@ -75,7 +75,7 @@ public record Hello(
         this(minLevel, maxLevel, cluster, sender, expected, maxEntryBytes, electionTimeoutMs, incarnation, "");
     }
 
-    /** Returns whether the sender is a member or about to become one. Clients send no settings to agree on. */
+    /** Returns whether the sender is a member or about to become one. Clients state no options. */
     public boolean isOfMember() {
         return sender != null || maxEntryBytes != 0;
     }

@@ -18,11 +18,13 @@ public sealed interface Verdict {
      * @param level the protocol level to use
      * @param cluster the responding member's cluster, or {@link ClusterId#UNKNOWN} if it has none yet
      * @param member the responding member
-     * @param maxEntryBytes its payload size limit
+     * @param maxEntryBytes the size of the largest payload that the connection carries, in either direction
      * @param incarnation a random number generated when its process started
      * @param priority its leader priority, 0 to 100
      * @param electionTimeoutMs its election timeout, or 0 if it does not state one
      * @param descent the clusters from which its cluster was recovered
+     * @param maxAppendBytes its size limit for a client's new appends; lower than {@code maxEntryBytes} if the cluster
+     *     has or had a higher limit. Since 0.5
      */
     record Welcome(
             int level,
@@ -32,8 +34,31 @@ public sealed interface Verdict {
             long incarnation,
             int priority,
             int electionTimeoutMs,
-            Descent descent)
+            Descent descent,
+            int maxAppendBytes)
             implements Verdict {
+        /** Creates a welcome that allows appends of any size that the connection carries. */
+        public Welcome(
+                int level,
+                ClusterId cluster,
+                MemberId member,
+                int maxEntryBytes,
+                long incarnation,
+                int priority,
+                int electionTimeoutMs,
+                Descent descent) {
+            this(
+                    level,
+                    cluster,
+                    member,
+                    maxEntryBytes,
+                    incarnation,
+                    priority,
+                    electionTimeoutMs,
+                    descent,
+                    maxEntryBytes);
+        }
+
         /** Creates the welcome of a member whose cluster was not created by a recovery. */
         public Welcome(
                 int level,
@@ -55,7 +80,15 @@ public sealed interface Verdict {
         /** Returns a copy with the agreed protocol level. */
         public Welcome atLevel(int agreed) {
             return new Welcome(
-                    agreed, cluster, member, maxEntryBytes, incarnation, priority, electionTimeoutMs, descent);
+                    agreed,
+                    cluster,
+                    member,
+                    maxEntryBytes,
+                    incarnation,
+                    priority,
+                    electionTimeoutMs,
+                    descent,
+                    maxAppendBytes);
         }
     }
 

@@ -39,7 +39,7 @@ final class OptionsReference {
                 .maxPendingBytes(16 << 20);
         ```
 
-        Unless its description says otherwise, an option can differ between members and can change at a restart.
+        [Changing options](../operations/options.md) says how to change each option in a running cluster.
 
         | Option | Default | Range | Description |
         | --- | --- | --- | --- |

@@ -59,6 +59,18 @@ final class ReadMutants {
                             "lease.extend(roundScope, roundStartNanos);",
                             "lease.extend(roundScope, node.loop().nanoTime());")),
             Mutant.of(
+                    "follower-ignores-a-longer-election-timeout",
+                    "A follower waits only for its own election timeout, even if its leader's is longer.",
+                    RAFT.edit("runtime/node/RaftNode", "if (isDue || isLeader()) {", "if (true) {")),
+            Mutant.of(
+                    "restart-forgets-a-longer-election-timeout",
+                    "A member that restarts with a shorter election timeout votes while a lease that it granted runs.",
+                    RAFT.edit("runtime/context/ElectionTimeouts", "inUse.opened(earlierMs);", "")),
+            Mutant.of(
+                    "lease-ignores-a-shorter-election-timeout",
+                    "A leader takes a lease for its own election timeout, although an older follower's is shorter.",
+                    RAFT.edit("runtime/context/ElectionTimeouts", "return shortestMs.get();", "return ownMs;")),
+            Mutant.of(
                     "s20-lease-allows-for-no-drift",
                     "A lease is as long as an election timeout by the leader's own clock.",
                     RAFT.edit(

@@ -51,10 +51,11 @@ final class RemoteCallerMutants {
             Mutant.of(
                     "leader-accepts-oversized-payload",
                     "Only the sender checks the size of a payload.",
-                    RAFT.edit(
-                            "runtime/catalog/CommandValidator",
-                            "payload.length > node.config().maxEntryBytes()",
-                            "false")),
+                    RAFT.edit("runtime/catalog/CommandValidator", "oversized != null", "false")),
+            Mutant.of(
+                    "leader-rejects-what-a-follower-allows",
+                    "A leader checks a payload against its own size limit, although another member's is higher.",
+                    RAFT.edit("runtime/context/EntryLimit", "inUse.opened(stated);", "")),
             Mutant.of(
                     "client-may-skip-commands",
                     "A client can submit the admin operation that skips a command.",

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Options that must be the same on all members of a cluster. */
+/** Options that members state to each other, and on which peers must agree to form a cluster. */
 public final class ClusterOptions {
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -23,8 +23,9 @@ public final class ClusterOptions {
             paramLabel = "TIME",
             defaultValue = "1s",
             converter = DurationConverter.class,
-            description = "Time without leader contact before an election: 50ms to 1m, the same on all members."
-                    + " Default: 1s.")
+            description =
+                    "Time without leader contact before an election: 50ms to 1m, the same on all hosts of a fleet."
+                            + " Default: 1s.")
     private Duration electionTimeout = Duration.ofSeconds(1);
 
     @Option(
@@ -32,7 +33,7 @@ public final class ClusterOptions {
             paramLabel = "SIZE",
             defaultValue = "1MiB",
             converter = SizeConverter.class,
-            description = "Maximum entry size: up to 64MiB, the same on all members. Default: 1MiB.")
+            description = "Maximum entry size: up to 64MiB. Can change in a rolling restart. Default: 1MiB.")
     private int maxEntryBytes = 1 << 20;
 
     /** Returns these settings as {@link RaftOptions}. A value that the library rejects is a usage error. */

@@ -44,7 +44,7 @@ public final class AppendCommand extends RemoteCommand {
                 PandoClient connected = connect();
                 Progress progress = Progress.of(environment, "append", total, " MB", 1_000_000)) {
             LineAppender appender = new LineAppender(connected, progress::stepTo);
-            appender.appendAll(new LineReader(in, connected.maxEntryBytes()));
+            appender.appendAll(new LineReader(in, connected::maxEntryBytes));
             appender.last().ifPresent(last -> environment.out().println(last.index()));
         }
     }

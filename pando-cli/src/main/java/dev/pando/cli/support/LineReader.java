@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ public final class LineReader implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final InputStream in;
-    private final int maxLineBytes;
+    private final IntSupplier maxLineBytes;
     private final byte[] buffer = new byte[BUFFER_BYTES];
     private int position;
     private int limit;
@@ -25,6 +26,11 @@ public final class LineReader implements AutoCloseable {
 
     /** @param maxLineBytes the maximum line length; a longer line fails without being read to its end */
     public LineReader(InputStream in, int maxLineBytes) {
+        this(in, () -> maxLineBytes);
+    }
+
+    /** Creates a reader whose maximum line length may change while it reads. */
+    public LineReader(InputStream in, IntSupplier maxLineBytes) {
         this.in = in;
         this.maxLineBytes = maxLineBytes;
     }
@@ -43,7 +49,8 @@ public final class LineReader implements AutoCloseable {
         if (end == limit) {
             return longLine();
         }
-        byte[] line = Arrays.copyOfRange(buffer, position, checked(end));
+        checkLength(end - position);
+        byte[] line = Arrays.copyOfRange(buffer, position, end);
         position = end + 1;
         return line;
     }
@@ -58,9 +65,7 @@ public final class LineReader implements AutoCloseable {
         boolean isComplete;
         do {
             int end = newline();
-            if (end - position > maxLineBytes - length) {
-                throw new LineTooLongException(number, maxLineBytes);
-            }
+            checkLength(length + end - position);
             parts.add(Arrays.copyOfRange(buffer, position, end));
             length += end - position;
             isComplete = end < limit;
@@ -96,11 +101,11 @@ public final class LineReader implements AutoCloseable {
         return limit;
     }
 
-    private int checked(int end) throws LineTooLongException {
-        if (end - position > maxLineBytes) {
-            throw new LineTooLongException(number, maxLineBytes);
+    private void checkLength(int bytes) throws LineTooLongException {
+        int maxBytes = maxLineBytes.getAsInt();
+        if (bytes > maxBytes) {
+            throw new LineTooLongException(number, maxBytes);
         }
-        return end;
     }
 
     private boolean fill() throws IOException {

@@ -35,7 +35,6 @@ final class LogEndpoints {
     private final SharedTail tail;
 
     /** Maximum size of a JSON-encoded payload. Fits any payload in Base64, and any text without heavy escaping. */
-    private final int maxJsonBytes;
 
     /** Whether the member has state machines, which is fixed when it starts. */
     private final boolean hasMachines;
@@ -45,7 +44,6 @@ final class LogEndpoints {
         this.log = service.member().log();
         this.ids = ids;
         this.tail = new SharedTail(log, service.executor(), ids);
-        this.maxJsonBytes = Json.maxBodyBytes(log.maxEntryBytes());
         this.hasMachines = service.member().status().machines().isPresent();
     }
 
@@ -73,7 +71,7 @@ final class LogEndpoints {
         if (numbered.isPresent()) {
             appendNumbered(exchange, numbered.get(), isMany);
         } else if (isMany) {
-            LineAppends appends = new LineAppends(exchange, service, maxJsonBytes);
+            LineAppends appends = new LineAppends(exchange, service, maxJsonBytes());
             exchange.then(appends.begin(), runs -> exchange.respond(runs.json()));
         } else {
             exchange.thenRespond(
@@ -84,8 +82,12 @@ final class LogEndpoints {
 
     private <T> CompletableFuture<T> withPayload(Exchange exchange, Function<byte[], CompletableFuture<T>> append) {
         return exchange.contentType().equals(Exchange.JSON)
-                ? exchange.withBody(maxJsonBytes, service.bodies(), body -> append.apply(PayloadJson.parse(body)))
+                ? exchange.withBody(maxJsonBytes(), service.bodies(), body -> append.apply(PayloadJson.parse(body)))
                 : exchange.withBody(log.maxEntryBytes(), service.bodies(), append);
+    }
+
+    private int maxJsonBytes() {
+        return Json.maxBodyBytes(log.maxEntryBytes());
     }
 
     private static ObjectNode json(Appended where) {
@@ -131,7 +133,7 @@ final class LogEndpoints {
     }
 
     private List<byte[]> lines(byte[] body) {
-        LineSplitter lines = new LineSplitter(maxJsonBytes);
+        LineSplitter lines = new LineSplitter(maxJsonBytes());
         lines.add(ByteBuffer.wrap(body), true);
         List<byte[]> payloads = new ArrayList<>();
         try {

@@ -2,11 +2,11 @@ package dev.pando.client.append;
 
 import dev.pando.AccessDeniedException;
 import dev.pando.EntryTooLargeException;
-import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.command.InflightWindow;
+import dev.pando.internal.limit.OversizedPayloads;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -48,7 +48,7 @@ public abstract sealed class ClientAppend implements InflightWindow.Item permits
 
     public static EntryTooLargeException tooLarge(int size, int maxEntryBytes) {
         return new EntryTooLargeException("A payload of " + size + " bytes exceeds the cluster's maximum entry size of "
-                + maxEntryBytes + " bytes. Split the payload, or raise the limit on all members.");
+                + maxEntryBytes + " bytes." + OversizedPayloads.REMEDY);
     }
 
     @Override
@@ -99,8 +99,8 @@ public abstract sealed class ClientAppend implements InflightWindow.Item permits
     }
 
     /** Returns the failure that an outcome reports if the append did not enter the log; otherwise null. */
-    final @Nullable NotDoneException notDoneIn(byte[] outcome) {
-        NotDoneException rejection = CommandOutcome.notDoneIn(outcome);
+    final @Nullable RaftException notDoneIn(byte[] outcome) {
+        RaftException rejection = CommandOutcome.notDoneIn(outcome);
         return rejection != null && isDenied() ? denial() : rejection;
     }
 

@@ -19,6 +19,7 @@ import dev.pando.transport.Packet.Refusal;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -221,6 +222,12 @@ public final class ClientAppender {
             if (packet == null) {
                 return;
             }
+            if (isTooLargeForConnection(packet)) {
+                rejections.cannotSend(
+                        packet, Objects.requireNonNull(link.peer()).maxAppendBytes());
+                settleIfOver();
+                return;
+            }
             if (!link.gather(session.supports(FeatureLevel.MACHINE_TARGETS) ? packet : withoutTarget(packet))) {
                 pacer.backOff(QUEUE_FULL_RETRY_NANOS, this::proceed);
                 return;
@@ -229,6 +236,12 @@ public final class ClientAppender {
             packetEnds.add(window.sent(packet));
             pacer.expectResponse();
         }
+    }
+
+    /** Returns whether a payload that another member's limit allowed cannot be retried through this member. */
+    private boolean isTooLargeForConnection(Packet.Append packet) {
+        int maxEntryBytes = Objects.requireNonNull(link.peer()).maxEntryBytes();
+        return packet.payloads().get(0).length > Packet.Query.maxBytes(maxEntryBytes);
     }
 
     /** Small packets in flight must not delay an urgent command, or a whole batch, by a round trip. */
@@ -520,7 +533,7 @@ public final class ClientAppender {
         }
         FailoverConnection.Peer peer = link.peer();
         List<ClientAppend> again =
-                rejections.settle(completer, peer == null ? Integer.MAX_VALUE : peer.maxEntryBytes());
+                rejections.settle(completer, peer == null ? Integer.MAX_VALUE : peer.maxAppendBytes());
         for (int i = again.size() - 1; i >= 0; i--) {
             again.get(i).markUnsent();
             waiting.addFirst(again.get(i));

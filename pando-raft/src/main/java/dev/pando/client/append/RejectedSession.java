@@ -2,8 +2,10 @@ package dev.pando.client.append;
 
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
+import dev.pando.RaftException;
 import dev.pando.internal.FailureCause;
 import dev.pando.internal.command.InflightWindow;
+import dev.pando.internal.limit.OversizedPayloads;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -72,6 +74,13 @@ final class RejectedSession {
             offence = refusal.detail();
             window.sendOnlyBefore(loss == null ? offender : 0);
         }
+    }
+
+    /** Ends the session at a payload that exceeds what the connection carries. Earlier transmissions stay in doubt. */
+    void cannotSend(Packet.Append packet, int limit) {
+        offender = packet.firstSequence();
+        offence = OversizedPayloads.reason(packet.payloads().get(0).length, limit);
+        window.sendOnlyBefore(offender);
     }
 
     /** Marks the payloads for which placeholders must be sent. The member has forwarded no payload of the packet. */
@@ -155,14 +164,14 @@ final class RejectedSession {
         boolean isInDoubt = true;
         for (ClientAppend append : appends) {
             isInDoubt &= append.mayBeInLog();
-            if (append.payload().length > maxEntryBytes) {
-                completer.fail(append, ClientAppend.tooLarge(append.payload().length, maxEntryBytes));
-            } else if (isInDoubt) {
+            if (isInDoubt) { // even an oversized append, which a member with a higher limit may have accepted
                 completer.fail(append, unknown());
+            } else if (append.payload().length > maxEntryBytes) {
+                completer.fail(append, ClientAppend.tooLarge(append.payload().length, maxEntryBytes));
             } else if (append.isDenied()) {
                 completer.fail(append, append.denial());
             } else if (append == invalid && !hasOversized) {
-                completer.fail(append, new NotDoneException("The cluster rejected the request: " + offence));
+                completer.fail(append, rejection());
             } else {
                 innocent.add(append);
             }
@@ -171,6 +180,12 @@ final class RejectedSession {
         offender = NONE;
         loss = null;
         return innocent;
+    }
+
+    private RaftException rejection() {
+        return OversizedPayloads.isReason(offence)
+                ? OversizedPayloads.failureFor(offence)
+                : new NotDoneException("The cluster rejected the request: " + offence);
     }
 
     private OutcomeUnknownException unknown() {

@@ -119,9 +119,11 @@ public final class FailoverConnection {
     /**
      * A member's address, and the details from its handshake.
      *
+     * @param maxEntryBytes the largest payload that the connection carries
+     * @param maxAppendBytes the member's limit for new appends
      * @param level the connection's protocol level; packets of a higher level must not be sent on it
      */
-    public record Peer(String address, MemberId id, int maxEntryBytes, int level) {}
+    public record Peer(String address, MemberId id, int maxEntryBytes, int maxAppendBytes, int level) {}
 
     public FailoverConnection(
             EventLoop loop, Transport transport, RandomGenerator random, KnownAddresses addresses, Owner owner) {
@@ -500,7 +502,8 @@ public final class FailoverConnection {
                 return;
             }
             addresses.learn(welcome);
-            peer = new Peer(address, welcome.member(), welcome.maxEntryBytes(), welcome.level());
+            peer = new Peer(
+                    address, welcome.member(), welcome.maxEntryBytes(), welcome.maxAppendBytes(), welcome.level());
             addresses.identify(address, welcome.member());
             if (!isIdle()) {
                 lastUsed = peer;

@@ -8,8 +8,10 @@ import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.QuotaExceededException;
+import dev.pando.RaftException;
 import dev.pando.internal.Failures;
 import dev.pando.internal.format.RejectionMarks;
+import dev.pando.internal.limit.OversizedPayloads;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
@@ -90,9 +92,9 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, b
     }
 
     /** Returns the rejection that an encoded outcome reports, if the command did not enter the log; otherwise null. */
-    public static @Nullable NotDoneException notDoneIn(byte[] encoded) {
+    public static @Nullable RaftException notDoneIn(byte[] encoded) {
         return encoded.length > 0 && encoded[0] == NOT_DONE
-                ? new NotDoneException(new String(encoded, 1, encoded.length - 1, UTF_8))
+                ? OversizedPayloads.failureFor(new String(encoded, 1, encoded.length - 1, UTF_8))
                 : null;
     }
 
@@ -151,7 +153,7 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, b
             if (reason.startsWith(RejectionMarks.QUOTA)) {
                 throw new QuotaExceededException(reason.substring(RejectionMarks.QUOTA.length()));
             }
-            throw isNotDone ? new NotDoneException(reason) : new CommandRejectedException(reason);
+            throw isNotDone ? OversizedPayloads.failureFor(reason) : new CommandRejectedException(reason);
         }
         return result;
     }

@@ -3,6 +3,7 @@ package dev.pando.runtime.append;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.limit.OversizedPayloads;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
@@ -159,6 +160,10 @@ public final class AppendRouter {
     private void route(Packet.Append append, @Nullable MemberId sender, Consumer<Packet.AppendRefused> reject) {
         if (node.isLeader()) {
             admission.propose(append, sender, reject);
+        } else if (isTooLargeForLeader(append)) {
+            int bytes = append.payloads().get(0).length; // so large a payload is alone in its packet
+            String why = OversizedPayloads.reason(bytes, node.entryLimit().forCalls());
+            reject.accept(AppendAdmission.rejection(append, Rejections.invalid(why), append.firstSequence()));
         } else if (isLinkToLeaderBusy() && inTransit.contains(append)) {
             return; // the sender retries again if the first copy has no effect
         } else if (node.sendToLeader(append)) {
@@ -166,6 +171,11 @@ public final class AppendRouter {
         } else {
             reject.accept(AppendAdmission.rejection(append, node.rejections().noLeader(), 0));
         }
+    }
+
+    private boolean isTooLargeForLeader(Packet.Append append) {
+        MemberId leader = node.core().leader();
+        return leader != null && !peers.carries(leader, append);
     }
 
     private boolean isLinkToLeaderBusy() {

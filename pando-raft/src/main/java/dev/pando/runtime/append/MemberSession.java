@@ -2,7 +2,6 @@ package dev.pando.runtime.append;
 
 import dev.pando.Appended;
 import dev.pando.ClosedException;
-import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.core.entry.Entries;
@@ -13,8 +12,10 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.command.AppendBatcher;
 import dev.pando.internal.command.InflightWindow;
 import dev.pando.internal.command.SendQueue;
+import dev.pando.internal.limit.OversizedPayloads;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.catalog.CommandValidator;
+import dev.pando.runtime.context.EntryLimit;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Packet;
@@ -96,8 +97,18 @@ public final class MemberSession {
             return false;
         }
 
-        static Precheck of(CommandValidator validator) {
+        /** Returns the failure of a payload that exceeds the current size limit, or null if it fits. */
+        default @Nullable RaftException checkSize(int bytes) {
+            return null;
+        }
+
+        static Precheck of(CommandValidator validator, EntryLimit entryLimit) {
             return new Precheck() {
+                @Override
+                public @Nullable RaftException checkSize(int bytes) {
+                    return entryLimit.checkCall(bytes);
+                }
+
                 @Override
                 public @Nullable String problemWith(int machine, byte[] payload) {
                     return validator.checkBeforeSending(machine, payload);
@@ -171,7 +182,7 @@ public final class MemberSession {
                 awaitsLevel |= problem != null;
                 unsent.add(append);
             } else if (append.withdraw()) {
-                complete(List.of(() -> append.fail(new NotDoneException(problem))));
+                complete(List.of(() -> append.fail(OversizedPayloads.failureFor(problem))));
             }
         }
     }
@@ -259,6 +270,18 @@ public final class MemberSession {
         if (!open) {
             open = true;
             openedIndex = index;
+            failOversized();
+        }
+    }
+
+    /** Fails the appends that were queued before this member had connected to an older one with a lower size limit. */
+    private void failOversized() {
+        for (PendingAppend<?> append : unsent) {
+            RaftException tooLarge = precheck.checkSize(append.payload().length);
+            if (tooLarge != null) {
+                append.withdraw(); // the window skips a withdrawn append
+                complete(List.of(() -> append.fail(tooLarge)));
+            }
         }
     }
 

@@ -5,6 +5,8 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.CommandResults;
+import dev.pando.transport.codec.FrameBound;
+import dev.pando.transport.codec.FrameCodec;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashSet;
@@ -57,7 +59,7 @@ final class ResultOutbox {
     void send(Connection client, CommandResults results) {
         boolean isFull = hasBacklog(client)
                 && bytes + sizeOf(results) > node.budgets().results().limit(maxBytes);
-        CommandResults kept = isFull ? discarded(results) : results;
+        CommandResults kept = isFull || exceedsFrame(client, results) ? discarded(results) : results;
         for (Packet packet : chunked.contains(client) ? ResultChunks.split(kept) : List.of(kept)) {
             if (hasBacklog(client) || !trySend(client, packet)) {
                 add(sizeOf(packet));
@@ -66,6 +68,14 @@ final class ResultOutbox {
                 schedulePoll();
             }
         }
+    }
+
+    /** An older client gets a result in one frame, and its connection may carry no more than this member's limit. */
+    private boolean exceedsFrame(Connection client, CommandResults results) {
+        boolean isLarge = sizeOf(results) > FrameBound.BATCH_BYTES;
+        return isLarge
+                && !chunked.contains(client)
+                && FrameCodec.length(results) > FrameBound.open(node.config().maxEntryBytes());
     }
 
     void connectionClosed(Connection client) {

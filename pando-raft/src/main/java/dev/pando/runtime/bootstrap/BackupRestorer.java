@@ -43,7 +43,6 @@ public final class BackupRestorer implements AutoCloseable {
     private final DataDirectory directory;
     private final BackupReader.Source source;
     private final BackupReader.Summary summary;
-    private final EntryLimitCheck sizes = new EntryLimitCheck();
 
     /** The number of indexes to skip after the backup's last one. */
     private long advanceBy;
@@ -61,7 +60,7 @@ public final class BackupRestorer implements AutoCloseable {
     public BackupRestorer(DataDirectory directory, BackupReader.Source source, int highestLevel) throws IOException {
         this.directory = directory;
         this.source = source;
-        this.summary = BackupReader.check(source, sizes::record);
+        this.summary = BackupReader.check(source);
         if (summary.level() > highestLevel) {
             throw new InvalidDataException(source.name() + " is from a cluster that had reached protocol level "
                     + summary.level() + ", but this member supports at most level " + highestLevel
@@ -91,18 +90,6 @@ public final class BackupRestorer implements AutoCloseable {
             replay.run();
             advanceBy = by;
             replay.advanceTo(lastIndex());
-        }
-        return this;
-    }
-
-    /**
-     * Checks the entries that will be restored. Call it after {@link #advancing}, which replaces them by a snapshot.
-     *
-     * @throws InvalidDataException if one exceeds the limit
-     */
-    BackupRestorer limitedTo(int maxEntryBytes) {
-        if (replay == null) {
-            sizes.checkBackup(source.name(), maxEntryBytes);
         }
         return this;
     }

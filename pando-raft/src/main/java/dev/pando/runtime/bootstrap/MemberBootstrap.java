@@ -230,7 +230,7 @@ public final class MemberBootstrap {
             cleanup.push(() -> Cleanup.closeDirectory(directory, log));
             Identity resolved =
                     new IdentityResolver(environment, options, log).identify(directory, intent, advertised, via);
-            Identity identity = EntryLimitCheck.withLimit(resolved, config.maxEntryBytes());
+            Identity identity = EarlierOptions.record(resolved, config);
             log.setMember(identity.member());
             LogStore store = directory.openGroup(NodeConfig.GROUP, found -> {
                 if (environment.rollbackCheck().rejectsOnlyVoter(found.recoveredLog(), identity.member())) {
@@ -240,7 +240,6 @@ public final class MemberBootstrap {
                     WitnessChecks.checkStoredRole(options, directory.identity().orElseThrow(), path);
                 }
                 checkMachines(found, path, backup != null);
-                EntryLimitCheck.checkLog(found, resolved, config.maxEntryBytes(), path);
             });
             log.setTerm(store.recoveredHardState().term());
             if (!identity.equals(directory.identity().orElseThrow())) {
@@ -340,7 +339,6 @@ public final class MemberBootstrap {
             try (BackupRestorer restorer = new BackupRestorer(directory, backup, config.highestLevel())) {
                 restorer.checkVersions(options)
                         .advancing(advanceBy, options, environment)
-                        .limitedTo(config.maxEntryBytes())
                         .run(member, cluster, advertised);
             }
             Path folder = DataDirectory.groupFolder(path, NodeConfig.GROUP);

@@ -237,9 +237,9 @@ public final class CommandValidator {
     }
 
     private @Nullable String checkPayload(int machine, byte[] payload, int level, int version, CallTracker tracker) {
-        if (payload.length > node.config().maxEntryBytes()) {
-            return "A payload has " + payload.length + " bytes; this cluster's limit is "
-                    + node.config().maxEntryBytes() + ".";
+        String oversized = node.entryLimit().checkOnLeader(payload.length);
+        if (oversized != null) {
+            return oversized;
         }
         MachineType<?, ?> type = machine == LogUsage.RAW ? null : registry.type(machine);
         if (type == null || TOTAL_CODECS.contains(type.commands().getClass())) {

@@ -1,5 +1,6 @@
 package dev.pando.runtime.context;
 
+import dev.pando.Raft;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
@@ -19,6 +20,8 @@ import org.slf4j.event.Level;
  * loop whenever it changes. Called on the node's loop, except for the accessors, which any thread may call.
  */
 public final class IdentityStore {
+    private static final int DEFAULT_ELECTION_TIMEOUT_MS = Raft.options().electionTimeoutMs();
+
     private final MemberLoops loops;
     private final DataDirectory directory;
     private final MemberLogger log;
@@ -39,6 +42,26 @@ public final class IdentityStore {
     /** The address at which other members reach this one. */
     public String advertised() {
         return identity.advertised();
+    }
+
+    /** The highest maximum entry size that the member has been started with; 0 unless that is above the default. */
+    public int highestEntryLimit() {
+        return identity.raisedEntryLimit();
+    }
+
+    /** The longest election timeout that the member knew to be in use, in milliseconds; 0 if the member is new. */
+    public int electionTimeoutMs() {
+        Identity current = identity;
+        boolean isDefault = current.electionTimeoutMs() == 0 && current.hasHistory();
+        return isDefault ? DEFAULT_ELECTION_TIMEOUT_MS : current.electionTimeoutMs();
+    }
+
+    /** Saves the longest election timeout in use, if it has changed. If the disk is full, it retries. */
+    public void setElectionTimeoutMs(int timeoutMs) {
+        int stored = timeoutMs == DEFAULT_ELECTION_TIMEOUT_MS ? 0 : timeoutMs;
+        if (stored != identity.electionTimeoutMs()) {
+            save(identity.withElectionTimeoutMs(stored), () -> {}, full -> saveLater());
+        }
     }
 
     public ClusterId cluster() {

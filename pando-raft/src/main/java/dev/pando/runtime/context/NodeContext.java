@@ -33,6 +33,10 @@ public interface NodeContext {
 
     NodeConfig config();
 
+    EntryLimit entryLimit();
+
+    ElectionTimeouts electionTimeouts();
+
     ReplicaBudgets budgets();
 
     MemberId self();

@@ -27,6 +27,7 @@ import dev.pando.runtime.append.PendingBytesLimiter;
 import dev.pando.runtime.append.PendingCommand;
 import dev.pando.runtime.append.PendingPayload;
 import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.EntryLimit;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.BudgetShare;
 import dev.pando.runtime.env.MemberLoops;
@@ -58,7 +59,7 @@ public final class LocalLog implements Log {
     private final EntryDispatcher dispatcher;
     private final LogStore store;
     private final MemberLoops loops;
-    private final int maxEntryBytes;
+    private final EntryLimit entryLimit;
     private final PendingBytesLimiter limiter;
     private final CommandReserves reserves = new CommandReserves();
     private final long appendTimeoutMs;
@@ -77,7 +78,7 @@ public final class LocalLog implements Log {
         this.components = components;
         this.dispatcher = components.dispatcher;
         this.store = store;
-        this.maxEntryBytes = node.config().maxEntryBytes();
+        this.entryLimit = node.entryLimit();
         this.limiter =
                 new PendingBytesLimiter(node.config().options().maxPendingBytes(), pendingBudget(node), loops.guard);
         this.appendTimeoutMs = node.config().appendTimeoutMs();
@@ -105,7 +106,7 @@ public final class LocalLog implements Log {
 
     @Override
     public int maxEntryBytes() {
-        return maxEntryBytes;
+        return entryLimit.forCalls();
     }
 
     @Override
@@ -237,10 +238,9 @@ public final class LocalLog implements Log {
     }
 
     private void check(byte[] payload) {
-        if (payload.length > maxEntryBytes) {
-            throw new EntryTooLargeException("The payload is " + payload.length
-                    + " bytes, which exceeds the cluster's limit of " + maxEntryBytes
-                    + " bytes. Split it, or raise maxEntryBytes on all members.");
+        EntryTooLargeException tooLarge = entryLimit.checkCall(payload.length);
+        if (tooLarge != null) {
+            throw tooLarge;
         }
     }
 

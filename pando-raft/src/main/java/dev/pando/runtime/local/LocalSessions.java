@@ -77,13 +77,8 @@ final class LocalSessions {
     }
 
     /** Returns the error for a payload that is too large, or null if the size is allowed. */
-    @Nullable
-    EntryTooLargeException checkSize(int bytes) {
-        if (bytes <= node.config().maxEntryBytes()) {
-            return null;
-        }
-        return new EntryTooLargeException("A payload is " + bytes + " bytes, which exceeds the cluster's limit of "
-                + node.config().maxEntryBytes() + " bytes. Nothing was appended.");
+    @Nullable EntryTooLargeException checkSize(int bytes) {
+        return node.entryLimit().checkCall(bytes);
     }
 
     /**

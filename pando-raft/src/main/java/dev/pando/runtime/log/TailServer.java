@@ -191,7 +191,13 @@ public final class TailServer {
         }
 
         private void send(List<LogEntry> entries) {
-            sendOrClose(new Packet.TailEntries(requestId, List.copyOf(entries)));
+            try {
+                sendOrClose(new Packet.TailEntries(requestId, List.copyOf(entries)));
+            } catch (IllegalArgumentException tooLarge) {
+                // An entry was written under a higher limit. The client resumes over a connection that carries it.
+                entries.forEach(entry -> node.entryLimit().widenClientConnections(entry.payloadLength()));
+                connection.close();
+            }
         }
 
         /** Closing prevents a silent gap or an endless wait: the client resumes over a new connection. */

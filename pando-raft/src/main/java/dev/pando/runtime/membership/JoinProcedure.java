@@ -242,7 +242,6 @@ final class JoinProcedure {
         }
 
         void start() {
-            // This node is not a member yet, but its options must already match the cluster's.
             connection = dialer.connect(address, dialer.hello(null, null), this);
             timeout = node.loop()
                     .schedule(
@@ -371,7 +370,7 @@ final class JoinProcedure {
                     || reason.refusal() == Verdict.Code.DENIED;
             if (isFinal && !isFinished) {
                 stop();
-                lifecycle.joinRejected(address + ": " + PeerDialer.describeFailure(node, reason));
+                lifecycle.joinRejected(address + ": " + reason.detail());
             } else if (!isFinished && isGroupNowhere(address, reason.refusal())) {
                 stop();
                 lastErrors.put(address, reason.detail());

@@ -1,7 +1,6 @@
 package dev.pando.runtime.node;
 
 import dev.pando.RaftException;
-import dev.pando.core.Event;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 
 /**
@@ -31,7 +30,7 @@ enum Component {
     RAFT_CORE {
         @Override
         void tick(RaftNode node, NodeComponents components) {
-            node.step(new Event.Tick());
+            node.tickCore();
         }
 
         @Override

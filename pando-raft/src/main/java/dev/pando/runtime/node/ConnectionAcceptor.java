@@ -2,6 +2,7 @@ package dev.pando.runtime.node;
 
 import dev.pando.Roster;
 import dev.pando.access.Caller;
+import dev.pando.core.entry.LogEntry;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
@@ -64,17 +65,22 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
             guard.received(hello);
         }
         Verdict.Refusal refusal = check(target, hello);
-        return refusal != null
-                ? refusal
-                : new Verdict.Welcome(
-                        target.components().level.highest(),
-                        target.cluster(),
-                        target.self(),
-                        target.config().maxEntryBytes(),
-                        incarnation,
-                        target.config().options().priority(),
-                        target.config().electionTimeoutMs(),
-                        target.descent());
+        return refusal != null ? refusal : welcome(target, hello);
+    }
+
+    /** A connection between members carries any entry, so that their limits may differ. */
+    private Verdict.Welcome welcome(RaftNode target, Hello hello) {
+        boolean isMember = hello.isOfMember();
+        return new Verdict.Welcome(
+                target.components().level.highest(),
+                target.cluster(),
+                target.self(),
+                isMember ? LogEntry.MAX_PAYLOAD_BYTES : target.entryLimit().forClientConnections(),
+                incarnation,
+                target.config().options().priority(),
+                target.config().electionTimeoutMs(),
+                target.descent(),
+                isMember ? LogEntry.MAX_PAYLOAD_BYTES : target.config().maxEntryBytes());
     }
 
     private static Verdict.@Nullable Refusal check(RaftNode target, Hello hello) {
@@ -104,36 +110,18 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
                             "Member " + target.self().brief() + " belongs to cluster " + cluster + ", not to cluster "
                                     + hello.cluster() + ".");
         }
-        return checkOptions(target, hello, sender);
+        return checkMember(target, hello, sender);
     }
 
-    /** Checks that a member or joining member has a compatible protocol level and options. Clients send no options. */
-    private static Verdict.@Nullable Refusal checkOptions(RaftNode target, Hello hello, @Nullable MemberId sender) {
-        if (sender == null && hello.maxEntryBytes() == 0) {
+    /** Checks that a member or joining member has a compatible protocol level, and is not a duplicate. */
+    private static Verdict.@Nullable Refusal checkMember(RaftNode target, Hello hello, @Nullable MemberId sender) {
+        if (!hello.isOfMember()) {
             return null;
         }
         if (hello.maxLevel() < target.components().level.committed()) {
             return tooOld(target, hello, sender);
         }
-        Verdict.Refusal duplicate = sender == null ? null : checkDuplicate(target, hello, sender);
-        if (duplicate != null) {
-            return duplicate;
-        }
-        if (hello.maxEntryBytes() != target.config().maxEntryBytes()
-                || hello.electionTimeoutMs() != target.config().electionTimeoutMs()) {
-            return new Verdict.Refusal(
-                    Verdict.Code.OPTIONS,
-                    ("All members must use the same options. The maximum entry size (maxEntryBytes) is %d"
-                                    + " bytes on the accepting member and %d on the connecting member; the election"
-                                    + " timeout is %d ms and %d ms respectively. In the CLI, set --max-entry and"
-                                    + " --election-timeout.")
-                            .formatted(
-                                    target.config().maxEntryBytes(),
-                                    hello.maxEntryBytes(),
-                                    target.config().electionTimeoutMs(),
-                                    hello.electionTimeoutMs()));
-        }
-        return null;
+        return sender == null ? null : checkDuplicate(target, hello, sender);
     }
 
     /**
@@ -205,11 +193,22 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
             ClientCaller remote = new ClientCaller(client, identity, level, isProbe(target, inbound, hello));
             target.loop().execute(() -> router.clientOpened(remote, share));
             Receiver checked = (group, packet) -> router.receivedFromClient(remote, group, client.fromClient(packet));
-            return handler(target, caller, client, share, checked);
+            return handler(target, caller, client, checked, () -> share.add(Resource.CHANNELS, -1));
         }
+        Runnable onClosed = caller.member() == null ? () -> {} : recordOptions(target, hello);
         target.loop().execute(() -> router.opened(caller, connection));
         Receiver trusted = (group, packet) -> router.received(connection, caller, group, packet);
-        return handler(target, caller, connection, ClientShare.UNLIMITED, trusted);
+        return handler(target, caller, connection, trusted, onClosed);
+    }
+
+    /** Records the options that a member has stated. Returns the action to run when its connection closes. */
+    private static Runnable recordOptions(RaftNode target, Hello hello) {
+        target.entryLimit().memberConnected(hello.maxEntryBytes());
+        target.electionTimeouts().memberConnected(hello.electionTimeoutMs());
+        return () -> {
+            target.entryLimit().memberDisconnected(hello.maxEntryBytes());
+            target.electionTimeouts().memberDisconnected(hello.electionTimeoutMs());
+        };
     }
 
     /** Only a member states an incarnation. Over TCP without TLS, it has no certificate to prove that it is one. */
@@ -236,7 +235,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
      * @param wrapped the connection, or the wrapper that the node uses for it
      */
     private static ConnectionHandler handler(
-            RaftNode target, RemotePrincipal caller, Connection wrapped, ClientShare share, Receiver receiver) {
+            RaftNode target, RemotePrincipal caller, Connection wrapped, Receiver receiver, Runnable onClosed) {
         return LoopHandlers.on(target.loop(), new ConnectionHandler() {
             @Override
             public void opened(Connection opened, Verdict.Welcome welcome) {
@@ -251,7 +250,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
             @Override
             public void closed(Connection old, CloseReason reason) {
                 target.components().packetRouter.closed(caller, wrapped);
-                share.add(Resource.CHANNELS, -1);
+                onClosed.run();
             }
         });
     }

@@ -193,7 +193,7 @@ public final class NodeComponents {
                 loops::executeBeforeWrite,
                 loops.callbacks,
                 config.electionTicks(),
-                MemberSession.Precheck.of(validator),
+                MemberSession.Precheck.of(validator, node.entryLimit()),
                 sessionWiring);
         requests = new LeaderRequestRouter(node, this);
         configChanges = new ConfigChangeQueue(node, level, incarnations, dialer, catalog, voterChecks);

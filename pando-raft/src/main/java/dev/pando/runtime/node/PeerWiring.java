@@ -3,6 +3,7 @@ package dev.pando.runtime.node;
 import dev.pando.core.Event;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.context.EntryLimit;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
@@ -13,6 +14,7 @@ import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects {@link PeerConnections} to the rest of the node. When a connection to another member opens, fails or
@@ -100,6 +102,11 @@ final class PeerWiring implements PeerConnections.Connector, PeerConnections.Lis
         if (components.recoveryGuard != null) {
             components.recoveryGuard.rejectedAt(address, code);
         }
+    }
+
+    @Override
+    public void onOlderMember(EntryLimit.@Nullable OlderMember member) {
+        node.entryLimit().setOlderMember(member);
     }
 
     @Override

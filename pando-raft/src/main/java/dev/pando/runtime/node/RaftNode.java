@@ -21,6 +21,8 @@ import dev.pando.core.message.Message;
 import dev.pando.internal.FailureCause;
 import dev.pando.internal.Failures;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.runtime.context.ElectionTimeouts;
+import dev.pando.runtime.context.EntryLimit;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
@@ -54,6 +56,8 @@ public final class RaftNode implements NodeContext {
     private static final int MAX_LOAD_BYTES = 512 << 10;
 
     private final NodeResources resources;
+    private final EntryLimit entryLimit;
+    private final ElectionTimeouts electionTimeouts;
     private final RaftCore core;
     private final CoreObserver observer;
     private final Rejections rejections = new Rejections(this);
@@ -87,6 +91,10 @@ public final class RaftNode implements NodeContext {
 
     public RaftNode(NodeResources resources) {
         this.resources = resources;
+        this.entryLimit =
+                new EntryLimit(config().maxEntryBytes(), resources.identity().highestEntryLimit(), loop()::nanoTime);
+        int earlierTimeoutMs = isHosted() ? 0 : resources.identity().electionTimeoutMs();
+        this.electionTimeouts = new ElectionTimeouts(config().electionTimeoutMs(), earlierTimeoutMs, loop()::nanoTime);
         long randomSeed = resources.environment().random();
         SavedCommitIndex savedCommitIndex = new SavedCommitIndex(resources);
         this.core = new RaftCore(
@@ -143,10 +151,24 @@ public final class RaftNode implements NodeContext {
         });
     }
 
+    /** Ticks the Raft core. Only a leader keeps its own pace while another member has a longer election timeout. */
+    void tickCore() {
+        if (!isHosted()) { // hosts connect only if their timeouts are equal
+            resources.identity().setElectionTimeoutMs(electionTimeouts.longestMs());
+        }
+        boolean isDue = electionTimeouts.tick();
+        if (isDue || isLeader()) {
+            step(new Event.Tick());
+        }
+    }
+
+    private boolean isHosted() {
+        return resources.environment().groupName() != null;
+    }
+
     /** Measures the free space of a disk in memory, which has neither a host nor a watchdog to measure it. */
     void measureUnwatchedDisk() {
-        boolean isHosted = resources.environment().groupName() != null;
-        if (!isHosted && !resources.environment().watchesDataDirectory()) {
+        if (!isHosted() && !resources.environment().watchesDataDirectory()) {
             resources.diskBudget().measureFreeSpace();
         }
     }
@@ -406,6 +428,16 @@ public final class RaftNode implements NodeContext {
     @Override
     public NodeConfig config() {
         return resources.config();
+    }
+
+    @Override
+    public EntryLimit entryLimit() {
+        return entryLimit;
+    }
+
+    @Override
+    public ElectionTimeouts electionTimeouts() {
+        return electionTimeouts;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.pando.runtime.peer;
 
+import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
@@ -14,6 +15,8 @@ import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
+import dev.pando.transport.codec.FrameBound;
+import dev.pando.transport.codec.FrameCodec;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -52,6 +55,9 @@ final class PeerConnection implements ConnectionHandler {
     private int priority;
     private int level;
     private long incarnation;
+
+    /** The largest payload that the latest connection carried. Only an older member states less than the maximum. */
+    private int maxEntryBytes = LogEntry.MAX_PAYLOAD_BYTES;
 
     /** The address of the last attempt. */
     private String dialledAddress = "";
@@ -101,6 +107,16 @@ final class PeerConnection implements ConnectionHandler {
     /** The highest protocol level that both ends support; 0 unless the connection is open. */
     int level() {
         return open ? level : 0;
+    }
+
+    int maxEntryBytes() {
+        return maxEntryBytes;
+    }
+
+    /** Returns whether the peer accepts a packet of this size on this connection. */
+    boolean carries(Packet packet) {
+        return maxEntryBytes == LogEntry.MAX_PAYLOAD_BYTES
+                || FrameCodec.length(packet) <= FrameBound.open(maxEntryBytes);
     }
 
     /** Returns the connection if it is open. */
@@ -257,7 +273,7 @@ final class PeerConnection implements ConnectionHandler {
     }
 
     boolean send(Packet packet) {
-        if (!open || connection == null) {
+        if (!open || connection == null || !carries(packet)) {
             return false;
         }
         if (peers.buffer(connection, packet)) {
@@ -305,6 +321,10 @@ final class PeerConnection implements ConnectionHandler {
             priority = welcome.priority();
             level = welcome.level();
             incarnation = welcome.incarnation();
+            if (welcome.maxEntryBytes() != 0) { // a member that is repairing its log states none
+                maxEntryBytes = welcome.maxEntryBytes();
+                peers.reportOlderMember();
+            }
             peers.incarnations.connected(server.id(), welcome.incarnation());
             peers.inbound.closeUnlessFrom(server.id(), welcome.incarnation());
             peers.listener.onConnected(server.id());
@@ -345,7 +365,7 @@ final class PeerConnection implements ConnectionHandler {
         }
         isDisplaced |= dialledAddress.equals(server.address())
                 && (reason.refusal() == Verdict.Code.OTHER_MEMBER || reason.refusal() == Verdict.Code.ITSELF);
-        rejection = needsOperator(reason) ? PeerDialer.describeFailure(node, reason) : null;
+        rejection = needsOperator(reason) ? reason.detail() : null;
         if (dialledAddress.equals(server.address())) {
             unavailability = unavailabilityOf(reason);
         }
@@ -402,7 +422,7 @@ final class PeerConnection implements ConnectionHandler {
                     "No connection to member {} at {}: {}",
                     server.id().brief(),
                     server.address(),
-                    PeerDialer.describeFailure(node, reason));
+                    reason.detail());
         }
     }
 

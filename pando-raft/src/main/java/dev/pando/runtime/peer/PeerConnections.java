@@ -1,8 +1,10 @@
 package dev.pando.runtime.peer;
 
+import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
+import dev.pando.runtime.context.EntryLimit;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.PeerLinks;
 import dev.pando.runtime.peer.InboundConnections.Inbound;
@@ -12,6 +14,7 @@ import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -66,6 +69,9 @@ public final class PeerConnections implements PeerLinks {
         /** The process at an address has rejected this member's handshake. */
         default void onRejected(String address, Verdict.Code code) {}
 
+        /** Reports the older member with the lowest maximum entry size, connected or not; null if none is known. */
+        default void onOlderMember(EntryLimit.@Nullable OlderMember member) {}
+
         /** Recent messages to a member may have been lost. */
         default void onUnreachable(MemberId member) {}
 
@@ -104,6 +110,21 @@ public final class PeerConnections implements PeerLinks {
                 peer.connect();
             }
         }
+        reportOlderMember();
+    }
+
+    void reportOlderMember() {
+        listener.onOlderMember(outbound.values().stream()
+                .filter(peer -> peer.maxEntryBytes() < LogEntry.MAX_PAYLOAD_BYTES)
+                .min(Comparator.comparingInt(PeerConnection::maxEntryBytes))
+                .map(peer -> new EntryLimit.OlderMember(peer.server().address(), peer.maxEntryBytes()))
+                .orElse(null));
+    }
+
+    /** Returns false if the packet is too large for the connection that this member opens to an older member. */
+    public boolean carries(MemberId to, Packet packet) {
+        PeerConnection peer = outbound.get(to);
+        return peer == null || peer.carries(packet);
     }
 
     /** @param isCommitAwaited whether a client on another member may be waiting for the new commit index */
@@ -139,8 +160,8 @@ public final class PeerConnections implements PeerLinks {
             return;
         }
         // A member that has moved, or that was removed long ago and still requests votes, can be reached only over the
-        // connection that it opened.
-        if (isOpen(message.to())) {
+        // connection that it opened. That connection also carries an entry that exceeds an older member's limit.
+        if (isOpen(message.to()) && carries(message.to(), packet)) {
             send(message.to(), packet);
         } else if (supportsClusterLevel(message.to())) {
             sendInbound(message.to(), packet);

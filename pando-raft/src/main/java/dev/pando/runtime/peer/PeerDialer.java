@@ -9,6 +9,7 @@ import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -22,6 +23,7 @@ public final class PeerDialer {
     private final NodeContext node;
     private final NodeResources resources;
     private final ProtocolLevelManager levels;
+    private final OlderMemberHandshakes handshakes = new OlderMemberHandshakes();
 
     public PeerDialer(NodeContext node, NodeResources resources, ProtocolLevelManager levels) {
         this.node = node;
@@ -29,29 +31,50 @@ public final class PeerDialer {
         this.levels = levels;
     }
 
-    /** Describes a failed connection. If the options differ, adds which values are this member's. */
-    public static String describeFailure(NodeContext node, ConnectionHandler.CloseReason reason) {
-        if (reason.refusal() != Verdict.Code.OPTIONS) {
-            return reason.detail();
-        }
-        return reason.detail() + " This member is the connecting one, with "
-                + node.config().maxEntryBytes() + " bytes and " + node.config().electionTimeoutMs() + " ms.";
-    }
-
     /** Dials a peer as a member of its cluster. */
     public Connection connectAsMember(MemberId peer, String address, ConnectionHandler handler) {
-        return connect(address, hello(node.self(), peer), handler);
+        return connect(address, hello(node.self(), peer), recordingTimeout(handler));
+    }
+
+    /** Records the election timeout that the peer states, because a leader may also use this connection. */
+    private ConnectionHandler recordingTimeout(ConnectionHandler handler) {
+        return new ConnectionHandler() {
+            private int statedMs;
+
+            @Override
+            public void opened(Connection connection, Verdict.Welcome welcome) {
+                statedMs = welcome.electionTimeoutMs();
+                node.electionTimeouts().memberConnected(statedMs);
+                handler.opened(connection, welcome);
+            }
+
+            @Override
+            public void received(Connection connection, long group, Packet packet) {
+                handler.received(connection, group, packet);
+            }
+
+            @Override
+            public void closed(Connection connection, CloseReason reason) {
+                node.electionTimeouts().memberDisconnected(statedMs);
+                handler.closed(connection, reason);
+            }
+        };
     }
 
     public Connection connect(String address, Hello hello, ConnectionHandler handler) {
-        return resources.environment().transport().connect(address, hello, LoopHandlers.on(node.loop(), handler));
+        Transport transport = resources.environment().transport();
+        return handshakes.connect(
+                address,
+                hello,
+                handler,
+                (stated, events) -> transport.connect(address, stated, LoopHandlers.on(node.loop(), events)));
     }
 
     /**
      * Builds this member's handshake. Only an admitted member requires the cluster's protocol level; a joiner may also
      * be redirected by an older member.
      *
-     * @param sender this member; null if it is not known to belong to the cluster yet, but must match its options
+     * @param sender this member; null if it is not known to belong to the cluster yet
      * @param expected the member expected at the address; null for any
      */
     public Hello hello(@Nullable MemberId sender, @Nullable MemberId expected) {

@@ -7,7 +7,8 @@ package dev.pando.runtime.read;
  * by up to 10%. This class reads no clock: callers pass in the monotonic time. Runs on the node's event loop.
  */
 final class LeaderLease {
-    private final long durationNanos;
+    private final int electionTicks;
+    private long durationNanos;
 
     /** Where the lease applies; term 0 before the first grant. */
     private Scope grantedScope = new Scope(0, 0);
@@ -20,11 +21,17 @@ final class LeaderLease {
      */
     record Scope(long term, long configurationIndex) {}
 
-    /**
-     * The lease is one tick shorter than the election timeout, because a follower's first tick may come just after it
-     * heard from the leader. A further 10% is deducted for clock drift.
-     */
     LeaderLease(int electionTicks, int tickMs) {
+        this.electionTicks = electionTicks;
+        limitTo(tickMs);
+    }
+
+    /**
+     * Limits later extensions to the election timeout of a member with this tick length. The lease is one tick shorter
+     * than that timeout, because a follower's first tick may come just after it heard from the leader. A further 10% is
+     * deducted for clock drift.
+     */
+    void limitTo(int tickMs) {
         durationNanos = (electionTicks - 1) * (tickMs * 1_000_000L) / 10 * 9;
     }
 

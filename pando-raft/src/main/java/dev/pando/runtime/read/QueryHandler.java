@@ -131,7 +131,7 @@ public final class QueryHandler {
             } else if (query.waitMs() > 0 && !slot.mayWait() && outcome.equals(QueryOutcome.NULL)) {
                 slot.respond(QueryResponses.cannotWait(query));
             } else {
-                slot.respond(QueryResponses.of(query, outcome, node.config().maxEntryBytes()));
+                slot.respond(QueryResponses.of(query, outcome, node.entryLimit().forClientConnections()));
             }
         });
         MachineReader reader = machines.reader();

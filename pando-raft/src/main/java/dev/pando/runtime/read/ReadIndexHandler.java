@@ -51,6 +51,8 @@ public final class ReadIndexHandler {
         node.request(id -> new Event.Read(id, takesLease), outcome -> {
             if (outcome instanceof Outcome.ReadIndex read) {
                 if (takesLease) {
+                    lease.limitTo(
+                            node.electionTimeouts().shortestMs() / node.config().electionTicks());
                     lease.extend(roundScope, roundStartNanos);
                 }
                 node.flushCommitIndex();

@@ -9,9 +9,12 @@ import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.peer.LoopHandlers;
+import dev.pando.runtime.peer.OlderMemberHandshakes;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
+import dev.pando.transport.Connection;
+import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Transport;
@@ -45,6 +48,7 @@ public final class StartupRepair {
     private final LogRepair repair;
     private final RepairPeerSelector peers;
     private final Hello hello;
+    private final OlderMemberHandshakes handshakes = new OlderMemberHandshakes();
     private final long timeoutNanos;
     private final long maxBufferedBytes;
     private final StartupRepairAcceptor acceptor;
@@ -256,11 +260,13 @@ public final class StartupRepair {
     }
 
     private RepairConnection connect(String address, RepairConnection.Handler handler) {
-        return new RepairConnection(
-                loop,
-                timeoutNanos,
-                events -> environment.transport().connect(address, hello, LoopHandlers.on(loop, events)),
-                handler);
+        return new RepairConnection(loop, timeoutNanos, events -> dial(address, events), handler);
+    }
+
+    private Connection dial(String address, ConnectionHandler handler) {
+        return handshakes.connect(address, hello, handler, (stated, events) -> environment
+                .transport()
+                .connect(address, stated, LoopHandlers.on(loop, events)));
     }
 
     /** Tracks the progress of a {@link RangeFetch}, and continues or ends the repair when the fetch finishes. */

@@ -1,6 +1,7 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.runtime.context.EntryLimit;
 import dev.pando.runtime.session.Session;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -20,9 +21,7 @@ final class ClientResultSender {
     /** The placeholder for a result that is too large to send or is no longer cached. */
     private static final byte[] UNAVAILABLE = {};
 
-    /** The limit on an encoded outcome, whose first byte is not part of the result. It always fits into a frame. */
-    private final long maxOutcomeBytes;
-
+    private final EntryLimit entryLimit;
     private final HostedMachines machines;
     private final AppliedIndexWaiters waiters;
     private final EventLoop node;
@@ -58,10 +57,10 @@ final class ClientResultSender {
     ClientResultSender(
             HostedMachines machines,
             AppliedIndexWaiters waiters,
-            int maxEntryBytes,
+            EntryLimit entryLimit,
             EventLoop node,
             ClientResultRoute route) {
-        this.maxOutcomeBytes = 1L + maxEntryBytes + Packet.QueryReply.MAX_BYTES;
+        this.entryLimit = entryLimit;
         this.machines = machines;
         this.waiters = waiters;
         this.node = node;
@@ -150,7 +149,9 @@ final class ClientResultSender {
     }
 
     private void addToBatch(long session, Batch batch, long sequence, byte[] outcome) {
-        byte[] sendable = outcome.length > maxOutcomeBytes ? UNAVAILABLE : outcome;
+        int resultBytes = outcome.length - 1; // the first byte is not part of the result
+        byte[] sendable =
+                resultBytes > Packet.Query.maxBytes(entryLimit.forClientConnections()) ? UNAVAILABLE : outcome;
         if (barrier != null) {
             batch.held.putIfAbsent(sequence, sendable);
             return;

@@ -102,8 +102,7 @@ public final class StateMachineRunner
         this.machines = new HostedMachines(resources, halts);
         this.indexWaiters = new AppliedIndexWaiters(machines);
         this.resultWaiters = new ResultWaiters(machines, resources.loops().callbacks::executeHere);
-        this.clients = new ClientResultSender(
-                machines, indexWaiters, resources.config().maxEntryBytes(), node.loop(), resultRoute);
+        this.clients = new ClientResultSender(machines, indexWaiters, node.entryLimit(), node.loop(), resultRoute);
         if (replayIndex > 0) {
             clients.holdUntil(new RestartBarrier(node, leader, loop));
         }

@@ -30,11 +30,10 @@ import org.springframework.util.unit.DataSize;
  * @param priority Leader priority, 0 to 100; higher is preferred.
  * @param leaveOnStop Whether to leave the cluster when the application stops, and to join as a new member at the next
  *     start. Do not use with rolling restarts, because each restart would shrink the cluster.
- * @param electionTimeout Time without leader contact before an election, 50 ms to 1 min. Must be the same on all
- *     members.
+ * @param electionTimeout Time without leader contact before an election, 50 ms to 1 min.
  * @param joinTimeout Timeout for joining and leaving.
  * @param appendTimeout Timeout for commands and reads.
- * @param maxEntrySize Maximum size of a command, up to 64 MB. Must be the same on all members.
+ * @param maxEntrySize Maximum size of a command, up to 64 MB.
  * @param maps Names of replicated maps; each becomes a bean of that name. Like any state machine, a map is
  *     usable once every member has it.
  * @param counters Names of replicated counters; each becomes a bean of that name.

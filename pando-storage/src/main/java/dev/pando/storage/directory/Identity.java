@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param mayRejoin whether the member is {@link State#REMOVED} because it left by itself, with the option to join again
  *     as a new member in the same directory
  * @param isLoneSeed whether the member is known to have bootstrapped or restored a cluster that never had another voter
- * @param raisedEntryLimit the maximum entry size of the member's latest start, in bytes; 0 unless it was above the default
+ * @param raisedEntryLimit the highest maximum entry size of the member's starts, in bytes; 0 unless above the default
  * @param wrongSnapshots by state machine id, the index up to which the member's snapshot holds a diverged state
  * @param ancestry the record of the recovery that created the cluster, or {@link Ancestry#NONE}
+ * @param electionTimeoutMs the longest election timeout that the member knew to be in use; 0 for the default
  * @hidden Internal.
  * @since 0.1
  */
@@ -37,7 +38,8 @@ public record Identity(
         boolean isLoneSeed,
         int raisedEntryLimit,
         Map<Integer, Long> wrongSnapshots,
-        Ancestry ancestry) {
+        Ancestry ancestry,
+        int electionTimeoutMs) {
 
     /**
      * A member's lifecycle state.
@@ -67,6 +69,32 @@ public record Identity(
         }
         wrongSnapshots = Collections.unmodifiableMap(new TreeMap<>(wrongSnapshots));
         mayRejoin = mayRejoin && state == State.REMOVED;
+    }
+
+    /** Creates the identity of a member that knows only the default election timeout. */
+    public Identity(
+            MemberId member,
+            ClusterId cluster,
+            State state,
+            String advertised,
+            Admission admission,
+            boolean mayRejoin,
+            boolean isLoneSeed,
+            int raisedEntryLimit,
+            Map<Integer, Long> wrongSnapshots,
+            Ancestry ancestry) {
+        this(
+                member,
+                cluster,
+                state,
+                advertised,
+                admission,
+                mayRejoin,
+                isLoneSeed,
+                raisedEntryLimit,
+                wrongSnapshots,
+                ancestry,
+                0);
     }
 
     /** Creates the identity of a member whose cluster was not created by a recovery. */
@@ -185,7 +213,8 @@ public record Identity(
                 isLoneSeed,
                 raisedEntryLimit,
                 wrongSnapshots,
-                ancestry);
+                ancestry,
+                electionTimeoutMs);
     }
 
     /** Returns a copy for a member that has left or was removed. */
@@ -200,7 +229,8 @@ public record Identity(
                 isLoneSeed,
                 raisedEntryLimit,
                 wrongSnapshots,
-                ancestry);
+                ancestry,
+                electionTimeoutMs);
     }
 
     /** Returns a copy with the ID of the cluster that the member is joining. */
@@ -215,7 +245,8 @@ public record Identity(
                 isLoneSeed,
                 raisedEntryLimit,
                 wrongSnapshots,
-                ancestry);
+                ancestry,
+                electionTimeoutMs);
     }
 
     /** Returns a copy with another advertised address. */
@@ -230,7 +261,8 @@ public record Identity(
                 isLoneSeed,
                 raisedEntryLimit,
                 wrongSnapshots,
-                ancestry);
+                ancestry,
+                electionTimeoutMs);
     }
 
     /** Returns a copy with another admission. */
@@ -245,7 +277,8 @@ public record Identity(
                 isLoneSeed,
                 raisedEntryLimit,
                 wrongSnapshots,
-                ancestry);
+                ancestry,
+                electionTimeoutMs);
     }
 
     /**
@@ -264,7 +297,8 @@ public record Identity(
                 isAlone,
                 raisedEntryLimit,
                 wrongSnapshots,
-                ancestry);
+                ancestry,
+                electionTimeoutMs);
     }
 
     /**
@@ -274,7 +308,37 @@ public record Identity(
      */
     public Identity withRaisedEntryLimit(int bytes) {
         return new Identity(
-                member, cluster, state, advertised, admission, mayRejoin, isLoneSeed, bytes, wrongSnapshots, ancestry);
+                member,
+                cluster,
+                state,
+                advertised,
+                admission,
+                mayRejoin,
+                isLoneSeed,
+                bytes,
+                wrongSnapshots,
+                ancestry,
+                electionTimeoutMs);
+    }
+
+    /**
+     * Returns a copy with another {@link #electionTimeoutMs}.
+     *
+     * @since 0.5
+     */
+    public Identity withElectionTimeoutMs(int timeoutMs) {
+        return new Identity(
+                member,
+                cluster,
+                state,
+                advertised,
+                admission,
+                mayRejoin,
+                isLoneSeed,
+                raisedEntryLimit,
+                wrongSnapshots,
+                ancestry,
+                timeoutMs);
     }
 
     /**
@@ -304,7 +368,8 @@ public record Identity(
                 isLoneSeed,
                 raisedEntryLimit,
                 wrong,
-                ancestry);
+                ancestry,
+                electionTimeoutMs);
     }
 
     /**
@@ -323,7 +388,8 @@ public record Identity(
                 isLoneSeed,
                 raisedEntryLimit,
                 wrongSnapshots,
-                other);
+                other,
+                electionTimeoutMs);
     }
 
     static void checkLine(String address) {

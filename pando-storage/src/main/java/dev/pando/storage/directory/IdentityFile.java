@@ -37,6 +37,7 @@ final class IdentityFile {
     // Older versions ignore these lines too.
     private static final String LONE_SEED = "seed alone";
     private static final String ENTRY_LIMIT = "max-entry";
+    private static final String ELECTION_TIMEOUT = "election-timeout";
     private static final String DIVERGED = "diverged";
     private static final String PREDECESSOR = "predecessor";
     private static final String FORMER_ADDRESS = "recovered-at";
@@ -94,6 +95,9 @@ final class IdentityFile {
         }
         if (identity.raisedEntryLimit() != 0) {
             text.append(ENTRY_LIMIT + " ").append(identity.raisedEntryLimit()).append('\n');
+        }
+        if (identity.electionTimeoutMs() != 0) {
+            text.append(ELECTION_TIMEOUT + " " + identity.electionTimeoutMs() + "\n");
         }
         identity.wrongSnapshots()
                 .forEach((machine, index) -> text.append(DIVERGED + " " + machine + " " + index + "\n"));
@@ -157,7 +161,8 @@ final class IdentityFile {
                 text.lines().contains(LONE_SEED),
                 entryLimit == null ? 0 : Integer.parseInt(entryLimit),
                 wrongSnapshots(text),
-                ancestry(text));
+                ancestry(text),
+                Integer.parseInt(Objects.requireNonNullElse(text.optional(ELECTION_TIMEOUT), "0")));
     }
 
     private static Ancestry ancestry(ChecksummedText text) {

@@ -65,6 +65,7 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
     private final AdminOperations administration;
     private final QuorumGuard quorumGuard;
     private final Versions versions;
+    private final ChangingOptions changingOptions;
     private final DiskFaultTracker disks;
     private final GracefulCloses closes;
     private final Map<SimulatedMachine, MembershipStatus> memberships = new LinkedHashMap<>();
@@ -125,6 +126,8 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
         this.world = world;
         this.preferences = world.newRandom("preferences");
         this.preferredPerMille = preferredPerMille;
+        boolean mayChangeLeader = preferredPerMille != 0;
+        this.changingOptions = new ChangingOptions(world.newRandom("options of starts"), mayChangeLeader);
         this.history = history;
         this.host = host;
         this.reached = reached;
@@ -252,7 +255,8 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
     private SimulatedMachine newMachine() {
         SimulatedMachine machine = world.machine(this);
         int priority = preferences.happens(preferredPerMille) ? preferences.nextInt(1, 3) : 0;
-        machine.tune(options -> host.options(machine, options.priority(priority)));
+        machine.tune(
+                options -> host.options(machine, changingOptions.apply(options).priority(priority)));
         memberships.put(machine, MembershipStatus.MEMBER);
         return machine;
     }

@@ -104,12 +104,6 @@ final class WitnessMembershipTest {
     }
 
     @Test
-    void joinWithOtherSettingsFailsNamingTheFlags() {
-        startJoining(fullMembers(1).get(0), options -> options.witness().maxEntryBytes(1_000));
-        assertThat(cluster.await(joinFailure)).hasMessageContainingAll("--max-entry", "--election-timeout");
-    }
-
-    @Test
     void witnessCannotBeAddedManuallyBelowLevelFour() {
         SimulatedMachine leader =
                 cluster.grow(2, FeatureLevel.WITNESSES, options -> options).get(0);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Encodes and decodes a {@link Descent}, the optional last field of the two handshake messages, hello and welcome. Only
+ * Encodes and decodes a {@link Descent}, an optional field of the two handshake messages, hello and welcome. Only
  * the members of a recovered cluster send it.
  */
 final class DescentField {
@@ -20,9 +20,13 @@ final class DescentField {
     private DescentField() {}
 
     static void write(Descent descent, Output out) throws IOException {
-        if (descent.isEmpty()) {
-            return;
+        if (!descent.isEmpty()) {
+            writeEvenIfEmpty(descent, out);
         }
+    }
+
+    /** Writes the field so that another one can follow it. */
+    static void writeEvenIfEmpty(Descent descent, Output out) throws IOException {
         out.u16(descent.predecessors().size());
         for (ClusterId predecessor : descent.predecessors()) {
             out.cluster(predecessor);

@@ -1,6 +1,8 @@
 package dev.pando.transport.codec;
 
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Transport;
@@ -69,10 +71,7 @@ public final class Handshake {
                 out.u32(welcome.maxEntryBytes());
                 out.u64(welcome.incarnation());
                 out.u8(welcome.priority());
-                if (welcome.electionTimeoutMs() != 0 || !welcome.descent().isEmpty()) {
-                    out.u32(welcome.electionTimeoutMs());
-                }
-                DescentField.write(welcome.descent(), out);
+                writeOptionalFields(welcome, out);
             });
         }
         Verdict.Refusal rejection = (Verdict.Refusal) verdict;
@@ -85,6 +84,22 @@ public final class Handshake {
                 out.u8(DENIED);
             }
         });
+    }
+
+    /** Omits the trailing fields that have their default values. */
+    private static void writeOptionalFields(Verdict.Welcome welcome, Output out) throws IOException {
+        boolean hasAppendLimit = welcome.maxAppendBytes() != welcome.maxEntryBytes();
+        if (hasAppendLimit
+                || welcome.electionTimeoutMs() != 0
+                || !welcome.descent().isEmpty()) {
+            out.u32(welcome.electionTimeoutMs());
+        }
+        if (hasAppendLimit) {
+            DescentField.writeEvenIfEmpty(welcome.descent(), out);
+            out.u32(welcome.maxAppendBytes());
+        } else {
+            DescentField.write(welcome.descent(), out);
+        }
     }
 
     private static byte[] encode(int type, Body body) {
@@ -155,20 +170,30 @@ public final class Handshake {
     }
 
     private static Verdict.Welcome welcome(Hello hello, Input in) throws WireFormatException {
+        int level = in.u16();
+        ClusterId cluster = in.cluster();
+        MemberId member = in.member();
+        int maxEntryBytes = maxEntryBytes(in);
         Verdict.Welcome welcome = new Verdict.Welcome(
-                in.u16(),
-                in.cluster(),
-                in.member(),
-                maxEntryBytes(in),
+                level,
+                cluster,
+                member,
+                maxEntryBytes,
                 in.i64(),
                 in.u8(),
                 in.remaining() < Integer.BYTES ? 0 : in.u31(),
-                DescentField.read(in));
+                DescentField.read(in),
+                maxAppendBytes(in, maxEntryBytes));
         if (welcome.level() < hello.minLevel() || welcome.level() > hello.maxLevel()) {
             throw new WireFormatException("The peer chose protocol level " + welcome.level() + "; "
                     + levels(hello.minLevel(), hello.maxLevel()) + " had been offered.");
         }
         return welcome;
+    }
+
+    private static int maxAppendBytes(Input in, int maxEntryBytes) throws WireFormatException {
+        int stated = in.remaining() < Integer.BYTES ? 0 : in.u31();
+        return stated == 0 ? maxEntryBytes : Math.min(stated, maxEntryBytes);
     }
 
     private static int maxEntryBytes(Input in) throws WireFormatException {

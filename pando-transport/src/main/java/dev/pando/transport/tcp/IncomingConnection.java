@@ -301,7 +301,7 @@ final class IncomingConnection implements HandshakeSlots.Pending {
                     socket.channel().socket(),
                     engine == null ? null : TlsStreams.established(engine, socket.unread()),
                     FrameInput.startingWith(early),
-                    FrameBound.open(context.options().maxEntryBytes()));
+                    connection.maxFrameBytes());
             handler = accept.get();
             connection.receive(handler);
         } catch (IOException e) {

@@ -270,11 +270,8 @@ final class OutgoingConnection {
             if (hello.expected() != null) {
                 order.confirmed(remote);
             }
-            // Members agree on the limit; a client has none of its own and uses the member's.
-            int maxEntryBytes =
-                    Math.max(welcome.maxEntryBytes(), context.options().maxEntryBytes());
             connection.onWelcome(welcome);
-            connection.open(socket, accepted.tls(), accepted.in(), FrameBound.open(maxEntryBytes));
+            connection.open(socket, accepted.tls(), accepted.in(), connection.maxFrameBytes());
             TransportTimer.Task watch =
                     watch().whileOpen(electionTimeout(welcome.electionTimeoutMs()), connection, accepted.in());
             try {

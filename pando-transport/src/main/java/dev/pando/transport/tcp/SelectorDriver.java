@@ -3,7 +3,6 @@ package dev.pando.transport.tcp;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
-import dev.pando.transport.codec.FrameBound;
 import dev.pando.transport.codec.FrameCodec;
 import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.WireFormatException;
@@ -74,7 +73,7 @@ final class SelectorDriver implements ConnectionDriver {
         this.loop = loop;
         this.memory = memory;
         this.options = options;
-        this.maxFrameBytes = FrameBound.open(options.maxEntryBytes());
+        this.maxFrameBytes = connection.maxFrameBytes();
         this.onEnded = onEnded;
         this.writer = new SelectorWriter(connection, socket, buffers);
         this.flushHandler = () -> guarded(this::flushHandler);

@@ -43,7 +43,7 @@ final class SendQueue {
     /** The estimated heap that an item and its packet take besides the frame's bytes. */
     private static final int ITEM_OVERHEAD_BYTES = 64;
 
-    private final long maxBytes;
+    private long maxBytes;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition hasWork = lock.newCondition();
 
@@ -125,6 +125,16 @@ final class SendQueue {
             shared.enforce();
         }
         return true;
+    }
+
+    /** Raises the limit on queued bytes, unless it is already that high. */
+    void growTo(long bytes) {
+        lock.lock();
+        try {
+            maxBytes = Math.max(maxBytes, bytes);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Adds a keepalive and wakes the writer, unless something is queued anyway. */

@@ -6,6 +6,7 @@ import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Principal;
 import dev.pando.transport.Verdict;
+import dev.pando.transport.codec.FrameBound;
 import dev.pando.transport.codec.FrameCodec;
 import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.WireFormatException;
@@ -69,6 +70,9 @@ final class TcpConnection implements Connection {
     /** The accepting side's election timeout, or 0 if it states none. Set before the connection opens. */
     private volatile int electionTimeoutMs;
 
+    /** The largest payload that the welcome allows; 0 before the handshake. */
+    private volatile int maxEntryBytes;
+
     /** Set by the TLS handshake, before the connection opens. */
     private volatile Optional<Principal> principal = Optional.empty();
 
@@ -116,6 +120,12 @@ final class TcpConnection implements Connection {
 
     void onWelcome(Verdict.Welcome welcome) {
         electionTimeoutMs = welcome.electionTimeoutMs();
+        maxEntryBytes = welcome.maxEntryBytes();
+    }
+
+    /** Returns the limit on frames in both directions. Valid after {@link #onWelcome}. */
+    int maxFrameBytes() {
+        return FrameBound.open(Math.max(maxEntryBytes, context.options().maxEntryBytes()));
     }
 
     Duration peerTimeout() {
@@ -342,6 +352,9 @@ final class TcpConnection implements Connection {
         if (bytes - FrameCodec.LENGTH_BYTES > opened.maxFrameBytes) {
             throw new IllegalArgumentException("A packet of " + bytes + " bytes exceeds the frame size limit for "
                     + remoteAddress + ", which is " + opened.maxFrameBytes + ". Send it in parts.");
+        }
+        if (bytes > FrameBound.open(context.options().maxEntryBytes())) {
+            queue.growTo(2 * bytes); // the queue was sized for this process's limit, but another member's is higher
         }
         boolean isQueued = queue.offer(group, packet, bytes);
         if (isQueued) {

@@ -41,7 +41,7 @@ public final class TcpOptions {
         return values.threadFactory;
     }
 
-    /** The maximum payload size of an entry, which limits the size of received frames. Default: 1 MiB. */
+    /** The payload size that every connection carries. A connection's handshake may allow more. Default: 1 MiB. */
     public int maxEntryBytes() {
         return values.maxEntryBytes;
     }

@@ -49,6 +49,16 @@ final class HandshakeTest {
     }
 
     @Test
+    void aWelcomeStatesALowerAppendLimitAfterTheFieldsThatOlderVersionsRead() throws WireFormatException {
+        Verdict.Welcome welcome = new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300, Descent.NONE, 4);
+        byte[] content = content(Handshake.encode(welcome));
+
+        assertThat(Handshake.decodeVerdict(OFFER, content)).isEqualTo(welcome);
+        assertThat(Handshake.decodeVerdict(OFFER, Arrays.copyOf(content, content.length - Integer.BYTES)))
+                .isEqualTo(new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300));
+    }
+
+    @Test
     void fieldsThatALaterVersionAddsAreIgnored() throws WireFormatException {
         for (Hello hello : Samples.hellos().values()) {
             byte[] content = content(Handshake.encode(hello));

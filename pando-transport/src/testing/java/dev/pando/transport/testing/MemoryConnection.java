@@ -116,6 +116,7 @@ final class MemoryConnection implements Connection {
             return;
         }
         state = State.OPEN;
+        maxFrameBytes = Math.max(maxFrameBytes, FrameBound.open(((Verdict.Welcome) verdict).maxEntryBytes()));
         listener.add(this);
         handler = listener.acceptor().accepted(this, peerHello);
     }
