@@ -21,6 +21,7 @@ import dev.pando.compatibility.upgrade.LogWorkload;
 import dev.pando.compatibility.upgrade.MapWorkload;
 import dev.pando.compatibility.upgrade.PolicyUpgradeCheck;
 import dev.pando.compatibility.upgrade.RocksUpgradeCheck;
+import dev.pando.compatibility.upgrade.RollingOptionsCheck;
 import dev.pando.compatibility.upgrade.UpgradeCheck;
 import dev.pando.compatibility.upgrade.VersionUpgradeCheck;
 import dev.pando.compatibility.upgrade.WitnessUpgradeCheck;
@@ -120,6 +121,7 @@ public final class Gate implements Callable<Integer> {
         checks.put("upgrade-application", new ApplicationUpgradeCheck());
         checks.put("upgrade-versions", new VersionUpgradeCheck());
         checks.put("upgrade-rocksdb", new RocksUpgradeCheck());
+        checks.put("upgrade-options", new RollingOptionsCheck());
         checks.put("mismatched-join", new MismatchedJoinCheck());
         checks.put("mixed-log", new MixedLogCheck());
         checks.put("access-file", new AccessFileCheck());
