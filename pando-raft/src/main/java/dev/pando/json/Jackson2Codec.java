@@ -12,25 +12,49 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import dev.pando.Codec;
 import dev.pando.internal.evolution.ResultFormat;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Implements {@link JsonCodec} with Jackson 2. Loaded only if the application has Jackson 2. Thread-safe. */
 final class Jackson2Codec<T> implements Codec<T> {
     /** Defines the default JSON format, which {@link Jackson3Defaults} reproduces. */
-    private static final ObjectMapper DEFAULT =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    private static final ObjectMapper DEFAULT = new ObjectMapper()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .registerModule(new Jackson2JdkTypes(type -> true));
 
     private final String typeName;
     private final ObjectWriter writer;
     private final ObjectReader reader;
 
-    private Jackson2Codec(ObjectMapper mapper, JavaType type) {
+    private Jackson2Codec(ObjectMapper mapper, Type declared) {
+        boolean isDefault = mapper == DEFAULT;
+        ObjectMapper extended = isDefault ? mapper : withJdkTypes(mapper, declared);
+        TypeSurvey<JavaType> survey = survey(extended, declared);
+        survey.check();
+        ObjectMapper complete = Jackson2Additions.addTo(extended, survey);
+        JavaType type = complete.constructType(declared);
         this.typeName = type.toCanonical();
-        this.writer = mapper.writerFor(type);
-        this.reader = mapper.readerFor(type);
-        String settings = mapper == DEFAULT ? typeName : typeName + describe(mapper);
-        ResultFormat.registerJson(this, type.getRawClass(), ResultFormat.Kind.JACKSON_2, mapper == DEFAULT, settings);
+        this.writer = complete.writerFor(type);
+        this.reader = complete.readerFor(type);
+        String settings = (isDefault ? typeName : typeName + describe(mapper)) + survey.formatSuffix();
+        ResultFormat.registerJson(this, type.getRawClass(), ResultFormat.Kind.JACKSON_2, isDefault, settings);
+    }
+
+    private static TypeSurvey<JavaType> survey(ObjectMapper mapper, Type type) {
+        return new TypeSurvey<>(new Jackson2Inspector(mapper), mapper.constructType(type));
+    }
+
+    /** Returns the application's mapper if it handles the type, or else a copy with the JDK's types that it lacks. */
+    private static ObjectMapper withJdkTypes(ObjectMapper mapper, Type type) {
+        if (!survey(mapper, type).hasProblems()) {
+            return mapper;
+        }
+        try {
+            return mapper.copy().registerModule(new Jackson2JdkTypes(new Jackson2Inspector(mapper)::lacks));
+        } catch (IllegalStateException | LinkageError e) { // a subclass without copy(), or a Jackson older than 2.12
+            return mapper;
+        }
     }
 
     private static String describe(ObjectMapper mapper) {
@@ -49,10 +73,10 @@ final class Jackson2Codec<T> implements Codec<T> {
     }
 
     static <T> Codec<T> withDefaults(Class<T> type) {
-        return of(DEFAULT, DEFAULT.constructType(type));
+        return of(DEFAULT, type);
     }
 
-    static <T> Codec<T> of(ObjectMapper mapper, JavaType type) {
+    static <T> Codec<T> of(ObjectMapper mapper, Type type) {
         return new Jackson2Codec<>(mapper, type);
     }
 
@@ -67,10 +91,12 @@ final class Jackson2Codec<T> implements Codec<T> {
 
     @Override
     public T decode(byte[] bytes) {
+        T value;
         try {
-            return JsonFailures.requireValue(typeName, reader.<T>readValue(bytes));
-        } catch (IOException | NullPointerException e) {
+            value = reader.readValue(bytes);
+        } catch (IOException | IllegalArgumentException | NullPointerException e) {
             throw JsonFailures.decoding(typeName, e);
         }
+        return JsonFailures.requireValue(typeName, value);
     }
 }

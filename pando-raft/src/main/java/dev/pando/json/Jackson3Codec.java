@@ -31,12 +31,15 @@ public final class Jackson3Codec<T> implements Codec<T> {
     private final ObjectReader reader;
 
     private Jackson3Codec(ObjectMapper mapper, JavaType type) {
+        TypeSurvey<JavaType> survey = new TypeSurvey<>(new Jackson3Inspector(mapper), type);
+        survey.check();
+        ObjectMapper complete = Jackson3Additions.addTo(mapper, survey);
         this.typeName = type.toCanonical();
-        this.writer = mapper.writerFor(type);
-        this.reader = mapper.readerFor(type);
+        this.writer = complete.writerFor(type);
+        this.reader = complete.readerFor(type);
         boolean isDefault = mapper == Jackson3Defaults.MAPPER;
         ResultFormat.Kind kind = isDefault ? ResultFormat.Kind.JACKSON_2 : ResultFormat.Kind.JACKSON_3;
-        String settings = isDefault ? typeName : typeName + describe(mapper);
+        String settings = (isDefault ? typeName : typeName + describe(mapper)) + survey.formatSuffix();
         ResultFormat.registerJson(this, type.getRawClass(), kind, isDefault, settings);
     }
 
@@ -56,8 +59,9 @@ public final class Jackson3Codec<T> implements Codec<T> {
     }
 
     /**
-     * Returns a codec that reads and writes the same JSON as {@link JsonCodec#of(Class)} with Jackson 2. Like that, it
-     * ignores unknown properties, and rejects {@code java.time} values and {@code Optional}, which need your own mapper.
+     * Returns a codec that reads and writes the same JSON as {@link JsonCodec#of(Class)} with Jackson 2.
+     *
+     * @throws IllegalArgumentException if Jackson cannot write or read the type; the message says what is missing
      */
     public static <T> Jackson3Codec<T> of(Class<T> type) {
         return of(type, Jackson3Defaults.MAPPER);
@@ -80,7 +84,7 @@ public final class Jackson3Codec<T> implements Codec<T> {
     public byte[] encode(T value) {
         try {
             return writer.writeValueAsBytes(value);
-        } catch (JacksonException e) {
+        } catch (JacksonException | IllegalArgumentException e) {
             throw JsonFailures.encoding(typeName, e);
         }
     }
@@ -93,10 +97,12 @@ public final class Jackson3Codec<T> implements Codec<T> {
 
     @Override
     public T decode(byte[] bytes) {
+        T value;
         try {
-            return JsonFailures.requireValue(typeName, reader.<T>readValue(bytes));
-        } catch (JacksonException | NullPointerException e) {
+            value = reader.readValue(bytes);
+        } catch (JacksonException | IllegalArgumentException | NullPointerException e) {
             throw JsonFailures.decoding(typeName, e);
         }
+        return JsonFailures.requireValue(typeName, value);
     }
 }

@@ -1,29 +1,11 @@
 package dev.pando.json;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
 import java.time.Month;
-import java.time.MonthDay;
-import java.time.OffsetDateTime;
-import java.time.OffsetTime;
-import java.time.Period;
-import java.time.Year;
-import java.time.YearMonth;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
-import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.OptionalDouble;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.json.JsonFactory;
@@ -34,8 +16,8 @@ import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationContext;
-import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.deser.std.StdScalarDeserializer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.std.ToStringSerializer;
@@ -50,27 +32,6 @@ final class Jackson3Defaults {
     private static final int MAX_NESTING_DEPTH = 1_000;
 
     private static final int MAX_STRING_CHARS = 20_000_000;
-
-    /** The types that Jackson 2 rejects without a module. Writing one would halt a member that has Jackson 2. */
-    private static final List<Class<?>> UNSUPPORTED = List.of(
-            Duration.class,
-            Instant.class,
-            LocalDate.class,
-            LocalDateTime.class,
-            LocalTime.class,
-            MonthDay.class,
-            OffsetDateTime.class,
-            OffsetTime.class,
-            Period.class,
-            Year.class,
-            YearMonth.class,
-            ZonedDateTime.class,
-            ZoneId.class,
-            ZoneOffset.class,
-            Optional.class,
-            OptionalDouble.class,
-            OptionalInt.class,
-            OptionalLong.class);
 
     static final ObjectMapper MAPPER = JsonMapper.builder(factory())
             .configureForJackson2()
@@ -100,29 +61,31 @@ final class Jackson3Defaults {
         SimpleModule module = new SimpleModule("pando-jackson2-types")
                 .addSerializer(Locale.class, ToStringSerializer.instance) // Jackson 3 writes a language tag
                 .addSerializer(Month.class, ToStringSerializer.instance); // Jackson 3 writes a number
-        UNSUPPORTED.forEach(type -> reject(module, type));
+        TimeText.ALL.forEach(time -> add(module, time));
         return module;
     }
 
-    private static <T> void reject(SimpleModule module, Class<T> type) {
-        String message = "The default mapper does not support " + type.getName() + ", because Jackson 2 could not read"
-                + " it. Pass your own mapper to Jackson3Codec.of.";
-        module.addSerializer(type, new ValueSerializer<T>() {
-            @Override
-            public void serialize(T value, JsonGenerator generator, SerializationContext context) {
-                throw DatabindException.from(generator, message);
-            }
-        });
-        module.addDeserializer(type, new ValueDeserializer<T>() {
+    private static <T> void add(SimpleModule module, TimeText<T> time) {
+        module.addSerializer(time.type(), ToStringSerializer.instance);
+        module.addDeserializer(time.type(), new StdScalarDeserializer<T>(time.type()) {
             @Override
             public T deserialize(JsonParser parser, DeserializationContext context) {
-                throw DatabindException.from(parser, message);
+                if (!parser.hasToken(JsonToken.VALUE_STRING)) {
+                    throw DatabindException.from(parser, time.notText());
+                }
+                return time.parse(parser.getString());
             }
         });
-        module.addKeyDeserializer(type, new KeyDeserializer() {
+        module.addKeySerializer(time.type(), new ValueSerializer<T>() {
+            @Override
+            public void serialize(T key, JsonGenerator generator, SerializationContext context) {
+                generator.writeName(key.toString());
+            }
+        });
+        module.addKeyDeserializer(time.type(), new KeyDeserializer() {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) {
-                throw DatabindException.from(context, message);
+                return time.parse(key);
             }
         });
     }

@@ -10,6 +10,10 @@ import dev.pando.internal.evolution.ResultFormat;
  * Pando does not pull it in. Encoded values stay in the log, so evolve types compatibly: only add properties, and give
  * them defaults. The default mapper ignores unknown properties; configure your own mapper to do the same.
  *
+ * <p>{@code java.time} values, {@code Optional} and sealed types need no module and no annotation. The JSON names the
+ * case of a sealed type by its simple name, so a renamed case must keep its old name in a {@code JsonTypeName}. If
+ * your own mapper lacks support for one of these types, the codec adds it to a copy of the mapper.
+ *
  * <p>This class runs with either Jackson, but compiling a call to it needs Jackson 2's {@code jackson-core}, which the
  * Spring Boot starter brings. Other applications that have only Jackson 3 use {@link Jackson3Codec}.
  *
@@ -28,9 +32,10 @@ public final class JsonCodec<T> implements Codec<T> {
 
     /**
      * Returns a codec that uses a default mapper, which ignores unknown properties. It uses Jackson 2 if the application
-     * has it, and otherwise Jackson 3, configured to read and write the same JSON. On both, {@code java.time} values
-     * and {@code Optional} need your own mapper, and so do Jackson 3's own annotations if Jackson 2 may be present.
+     * has it, and otherwise Jackson 3, configured to read and write the same JSON. Jackson 3's own annotations
+     * need your own mapper if Jackson 2 may be present.
      *
+     * @throws IllegalArgumentException if Jackson cannot write or read the type; the message says what is missing
      * @throws IllegalStateException if the application has neither Jackson 2 nor Jackson 3
      */
     public static <T> JsonCodec<T> of(Class<T> type) {
@@ -51,13 +56,13 @@ public final class JsonCodec<T> implements Codec<T> {
      */
     @SuppressWarnings("exports") // only callers that have Jackson use this
     public static <T> JsonCodec<T> of(Class<T> type, ObjectMapper mapper) {
-        return new JsonCodec<>(Jackson2Codec.of(mapper, mapper.constructType(type)));
+        return new JsonCodec<>(Jackson2Codec.of(mapper, type));
     }
 
     /** Returns a codec for a generic type, such as {@code new TypeReference<List<String>>() {}}. */
     @SuppressWarnings("exports") // only callers that have Jackson use this
     public static <T> JsonCodec<T> of(TypeReference<T> type, ObjectMapper mapper) {
-        return new JsonCodec<>(Jackson2Codec.of(mapper, mapper.constructType(type)));
+        return new JsonCodec<>(Jackson2Codec.of(mapper, type.getType()));
     }
 
     /** Returns whether this module can use a class. A named module cannot use one that is on the class path. */

@@ -13,15 +13,27 @@ import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.Month;
+import java.time.MonthDay;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -56,6 +68,8 @@ final class DefaultFormatTest {
     record Keys(Map<Colour, Integer> colours, Map<Month, Integer> months, Map<Date, Integer> dates) {}
 
     record Timed(Instant at, Optional<String> note) {}
+
+    record Optionals(Optional<LocalDate> day, OptionalInt count, OptionalLong id, OptionalDouble ratio) {}
 
     record Days(Map<LocalDate, Integer> days) {}
 
@@ -199,21 +213,63 @@ final class DefaultFormatTest {
                 .isThrownBy(() -> codec(Object.class).decode(json("[" + deepest + "]")));
     }
 
+    private <T> void assertTime(Class<T> type, T value, String text) {
+        assertFormat(type, value, "'" + text + "'");
+        assertWrites(Holder.class, new Holder(Map.of(value, value)), "{'value':{'" + text + "':'" + text + "'}}");
+    }
+
     @Test
-    void typesThatJackson2CannotReadAreRejectedUnlessNull() {
-        for (Object value :
-                List.of(Instant.EPOCH, Duration.ZERO, ZoneId.of("Europe/Paris"), Optional.of(1), OptionalInt.of(1))) {
+    void timesAreIso8601Text() {
+        LocalDateTime noon = LocalDateTime.of(2030, 10, 27, 12, 0);
+        ZoneId paris = ZoneId.of("Europe/Paris");
+        ZoneOffset offset = ZoneOffset.ofHours(-3);
+        assertTime(Instant.class, Instant.ofEpochSecond(1, 2), "1970-01-01T00:00:01.000000002Z");
+        assertTime(Instant.class, Instant.MAX, "+1000000000-12-31T23:59:59.999999999Z");
+        assertTime(Duration.class, Duration.ofMillis(-500), "PT-0.5S");
+        assertTime(Period.class, Period.of(1, 2, 3), "P1Y2M3D");
+        assertTime(LocalDate.class, noon.toLocalDate(), "2030-10-27");
+        assertTime(LocalTime.class, noon.toLocalTime(), "12:00");
+        assertTime(LocalDateTime.class, noon, "2030-10-27T12:00");
+        assertTime(OffsetTime.class, noon.toLocalTime().atOffset(offset), "12:00-03:00");
+        assertTime(OffsetDateTime.class, noon.atOffset(offset), "2030-10-27T12:00-03:00");
+        assertTime(
+                ZonedDateTime.class,
+                noon.withHour(2).atZone(paris).withLaterOffsetAtOverlap(),
+                "2030-10-27T02:00+01:00[Europe/Paris]");
+        assertTime(ZoneId.class, paris, "Europe/Paris");
+        assertTime(ZoneOffset.class, offset, "-03:00");
+        assertTime(Year.class, Year.of(5), "5");
+        assertTime(YearMonth.class, YearMonth.of(10_000, 1), "10000-01");
+        assertTime(YearMonth.class, YearMonth.of(-1, 1), "-0001-01");
+        assertTime(MonthDay.class, MonthDay.of(2, 29), "--02-29");
+        assertFormat(Days.class, new Days(Map.of(noon.toLocalDate(), 1)), "{'days':{'2030-10-27':1}}");
+    }
+
+    @Test
+    void aTimeInAnotherFormIsRejected() {
+        for (String text : List.of("1", "[2030,1,1]", "'noon'")) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> codec(Holder.class).encode(new Holder(value)))
-                    .withMessageStartingWith("Cannot encode " + Holder.class.getName() + " as JSON: ");
+                    .isThrownBy(() -> codec(Instant.class).decode(json(text)))
+                    .withMessageStartingWith("Cannot decode java.time.Instant from JSON: ")
+                    .withMessageContaining("ISO 8601");
         }
-        for (String text : List.of("{'at':1}", "{'note':'a'}")) {
-            assertThatIllegalArgumentException()
-                    .isThrownBy(() -> codec(Timed.class).decode(json(text)));
-        }
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> codec(Days.class).decode(json("{'days':{'1970-01-01':1}}")));
-        assertWrites(Timed.class, codec(Timed.class).decode(json("{'at':null}")), "{'at':null,'note':null}");
+    }
+
+    @Test
+    @SuppressWarnings("NullOptional") // an application can pass one
+    void anOptionalIsItsValueOrNull() {
+        Optionals empty =
+                new Optionals(Optional.empty(), OptionalInt.empty(), OptionalLong.empty(), OptionalDouble.empty());
+        assertFormat(Optionals.class, empty, "{'day':null,'count':null,'id':null,'ratio':null}");
+        assertFormat(
+                Optionals.class,
+                new Optionals(
+                        Optional.of(LocalDate.EPOCH), OptionalInt.of(1), OptionalLong.of(2), OptionalDouble.of(0.5)),
+                "{'day':'1970-01-01','count':1,'id':2,'ratio':0.5}");
+        assertThat(codec(Optionals.class).decode(json("{}"))).isEqualTo(empty);
+        assertFormat(Optional.class, Optional.empty(), "null");
+        assertWrites(Holder.class, new Holder(List.of(Optional.of(1), OptionalInt.empty())), "{'value':[1,null]}");
+        assertWrites(Timed.class, new Timed(null, null), "{'at':null,'note':null}");
     }
 
     @Test

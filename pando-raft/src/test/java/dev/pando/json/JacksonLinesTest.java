@@ -32,6 +32,12 @@ final class JacksonLinesTest {
         public class Main {
             public record Order(String item, int count) {}
 
+            public sealed interface Event {}
+
+            public record Paid(java.util.Optional<java.time.Instant> at) implements Event {}
+
+            public static final class Lost implements Event {}
+
             static <T> void print(Codec<T> codec, T value) {
                 System.out.println(new String(codec.encode(codec.decode(codec.encode(value)))));
             }
@@ -62,12 +68,15 @@ final class JacksonLinesTest {
                     .propertyNamingStrategy(%2$s.databind.PropertyNamingStrategies.UPPER_CAMEL_CASE)
                     .build();
             print(%1$s.of(Order.class), order);
+            print(%1$s.of(Event[].class), new Event[] {new Paid(java.util.Optional.of(java.time.Instant.EPOCH)), new Lost()});
             print(%1$s.of(Order.class, mapper), order);
             print(%1$s.of(new %2$s.core.type.TypeReference<List<Order>>() {}, mapper), List.of(order));
         }
         """;
 
     private static final String DEFAULT_JSON = "{\"item\":\"tree\",\"count\":3}";
+    private static final String EVENTS_JSON =
+            "[{\"@type\":\"Paid\",\"at\":\"1970-01-01T00:00:00Z\"},{\"@type\":\"Lost\"}]";
     private static final String OWN_JSON = "{\"Item\":\"tree\",\"Count\":3}";
     private static final String MISSING = "JsonCodec needs Jackson, which was not found. Add the dependency"
             + " tools.jackson.core:jackson-databind (Jackson 3) or com.fasterxml.jackson.core:jackson-databind"
@@ -110,7 +119,7 @@ final class JacksonLinesTest {
                 classes.add("com.fasterxml.jackson.annotation.JsonProperty");
                 requires.append("requires ").append(jackson).append(".databind; ");
                 statements.append(OWN_MAPPER.formatted(is3 ? "Jackson3Codec" : "JsonCodec", jackson));
-                expected.addAll(List.of(DEFAULT_JSON, OWN_JSON, "[" + OWN_JSON + "]"));
+                expected.addAll(List.of(DEFAULT_JSON, EVENTS_JSON, OWN_JSON, "[" + OWN_JSON + "]"));
             }
         }
         String path = pathOf(classes);
