@@ -2,8 +2,9 @@ package dev.pando.runtime.append;
 
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.runtime.env.BudgetShare;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Applies back-pressure by limiting the bytes of pending appends. An append of any size is admitted when nothing else
@@ -15,7 +16,12 @@ public final class PendingBytesLimiter {
     private final BlockingGuard guard;
     private final AtomicLong bytes = new AtomicLong();
 
-    /** The number of waiting callers. Written while holding this object's lock. */
+    /** Not a monitor, because a virtual thread that waits on one keeps its carrier thread before JDK 24. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private final Condition changed = lock.newCondition();
+
+    /** The number of waiting callers. Written while holding the lock. */
     private volatile int waiting;
 
     private volatile boolean closed;
@@ -57,9 +63,16 @@ public final class PendingBytesLimiter {
         long pending = bytes.getAndAdd(-size);
         budget.changed(pending, pending - size);
         if (waiting > 0) {
-            synchronized (this) {
-                notifyAll();
-            }
+            wakeWaiters();
+        }
+    }
+
+    private void wakeWaiters() {
+        lock.lock();
+        try {
+            changed.signalAll();
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -82,25 +95,28 @@ public final class PendingBytesLimiter {
      *
      * @return false on timeout
      */
-    public synchronized boolean await(int size, long deadlineNanos) throws InterruptedException {
-        waiting++;
+    @SuppressWarnings("NonAtomicVolatileUpdate") // the lock is held
+    public boolean await(int size, long deadlineNanos) throws InterruptedException {
+        lock.lock();
         try {
+            waiting++;
             while (!fits(bytes.get(), size)) {
-                long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
-                if (leftMs <= 0) {
+                long leftNanos = deadlineNanos - System.nanoTime();
+                if (leftNanos <= 0) {
                     return false;
                 }
-                wait(leftMs);
+                changed.awaitNanos(leftNanos);
             }
             return true;
         } finally {
             waiting--;
+            lock.unlock();
         }
     }
 
     /** Admits all callers from now on, so that they go on to learn that the log is closed. */
-    public synchronized void close() {
+    public void close() {
         closed = true;
-        notifyAll();
+        wakeWaiters();
     }
 }
