@@ -22,21 +22,27 @@ final class HostOpenApi {
     static byte[] document() {
         ObjectNode document = read("openapi.json");
         ObjectNode ofHost = read("openapi-host.json");
-        ObjectNode paths = ofHost.withObject("/paths");
+        ObjectNode paths = objectIn(ofHost, "paths");
         paths.set(MapEndpoints.KEY_PATH, sharded(document.path("paths").path(MapEndpoints.KEY_PATH)));
-        document.path("paths").properties().forEach(path -> {
-            if (OF_SERVER.contains(path.getKey())) {
-                paths.set(path.getKey(), path.getValue());
+        Json.forEachField(document.path("paths"), (path, item) -> {
+            if (OF_SERVER.contains(path)) {
+                paths.set(path, item);
             } else {
-                paths.set("/groups/{group}" + path.getKey(), inGroup(path.getKey(), path.getValue()));
+                paths.set("/groups/{group}" + path, inGroup(path, item));
             }
         });
         document.set("info", ofHost.get("info"));
         document.set("paths", paths);
-        ofHost.path("components").properties().forEach(kind -> document.withObject("/components")
-                .withObject("/" + kind.getKey())
-                .setAll((ObjectNode) kind.getValue()));
+        ObjectNode components = objectIn(document, "components");
+        Json.forEachField(ofHost.path("components"), (kind, added) -> {
+            objectIn(components, kind).setAll((ObjectNode) added);
+        });
         return Json.bytes(document);
+    }
+
+    /** Returns the object in a field, which is added if it is missing. */
+    private static ObjectNode objectIn(ObjectNode parent, String field) {
+        return parent.get(field) instanceof ObjectNode child ? child : parent.putObject(field);
     }
 
     private static JsonNode inGroup(String path, JsonNode operations) {
@@ -66,7 +72,7 @@ final class HostOpenApi {
                 }
             }
             if (operation.at("/responses/200") instanceof ObjectNode response
-                    && response.withObject("/content").remove(Exchange.EVENTS) != null) {
+                    && objectIn(response, "content").remove(Exchange.EVENTS) != null) {
                 response.put("description", "The raw value.");
             }
         }

@@ -1,13 +1,13 @@
 package dev.pando.http.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.http.problem.ClientText;
@@ -17,23 +17,30 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.util.Base64;
-import java.util.Map;
+import java.util.function.BiConsumer;
 
 /** JSON helpers for requests and responses. */
 public final class Json {
     /** The length of the largest payload in Base64. */
     private static final int MAX_STRING = LogEntry.MAX_PAYLOAD_BYTES / 3 * 4 + 4;
 
-    static final JsonFactory FACTORY = JsonFactory.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxStringLength(MAX_STRING).build())
-            .build();
+    static final JsonFactory FACTORY = newFactory();
     private static final ObjectMapper MAPPER = new ObjectMapper(FACTORY)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
     private Json() {}
+
+    private static JsonFactory newFactory() {
+        JsonFactoryBuilder builder = new JsonFactoryBuilder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION);
+        try {
+            builder.streamReadConstraints(
+                    StreamReadConstraints.builder().maxStringLength(MAX_STRING).build());
+        } catch (NoClassDefFoundError e) {
+            // Before 2.15, Jackson has no limit to raise.
+        }
+        return builder.build();
+    }
 
     /** Returns the size limit of the JSON that becomes one log entry. It allows for Base64 and some escapes. */
     public static int maxBodyBytes(int maxEntryBytes) {
@@ -130,13 +137,18 @@ public final class Json {
     }
 
     private static void withoutUnknown(ObjectNode node) {
-        for (Map.Entry<String, JsonNode> field : node.properties()) {
-            if (field.getValue() instanceof ObjectNode nested) {
+        forEachField(node, (name, value) -> {
+            if (value instanceof ObjectNode nested) {
                 withoutUnknown(nested);
-            } else if (field.getValue().asLong() < 0) {
-                field.setValue(NullNode.getInstance());
+            } else if (value.asLong() < 0) {
+                node.putNull(name);
             }
-        }
+        });
+    }
+
+    /** Visits an object's fields. Jackson's own methods for that are deprecated, or missing in older versions. */
+    public static void forEachField(JsonNode object, BiConsumer<String, JsonNode> action) {
+        object.fieldNames().forEachRemaining(name -> action.accept(name, object.get(name)));
     }
 
     /** Writes null for the library's -1 (unknown), which clients would mistake for a value. */
