@@ -30,8 +30,11 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.ConnectionFactory;
@@ -316,11 +319,28 @@ public final class HttpServer implements AutoCloseable {
 
     private void awaitStopTimeout(CompletableFuture<Void> finished) {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(server.getStopTimeout());
+        boolean isInterrupted = false;
         while (!finished.isDone() && System.nanoTime() - deadlineNanos < 0) {
             connector.timeOutStalledClients();
-            finished.handle((done, failure) -> true)
-                    .completeOnTimeout(false, SHUTDOWN_IDLE_MS, TimeUnit.MILLISECONDS)
-                    .join();
+            isInterrupted |= awaitBriefly(finished);
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Returns whether the thread was interrupted. Avoids {@code completeOnTimeout}, whose thread never ends and would
+     * keep a redeployed application's class loader.
+     */
+    private static boolean awaitBriefly(CompletableFuture<Void> finished) {
+        try {
+            finished.get(SHUTDOWN_IDLE_MS, TimeUnit.MILLISECONDS);
+            return false;
+        } catch (ExecutionException | TimeoutException | CancellationException e) {
+            return false;
+        } catch (InterruptedException e) {
+            return true;
         }
     }
 

@@ -82,7 +82,8 @@ final class TypeFingerprint {
     }
 
     static TypeFingerprint of(Class<?> type) {
-        return CACHE.get(type);
+        // A value cached in a class of the JDK would keep a redeployed application's class loader.
+        return type.getClassLoader() == null ? new TypeFingerprint(type) : CACHE.get(type);
     }
 
     long value() {
