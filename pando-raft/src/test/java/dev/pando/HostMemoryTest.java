@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.core.Event;
 import dev.pando.core.RaftCore;
 import dev.pando.host.runtime.HostRuntime;
+import dev.pando.internal.call.StartWatch;
 import dev.pando.internal.limit.HeapLimit;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.FakeReplica;
@@ -265,7 +266,8 @@ final class HostMemoryTest {
 
         SmallHost(String name, RaftOptions groupOptions) {
             RaftOptions options = TestOptions.realClock().dataDir(root.resolve(name));
-            Environment real = MemberLauncher.pooledEnvironment(options, HostOptions.defaults(), LOOPBACK);
+            Environment real =
+                    MemberLauncher.pooledEnvironment(options, HostOptions.defaults(), LOOPBACK, new StartWatch("host"));
             Environment small = FakeReplica.fake(Environment.class, (proxy, method, args) -> switch (method.getName()) {
                 case "heapBytes" -> 32L << 20;
                 case "memory" -> new MemoryBudgets(32 << 20);

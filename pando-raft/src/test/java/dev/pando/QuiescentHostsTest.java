@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.core.RaftCore;
 import dev.pando.core.membership.MemberId;
 import dev.pando.host.runtime.HostRuntime;
+import dev.pando.internal.call.StartWatch;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.Environment;
@@ -77,7 +78,8 @@ final class QuiescentHostsTest {
 
     private HostRuntime addHost(Path folder, RaftOptions groupOptions) {
         RaftOptions options = TestOptions.shortElections().dataDir(folder.resolve("host" + hosts.size()));
-        Environment real = MemberLauncher.pooledEnvironment(options, HostOptions.defaults(), LISTEN);
+        Environment real =
+                MemberLauncher.pooledEnvironment(options, HostOptions.defaults(), LISTEN, new StartWatch("host"));
         Environment observed = (Environment) Proxy.newProxyInstance(
                 Environment.class.getClassLoader(),
                 new Class<?>[] {Environment.class},

@@ -195,7 +195,7 @@ public final class BackupReader implements AutoCloseable {
         InputStream stream = source.open();
         try {
             return new BackupReader(source.name(), stream);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             stream.close();
             throw e;
         }

@@ -17,8 +17,7 @@ public final class DedicatedResources implements ClientResources {
     private static final long THREAD_END_TIMEOUT_MS = 5_000;
 
     private final String name = "pando-client-" + CLIENT_COUNT.incrementAndGet();
-    private final CallbackThread callbacks =
-            new CallbackThread(name + "-callbacks", LoggerFactory.getLogger(RemoteClient.class)::warn);
+    private final CallbackThread callbacks = new CallbackThread(name + "-callbacks", DedicatedResources::logStall);
     private final KnownAddresses addresses;
     private final Transport transport;
     private volatile @Nullable ThreadEventLoop ownLoop;
@@ -34,6 +33,10 @@ public final class DedicatedResources implements ClientResources {
         Thread thread = new Thread(task);
         thread.setDaemon(true);
         return thread;
+    }
+
+    private static void logStall(String message, Throwable stack) {
+        LoggerFactory.getLogger(RemoteClient.class).warn(message, stack);
     }
 
     /** Returns the prefix of the threads' names, which is unique in this process. */
@@ -78,6 +81,7 @@ public final class DedicatedResources implements ClientResources {
     public void release() {
         ThreadEventLoop loop = ownLoop;
         if (loop != null && !loop.isRunningHere()) {
+            loop.close(); // the client has closed it already, unless its start or its shutdown failed
             Interrupts.runUninterruptibly(() -> loop.thread().join(THREAD_END_TIMEOUT_MS));
         }
         callbacks.close();

@@ -36,6 +36,7 @@ import dev.pando.internal.argument.CompactionIndex;
 import dev.pando.internal.argument.StartIndex;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.Interrupts;
+import dev.pando.internal.call.StartWatch;
 import dev.pando.internal.command.CommandReserves;
 import dev.pando.internal.command.QueryOutcome;
 import dev.pando.internal.loop.EventLoop;
@@ -69,6 +70,7 @@ public final class RemoteClient implements PandoClient {
     private static final long SHUTDOWN_TIMEOUT_MS = TimeUnit.NANOSECONDS.toMillis(LastAppends.TIMEOUT_NANOS) + 5_000;
 
     private final ClientResources resources;
+    private final StartWatch watch;
     private final KnownAddresses addresses;
     private final EventLoop loop;
     private final Executor callbacks;
@@ -80,6 +82,12 @@ public final class RemoteClient implements PandoClient {
 
     /** Creates a client that connects on {@link #connect} or on its first use. */
     public RemoteClient(ClientResources resources) {
+        this(resources, new StartWatch("client"));
+    }
+
+    /** @param watch receives the errors that fail {@link #connect} */
+    public RemoteClient(ClientResources resources, StartWatch watch) {
+        this.watch = watch;
         this.resources = resources;
         this.loop = resources.newLoop(this::onLoopFailure);
         this.addresses = resources.addresses(loop);
@@ -97,7 +105,8 @@ public final class RemoteClient implements PandoClient {
 
     /** Waits until a member is connected. The caller closes the client if this fails. */
     public void connect(Duration timeout) {
-        FailoverConnection.Peer unused = await(engine.connect(Timeouts.toNanos(timeout)), "a connection to a member");
+        FailoverConnection.Peer unused =
+                await(watch.guard(engine.connect(Timeouts.toNanos(timeout))), "a connection to a member");
     }
 
     @Override
@@ -517,7 +526,8 @@ public final class RemoteClient implements PandoClient {
 
     /** Stops the client after a loop task threw an exception, which indicates a bug in the client. */
     private void onLoopFailure(Throwable failure) {
-        LOG.error("The client is stopping because of an internal error.", failure);
+        watch.report(failure);
         CompletableFuture<?> unused = stop(failure);
+        LOG.error("The client is stopping because of an internal error.", failure);
     }
 }

@@ -75,7 +75,7 @@ final class FileDiskLock implements Disk.Lock {
         try {
             lock.acquire(folder);
             return lock;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             lock.close();
             throw e;
         }

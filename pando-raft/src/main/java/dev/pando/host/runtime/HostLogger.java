@@ -1,6 +1,8 @@
 package dev.pando.host.runtime;
 
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.runtime.env.Environment;
+import dev.pando.runtime.env.LogWriter;
 import dev.pando.runtime.env.ReplicaLogLimiter;
 import dev.pando.storage.Notices;
 import java.util.Set;
@@ -9,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
-import org.slf4j.helpers.MessageFormatter;
-import org.slf4j.spi.LoggingEventBuilder;
 
 /** Writes a host's messages to the SLF4J logger {@code dev.pando.Host}, each ending with its address. Thread-safe. */
 final class HostLogger implements Notices {
@@ -21,10 +21,12 @@ final class HostLogger implements Notices {
     private final ReplicaLogLimiter replicaLimiter = new ReplicaLogLimiter();
     private final Set<String> reportedAddresses = new ConcurrentSkipListSet<>();
     private final boolean isSilent;
+    private final LogWriter writer;
     private volatile String address = "?";
 
-    HostLogger(boolean isSilent) {
-        this.isSilent = isSilent;
+    HostLogger(Environment environment) {
+        this.isSilent = environment.isSilent();
+        this.writer = new LogWriter(LOG, environment::failStart);
     }
 
     void setAddress(String advertised) {
@@ -44,9 +46,8 @@ final class HostLogger implements Notices {
 
     /** Logs a message that many replicas may cause at once. Beyond the first few, it is only summarized. */
     void logLimited(Level level, String message, @Nullable Object... arguments) {
-        if (!isSilent && LOG.isEnabledForLevel(level)) {
-            Level admitted =
-                    replicaLimiter.admit(level, message, () -> MessageFormatter.basicArrayFormat(message, arguments));
+        if (!isSilent && writer.isEnabled(level)) {
+            Level admitted = replicaLimiter.admit(level, message, () -> LogWriter.format(message, arguments));
             log(admitted, null, message, arguments);
         }
     }
@@ -86,13 +87,8 @@ final class HostLogger implements Notices {
     }
 
     void log(Level level, @Nullable Throwable cause, String message, @Nullable Object... arguments) {
-        if (isSilent || !LOG.isEnabledForLevel(level)) {
-            return;
+        if (!isSilent && writer.isEnabled(level)) {
+            writer.write(level, cause, message + " host={}", arguments, address);
         }
-        LoggingEventBuilder line = LOG.makeLoggingEventBuilder(level).setMessage(message + " host={}");
-        for (@Nullable Object argument : arguments) {
-            line = line.addArgument(argument);
-        }
-        line.addArgument(address).setCause(cause).log();
     }
 }

@@ -73,7 +73,7 @@ final class HostResources {
         this.environment = environment;
         this.options = options;
         this.hostOptions = hostOptions;
-        this.log = new HostLogger(environment.isSilent());
+        this.log = new HostLogger(environment);
         this.memory = environment.memory();
         this.budgets = new HostBudgets(memory);
         this.fail = fail;

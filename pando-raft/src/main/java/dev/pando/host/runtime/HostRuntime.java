@@ -32,6 +32,7 @@ import org.slf4j.event.Level;
  * the operations. Their futures complete on the host's loops. Thread-safe.
  */
 public final class HostRuntime {
+    private final Environment environment;
     final HostResources resources;
     final ReplicaTable replicas;
 
@@ -48,11 +49,17 @@ public final class HostRuntime {
             HostOptions hostOptions,
             String listen,
             Function<String, ? extends @Nullable RaftOptions> groups) {
+        this.environment = environment;
         resources = new HostResources(
                 environment, options, hostOptions, listen, new FleetAccess(this), this::notListening, this::fail);
         replicas = new ReplicaTable(resources, groups);
-        replicas.load();
-        admin = new AdminServer(this);
+        try {
+            replicas.load();
+            admin = new AdminServer(this);
+        } catch (Throwable e) {
+            resources.close();
+            throw e;
+        }
         isLoaded = true;
         resumed = replicas.recoverAll(resources.fleet.startChecks().screenHost());
         admin.listen(resources.mux);
@@ -185,6 +192,7 @@ public final class HostRuntime {
     }
 
     private void fail(Throwable cause) {
+        environment.failStart(cause);
         if (isLoaded) {
             shutDown(cause);
         }

@@ -18,6 +18,7 @@ import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.call.PendingCalls;
+import dev.pando.internal.call.StartWatch;
 import dev.pando.internal.loop.Async;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.bootstrap.FailoverRehearsal;
@@ -73,22 +74,32 @@ public final class LocalHost implements Host, AccessControlled {
         WitnessChecks.checkHost(options);
         Interrupts.check("the host was started");
         RaftOptions placed = PeerLauncher.placeHost(options, listen);
-        Environment environment = MemberLauncher.pooledEnvironment(placed, hostOptions, listen);
+        StartWatch watch = new StartWatch("host");
+        Environment environment = MemberLauncher.pooledEnvironment(placed, hostOptions, listen, watch);
         LocalHost host = new LocalHost(HostRuntime.open(environment, placed, hostOptions, listen, groups));
         try {
             await(
-                    host.runtime.resumed(),
+                    watch.guard(host.runtime.resumed()),
                     cause -> new InterruptedOperationException(
                             "The thread was interrupted while the host was starting. The host is stopped, and its port and"
                                     + " data directory are free.",
                             cause));
-        } catch (RaftException e) {
-            host.close();
+        } catch (Throwable e) {
+            host.closeAfter(e);
             throw e;
         }
         EventLoop timer = host.runtime.resources.loop(LoopKind.DISK, "pando-host-rehearsal");
         FailoverRehearsal.schedule(options, MemberLauncher.threads(options), timer, host.closed::isDone);
         return host;
+    }
+
+    /** Closes a host whose start has failed, without hiding that failure. */
+    private void closeAfter(Throwable failure) {
+        try {
+            close();
+        } catch (RuntimeException | Error notStopped) {
+            failure.addSuppressed(notStopped);
+        }
     }
 
     /** Starting and stopping a member needs every pool but the one that calls subscribers. */

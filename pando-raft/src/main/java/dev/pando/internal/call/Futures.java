@@ -31,6 +31,21 @@ public final class Futures {
         }
     }
 
+    /** Like {@link #await}, but returns normally after the timeout. */
+    public static void awaitAtMost(
+            CompletableFuture<?> future, long timeoutMs, Function<InterruptedException, RaftException> onInterrupt) {
+        try {
+            future.get(timeoutMs, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw onInterrupt.apply(e);
+        } catch (TimeoutException e) {
+            // The caller continues without the result.
+        } catch (ExecutionException e) {
+            throw unwrap(e.getCause());
+        }
+    }
+
     /** Completes a future with the failure, or with the value if there is no failure. */
     public static <T extends @Nullable Object> void complete(
             CompletableFuture<T> future, @Nullable T value, @Nullable Throwable failure) {

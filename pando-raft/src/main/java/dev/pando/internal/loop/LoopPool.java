@@ -328,7 +328,7 @@ public final class LoopPool implements AutoCloseable {
         PoolThread thread = new PoolThread(this, lock.newCondition());
         try {
             LoopTimer.startThread(name + "-" + (startedThreads + 1), factory, thread);
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException | Error e) {
             if (!hasStartFailed) {
                 LoggerFactory.getLogger(LoopPool.class)
                         .warn("Pool {} could not start a thread and keeps trying. Check the thread limits.", name, e);

@@ -90,7 +90,7 @@ public final class LocalRecovery implements Recovery {
                 }
                 return new Opened(
                         replayed, DataDirectory.openExisting(replayed.disk(), replayed.path(), options, logStore));
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | Error e) {
                 replayed.close();
                 throw e;
             }
@@ -154,7 +154,7 @@ public final class LocalRecovery implements Recovery {
                 rejectMetadata(opened.replayed().path());
                 Opener onDisk = () -> Opened.of(ReplayedDirectory.onDisk(disk, path), options, logStore);
                 return open(opened, onDisk, logStore, random, options);
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | Error e) {
                 opened.close();
                 throw e;
             }
@@ -204,7 +204,7 @@ public final class LocalRecovery implements Recovery {
                 throw new IllegalStateException(replica.path() + " was replayed in memory.");
             };
             return open(opened, never, null, random, options);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             opened.close();
             throw e;
         }

@@ -34,6 +34,7 @@ import dev.pando.runtime.node.ConnectionAcceptor;
 import dev.pando.runtime.node.RaftNode;
 import dev.pando.runtime.recovery.FirstStartCheck;
 import dev.pando.runtime.repair.StartupRepair;
+import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
@@ -50,7 +51,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.event.Level;
 
 /**
  * Starts a member: binds its address, opens its data directory, builds its node, and bootstraps a cluster, joins or
@@ -83,10 +83,15 @@ public final class MemberBootstrap {
      * @param member the member, which can be closed as usual
      * @param ready completes when the member has become a voter or read replica, or has resumed, depending on the
      *     intent
+     * @param machinesCreated completes when the state machines' factories have returned
      * @param checkFiles stops the member if its files have been deleted, moved or replaced since the first check. Needed
      *     only if the environment does not watch the data directory. Does not block
      */
-    public record Started(LocalMember member, CompletableFuture<Void> ready, Runnable checkFiles) {}
+    public record Started(
+            LocalMember member,
+            CompletableFuture<Void> ready,
+            CompletableFuture<Void> machinesCreated,
+            Runnable checkFiles) {}
 
     public MemberBootstrap(Environment environment, RaftOptions options) {
         this.environment = environment;
@@ -126,8 +131,7 @@ public final class MemberBootstrap {
      */
     public StartupRepair repair(String listen, List<String> via) {
         return releasingOnFailure(() -> {
-            EventLoop loop = environment.loop(
-                    LoopKind.DISK, "pando-repair", failure -> log.log(Level.ERROR, failure, "The log repair failed."));
+            EventLoop loop = environment.loop(LoopKind.DISK, "pando-repair", environment::failStart);
             cleanup.push(loop::close);
             AccessLifecycle.refreshDuringStart(loop, options, environment);
             Path path = dataDir(() -> ListenAddresses.parse(listen).port());
@@ -180,7 +184,7 @@ public final class MemberBootstrap {
 
     /** Releases everything that has been acquired, even if the thread is interrupted. */
     void release() {
-        cleanup.forEach(step -> Interrupts.runUninterruptibly(step::run));
+        cleanup.forEach(step -> Cleanup.attempt(() -> Interrupts.runUninterruptibly(step::run), log));
     }
 
     /** Whether a start failed because the log is corrupt, in which case {@link #repair} may help. */
@@ -198,7 +202,7 @@ public final class MemberBootstrap {
         } catch (IOException e) {
             release();
             throw new InvalidDataException(Failures.messageOf(e), e);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             release();
             throw e;
         }
@@ -281,7 +285,9 @@ public final class MemberBootstrap {
                     : launch(node, resources, acceptor, member, identity, intent);
             ready.thenRun(() ->
                     FailoverRehearsal.schedule(options, environment.rehearsalThreads(), loops.reader, closed::isDone));
-            return new Started(member, ready, watchdog::checkOnce);
+            StateMachineRunner machines = node.components().machines;
+            CompletableFuture<Void> created = machines == null ? ready : machines.created();
+            return new Started(member, ready, created, watchdog::checkOnce);
         } catch (CorruptLogException e) {
             log.warn("{} The member can't start until it has fetched the missing data from other members.", e.damage());
             throw e;

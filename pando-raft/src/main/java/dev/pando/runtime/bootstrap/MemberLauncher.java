@@ -17,6 +17,7 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
+import dev.pando.internal.call.StartWatch;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.AccessLifecycle;
 import dev.pando.runtime.env.Cleanup;
@@ -55,6 +56,8 @@ public final class MemberLauncher implements AutoCloseable {
 
     private final RaftOptions options;
     private final String listen;
+    private final MemberLogger log = new MemberLogger(NodeConfig.GROUP);
+    private final StartWatch watch = new StartWatch("member");
 
     /** Null before the first phase of the start, and once a member owns it. */
     private @Nullable StartupTransport transport;
@@ -155,9 +158,9 @@ public final class MemberLauncher implements AutoCloseable {
         }
     }
 
-    private static boolean endsWithin(long timeoutMs, StartupRepair repair) {
+    private boolean endsWithin(long timeoutMs, StartupRepair repair) {
         return Futures.await(
-                endOf(repair, timeoutMs),
+                watch.guard(endOf(repair, timeoutMs)),
                 Long.MAX_VALUE,
                 () -> new InvalidDataException("The log repair is still running."),
                 MemberLauncher::interrupted);
@@ -180,12 +183,17 @@ public final class MemberLauncher implements AutoCloseable {
 
     /** Returns the bootstrap for the next phase of this start. All phases share one transport and port. */
     MemberBootstrap nextPhase() {
-        ThreadFactory threads = threads(options);
+        ThreadFactory threads = watch.watching(threads(options));
         if (transport == null) {
             access = AccessLifecycle.open(options, new AuditLog());
             transport = new StartupTransport(DenyListTransport.around(transport(options, listen, threads), access));
         }
-        return new MemberBootstrap(new SystemEnvironment(threads, disk(options), transport, access), options);
+        return new MemberBootstrap(
+                new SystemEnvironment(threads, disk(options), transport, access, watch::report), options);
+    }
+
+    StartWatch watch() {
+        return watch;
     }
 
     /** Leaves the port to the member, or frees it if none is running. */
@@ -194,19 +202,24 @@ public final class MemberLauncher implements AutoCloseable {
         StartupTransport last = transport;
         transport = null;
         if (last != null) {
-            Cleanup.closeTransport(
-                    () -> Interrupts.runUninterruptibly(last::unpin), new MemberLogger(NodeConfig.GROUP));
+            Cleanup.closeTransport(() -> Interrupts.runUninterruptibly(last::unpin), log);
         }
     }
 
     /** Returns the environment of a host, with real thread pools, disk and network. */
-    public static Environment pooledEnvironment(RaftOptions options, HostOptions hostOptions, String listen) {
-        ThreadFactory threads = threads(options);
+    public static Environment pooledEnvironment(
+            RaftOptions options, HostOptions hostOptions, String listen, StartWatch watch) {
+        ThreadFactory threads = watch.watching(threads(options));
         String name = "pando-host-" + ListenAddresses.parse(listen).port();
         AccessControl access = AccessLifecycle.open(options, new AuditLog());
         Transport transport = DenyListTransport.around(transport(options, listen, threads), access);
-        SystemEnvironment system = new SystemEnvironment(threads, disk(options), transport, access);
-        return new PooledEnvironment(name, threads, system, hostOptions);
+        SystemEnvironment system = new SystemEnvironment(threads, disk(options), transport, access, watch::report);
+        try {
+            return new PooledEnvironment(name, threads, system, hostOptions);
+        } catch (Throwable e) {
+            system.close();
+            throw e;
+        }
     }
 
     public static ThreadFactory threads(RaftOptions options) {
@@ -235,6 +248,9 @@ public final class MemberLauncher implements AutoCloseable {
                     intent == MemberBootstrap.Intent.JOIN ? abandonJoin(e, started.member(), options) : e;
             closeAfter(failure, started.member());
             throw failure;
+        } catch (Throwable e) {
+            closeAfter(e, started.member());
+            throw e;
         }
     }
 
@@ -276,7 +292,7 @@ public final class MemberLauncher implements AutoCloseable {
     }
 
     /** Stops the member and waits until its port and data directory are free, even if the thread was interrupted. */
-    private static void closeAfter(RaftException failure, LocalMember member) {
+    private static void closeAfter(Throwable failure, LocalMember member) {
         try {
             member.closeImmediately();
         } catch (RaftException notStopped) {
@@ -284,12 +300,12 @@ public final class MemberLauncher implements AutoCloseable {
         }
     }
 
-    private static Member awaitReady(MemberBootstrap.Intent intent, long timeoutMs, MemberBootstrap.Started started) {
+    private Member awaitReady(MemberBootstrap.Intent intent, long timeoutMs, MemberBootstrap.Started started) {
         if (Thread.currentThread().isInterrupted()) { // even if the member is ready: a file channel may be closed
             throw interrupted(new InterruptedException());
         }
         Futures.await(
-                started.ready(),
+                watch.guard(started.ready()),
                 timeoutMs,
                 () -> intent == MemberBootstrap.Intent.JOIN
                         ? new JoinException(
@@ -298,7 +314,28 @@ public final class MemberLauncher implements AutoCloseable {
                                 new FailureCause(FailureCause.Kind.JOIN_TIMEOUT, "The join timed out."))
                         : new StartException("The member could not bootstrap its cluster within " + timeoutMs + " ms."),
                 MemberLauncher::interrupted);
+        awaitFactories(started);
         return started.member();
+    }
+
+    /**
+     * A member that resumes is ready before its state machines exist. Waits for their factories, so that the caller
+     * learns of a failure. A factory that outlasts the timeout is only slow, and continues in the background.
+     */
+    private void awaitFactories(MemberBootstrap.Started started) {
+        if (started.machinesCreated().isDone()) {
+            return;
+        }
+        CompletableFuture<Void> created = started.machinesCreated().copy();
+        CompletableFuture<?> unused = started.member().closed().whenComplete((done, failure) -> {
+            if (failure == null || failure instanceof RaftException) {
+                Futures.complete(created, null, failure);
+            } else {
+                watch.report(failure);
+            }
+        });
+        Futures.awaitAtMost(
+                watch.guard(created), Timeouts.toMillis(options.joinTimeout()), MemberLauncher::interrupted);
     }
 
     private static Thread daemon(Runnable task) {

@@ -1,6 +1,7 @@
 package dev.pando.runtime.bootstrap;
 
 import dev.pando.RaftException;
+import dev.pando.internal.Failures;
 import dev.pando.internal.call.Futures;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.Cleanup;
@@ -10,7 +11,6 @@ import dev.pando.runtime.node.NodeComponents;
 import dev.pando.runtime.node.RaftNode;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.transport.Transport;
-import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -62,8 +62,9 @@ record MemberShutdown(
         try {
             resources.store().close();
             saveCommitIndex.run();
-        } catch (IOException e) {
-            resources.log().log(Level.WARN, e, "The log in {} could not be closed cleanly.", directory.path());
+        } catch (Throwable e) {
+            resources.log().log(
+                    Level.WARN, Failures.contained(e), "The log in {} could not be closed cleanly.", directory.path());
         } finally {
             Cleanup.closeDirectory(directory, resources.log());
         }

@@ -131,7 +131,7 @@ public final class PeerLauncher {
         }
         try {
             return Futures.await(
-                    decision,
+                    launcher.watch().guard(decision),
                     Long.MAX_VALUE,
                     () -> new StartException("The peers did not respond."),
                     MemberLauncher::interrupted);

@@ -22,8 +22,17 @@ public final class Cleanup {
     public static void closeDirectory(DataDirectory directory, MemberLogger log) {
         try {
             directory.close();
-        } catch (IOException e) {
-            log.log(Level.WARN, e, "The data directory {} could not be closed.", directory.path());
+        } catch (Throwable e) {
+            log.log(Level.WARN, Failures.contained(e), "The data directory {} could not be closed.", directory.path());
+        }
+    }
+
+    /** Runs one step of a shutdown. A step that fails must not keep the later ones from releasing their resources. */
+    public static void attempt(Runnable step, MemberLogger log) {
+        try {
+            step.run();
+        } catch (Throwable e) {
+            log.log(Level.WARN, Failures.contained(e), "A step of the member's shutdown failed.");
         }
     }
 

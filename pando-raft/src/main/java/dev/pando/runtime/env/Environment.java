@@ -140,6 +140,9 @@ public interface Environment extends AutoCloseable {
         return null;
     }
 
+    /** Fails the start of the member or host because of an error that nothing else handles. Ignored after the start. */
+    default void failStart(Throwable error) {}
+
     /** Whether the member is simulated, and so emits neither log lines nor Flight Recorder events. */
     default boolean isSilent() {
         return false;

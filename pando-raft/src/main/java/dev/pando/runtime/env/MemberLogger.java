@@ -2,12 +2,11 @@ package dev.pando.runtime.env;
 
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.Notices;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
-import org.slf4j.helpers.MessageFormatter;
-import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Writes a member's diagnostic messages to the SLF4J logger {@code dev.pando.Member}. Each line ends with
@@ -32,6 +31,8 @@ public final class MemberLogger implements Notices {
     /** Null unless the member is a host's replica. */
     private final @Nullable ReplicaLogLimiter limiter;
 
+    private final LogWriter writer;
+
     private volatile String member = NOT_KNOWN;
     private volatile String term = NOT_KNOWN;
 
@@ -41,10 +42,12 @@ public final class MemberLogger implements Notices {
 
     /** @param isSilent whether to discard every message */
     public MemberLogger(Object group, boolean isSilent) {
-        this(group, isSilent, null);
+        this(group, isSilent, null, failure -> {});
     }
 
-    private MemberLogger(Object group, boolean isSilent, @Nullable ReplicaLogLimiter limiter) {
+    private MemberLogger(
+            Object group, boolean isSilent, @Nullable ReplicaLogLimiter limiter, Consumer<Throwable> onFailure) {
+        this.writer = new LogWriter(LOG, onFailure);
         this.limiter = limiter;
         this.group = group;
         this.isSilent = isSilent;
@@ -53,7 +56,8 @@ public final class MemberLogger implements Notices {
     /** Returns the logger for a member in this environment, which may name its group or discard every message. */
     public static MemberLogger of(long group, Environment environment) {
         String name = environment.groupName();
-        return new MemberLogger(name != null ? name : group, environment.isSilent(), environment.logLimiter());
+        return new MemberLogger(
+                name != null ? name : group, environment.isSilent(), environment.logLimiter(), environment::failStart);
     }
 
     public void setMember(MemberId id) {
@@ -85,24 +89,14 @@ public final class MemberLogger implements Notices {
 
     private void write(
             Object kind, Level wanted, @Nullable Throwable cause, String message, @Nullable Object... arguments) {
-        if (isSilent || !LOG.isEnabledForLevel(wanted)) {
+        if (isSilent || !writer.isEnabled(wanted)) {
             return;
         }
         Level level = limiter == null
                 ? wanted
-                : limiter.admit(
-                        wanted, kind, () -> MessageFormatter.basicArrayFormat(message, arguments) + " group=" + group);
-        if (!LOG.isEnabledForLevel(level)) {
-            return;
+                : limiter.admit(wanted, kind, () -> LogWriter.format(message, arguments) + " group=" + group);
+        if (writer.isEnabled(level)) {
+            writer.write(level, cause, message + SUFFIX, arguments, member, group, term);
         }
-        LoggingEventBuilder line = LOG.makeLoggingEventBuilder(level).setMessage(message + SUFFIX);
-        for (@Nullable Object argument : arguments) {
-            line = line.addArgument(argument);
-        }
-        line.addArgument(member)
-                .addArgument(group)
-                .addArgument(term)
-                .setCause(cause)
-                .log();
     }
 }

@@ -55,6 +55,7 @@ public final class MemberLoops {
     /** Guards the calls that also need the snapshot loop: compacting, leaving and closing. */
     public final BlockingGuard snapshotsGuard;
 
+    private final Environment environment;
     private final boolean withMachines;
     private final Supplier<EventLoop> queryLoopFactory;
     private final List<EventLoop> queries = new CopyOnWriteArrayList<>();
@@ -73,6 +74,7 @@ public final class MemberLoops {
             MemberLogger log) {}
 
     public MemberLoops(Environment environment, String name, RaftOptions options) {
+        this.environment = environment;
         this.withMachines = !options.machines().isEmpty();
         LoopKind machineKind = DirectoryFactory.isUsedBy(options) ? LoopKind.BLOCKING_MACHINES : LoopKind.MACHINES;
         this.node = environment.loop(LoopKind.RAFT, name + "-node", this::failMember);
@@ -116,7 +118,7 @@ public final class MemberLoops {
     }
 
     /**
-     * Connects the loops to their node. Failures before this call are ignored.
+     * Connects the loops to their node. A failure before this call fails the start.
      *
      * @param fail stops the member; called on the node's loop
      * @param readFailed receives a failed read and its retry
@@ -208,7 +210,9 @@ public final class MemberLoops {
     /** Stops the member because an internal task failed, such as on a broken invariant. */
     private void failMember(Throwable failure) {
         Owner broken = owner;
-        if (broken != null) {
+        if (broken == null) {
+            environment.failStart(failure);
+        } else {
             node.execute(() -> broken.fail().accept(failure));
         }
     }

@@ -76,6 +76,11 @@ public final class PooledEnvironment implements Environment {
     }
 
     @Override
+    public void failStart(Throwable error) {
+        system.failStart(error);
+    }
+
+    @Override
     public Disk disk() {
         return system.disk();
     }

@@ -23,17 +23,27 @@ public final class SystemEnvironment implements Environment {
     private final Disk disk;
     private final Transport transport;
     private final @Nullable AccessControl access;
+    private final Consumer<Throwable> failStart;
     private final ReplicaBudgets budgets = MemoryBudgets.PROCESS.share(null);
 
     /** The loops created so far. */
     private final List<EventLoop> loops = new CopyOnWriteArrayList<>();
 
     public SystemEnvironment(ThreadFactory threads, Disk disk, Transport transport) {
-        this(threads, disk, transport, null);
+        this(threads, disk, transport, null, error -> {});
     }
 
-    /** @param access the access control that already guards the transport, if any */
-    public SystemEnvironment(ThreadFactory threads, Disk disk, Transport transport, @Nullable AccessControl access) {
+    /**
+     * @param access the access control that already guards the transport, if any
+     * @param failStart implements {@link #failStart}
+     */
+    public SystemEnvironment(
+            ThreadFactory threads,
+            Disk disk,
+            Transport transport,
+            @Nullable AccessControl access,
+            Consumer<Throwable> failStart) {
+        this.failStart = failStart;
         this.access = access;
         this.threads = threads;
         this.disk = disk;
@@ -60,6 +70,11 @@ public final class SystemEnvironment implements Environment {
             throw new IllegalStateException("The configured thread factory returned null for " + name + ".");
         }
         return thread;
+    }
+
+    @Override
+    public void failStart(Throwable error) {
+        failStart.accept(error);
     }
 
     @Override

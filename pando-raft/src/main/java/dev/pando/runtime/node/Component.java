@@ -1,6 +1,7 @@
 package dev.pando.runtime.node;
 
 import dev.pando.RaftException;
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 
 /**
@@ -434,7 +435,7 @@ enum Component {
         for (StopStage stage : StopStage.values()) {
             for (Component component : ALL) {
                 if (component.stopStage == stage) {
-                    component.stop(node, node.components(), reason);
+                    Cleanup.attempt(() -> component.stop(node, node.components(), reason), node.log());
                 }
             }
         }

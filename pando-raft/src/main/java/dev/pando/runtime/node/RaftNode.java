@@ -27,6 +27,7 @@ import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.Rejections;
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
@@ -380,7 +381,8 @@ public final class RaftNode implements NodeContext {
     @Override
     public void fail(Throwable cause) {
         if (!stopped) {
-            components.monitor.failed("The member is stopping after a failure: " + Failures.messageOf(cause), cause);
+            String detail = "The member is stopping after a failure: " + Failures.messageOf(cause);
+            Cleanup.attempt(() -> components.monitor.failed(detail, cause), log());
             stop(cause);
         }
     }

@@ -130,7 +130,8 @@ final class HostedMachines {
     }
 
     /** Returns the corruption of a file that the instances may have read; null if there is none. Called by any thread. */
-    @Nullable CorruptLogException corruptFile() {
+    @Nullable
+    CorruptLogException corruptFile() {
         CorruptLogException latest = store.sharedCorruption();
         return Objects.equals(latest, repaired) ? null : latest;
     }
@@ -207,6 +208,7 @@ final class HostedMachines {
         catalogs.reset(configuration);
         loader.haltDiverged(point.index());
         create(id -> true, reader);
+        lifecycle.created.complete(null);
         AppliedState loaded = AppliedState.beginning();
         results = memory.newResultCache();
         if (reader != null) {
@@ -413,7 +415,8 @@ final class HostedMachines {
     }
 
     /** Returns the instance with this id, or null if there is none. */
-    @Nullable HostedMachine<?, ?> get(int id) {
+    @Nullable
+    HostedMachine<?, ?> get(int id) {
         return byId.get(id);
     }
 
@@ -434,7 +437,8 @@ final class HostedMachines {
         return entry != null && entry.isRetired();
     }
 
-    @Nullable CatalogEntry catalogEntry(int id) {
+    @Nullable
+    CatalogEntry catalogEntry(int id) {
         return configuration.machines().stream()
                 .filter(entry -> MachineIds.of(entry.name()) == id)
                 .findAny()
@@ -464,7 +468,8 @@ final class HostedMachines {
     }
 
     /** The state at the last applied entry; null while loading, and after {@link #invalidate}. */
-    @Nullable AppliedState state() {
+    @Nullable
+    AppliedState state() {
         return state;
     }
 
@@ -484,7 +489,8 @@ final class HostedMachines {
     }
 
     /** Why the member stopped; null while it runs. Called by any thread. */
-    @Nullable RaftException stopReason() {
+    @Nullable
+    RaftException stopReason() {
         return stopReason;
     }
 

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,9 @@ final class MachineLifecycle {
 
     /** The task that {@link #whenUnused} has left waiting; null if there is none. */
     private volatile @Nullable Runnable onUnused;
+
+    /** See {@link StateMachineRunner#created}. */
+    final CompletableFuture<Void> created = new CompletableFuture<>();
 
     private Runnable onCorruption = () -> {};
 

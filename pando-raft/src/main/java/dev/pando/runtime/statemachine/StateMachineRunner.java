@@ -134,6 +134,7 @@ public final class StateMachineRunner
             machines.memory().open();
             machines.lifecycle().start(storeRepair::onCorruption);
             recover();
+            node.executeUnlessStopped(() -> created().complete(null)); // if a repair must precede the factories
         });
         snapshots.scheduleCheck();
     }
@@ -141,6 +142,11 @@ public final class StateMachineRunner
     public void tick() {
         batchLimit.tick(appliedIndex(), node.appliedIndex());
         stuck.tick();
+    }
+
+    /** Completes once the factories have returned the first instances, before those restore a snapshot. Never fails. */
+    public CompletableFuture<Void> created() {
+        return machines.lifecycle().created;
     }
 
     /** Passes on entries that the node has applied. */

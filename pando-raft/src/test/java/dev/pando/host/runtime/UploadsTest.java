@@ -9,6 +9,7 @@ import dev.pando.client.VirtualLoop;
 import dev.pando.host.fleet.metadata.Goal;
 import dev.pando.host.fleet.metadata.OperationRecord;
 import dev.pando.host.fleet.metadata.Progress;
+import dev.pando.runtime.env.VirtualEnvironment;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.transport.HostPacket.Upload;
 import dev.pando.transport.testing.ManualScheduler;
@@ -31,7 +32,7 @@ final class UploadsTest {
     private final Uploads uploads = open();
 
     private Uploads open() {
-        Uploads opened = new Uploads(new VirtualLoop(scheduler), disk, HOST, new HostLogger(true));
+        Uploads opened = new Uploads(new VirtualLoop(scheduler), disk, HOST, new HostLogger(new VirtualEnvironment()));
         scheduler.runFor(1);
         return opened;
     }

@@ -218,7 +218,7 @@ public final class DataDirectory implements AutoCloseable {
                 custom.checkEmpty();
             }
             return new DataDirectory(disk, directory, options, lock, identity, custom);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             lock.close();
             throw e;
         }

@@ -39,7 +39,7 @@ final class ReplicaGuard {
                         + " try again.");
             }
             return lock;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             lock.close();
             throw e;
         }

@@ -113,7 +113,7 @@ public final class HostDirectory implements AutoCloseable {
             Disk.Lock lock = disk.lock(directory.resolve(LockFiles.LOCK));
             try {
                 return new HostDirectory(disk, directory, lock, newHostId, notices);
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | Error e) {
                 lock.close();
                 throw e;
             }

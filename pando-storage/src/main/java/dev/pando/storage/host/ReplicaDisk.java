@@ -69,7 +69,7 @@ final class ReplicaDisk implements Disk {
                 ReplicaFile file;
                 try {
                     file = new ReplicaFile(this, limit, path, disk.fileKey(path), opener);
-                } catch (IOException | RuntimeException e) {
+                } catch (IOException | RuntimeException | Error e) {
                     opened.close();
                     throw e;
                 }
@@ -122,7 +122,7 @@ final class ReplicaDisk implements Disk {
                         pin(to.equals(from) ? List.of() : directory.named(to), pinned);
                         disk.rename(from, to);
                     }
-                } catch (IOException | RuntimeException e) {
+                } catch (IOException | RuntimeException | Error e) {
                     pinned.forEach(file -> file.unpin(file.path()));
                     throw e;
                 }

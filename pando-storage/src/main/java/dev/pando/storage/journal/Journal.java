@@ -101,7 +101,7 @@ public final class Journal implements AutoCloseable {
                         marks.mark().sequence(),
                         false));
                 return new Journal(disk, host, marks, List.copyOf(files), options);
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | Error e) {
                 closeFiles(marks, files);
                 throw e;
             }

@@ -64,7 +64,7 @@ final class JournalRecovery {
         try {
             replay(marks);
             return marks;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             marks.close();
             throw e;
         }

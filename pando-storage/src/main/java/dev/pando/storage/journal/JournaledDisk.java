@@ -177,7 +177,7 @@ public final class JournaledDisk implements Disk, DeferredSync {
         try {
             recovery.run();
             return lock;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             lock.close();
             throw e;
         }

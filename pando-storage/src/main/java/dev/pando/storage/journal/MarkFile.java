@@ -91,7 +91,7 @@ final class MarkFile implements AutoCloseable {
                 file.close();
             }
             return opened;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             file.close();
             throw e;
         }

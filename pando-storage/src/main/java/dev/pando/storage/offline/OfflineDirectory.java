@@ -63,7 +63,7 @@ public final class OfflineDirectory implements AutoCloseable {
         ReplayedDirectory replayed = ReplayedDirectory.forReading(disk, path);
         try {
             return open(replayed);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             replayed.close();
             throw e;
         }

@@ -225,7 +225,8 @@ public final class OfflineHost {
 
         @Override
         public void warn(String message, @Nullable Object... arguments) {
-            findings.add(Finding.damage(catalog, 0, 0, MessageFormatter.basicArrayFormat(message, arguments)));
+            String text = MessageFormatter.arrayFormat(message, arguments, null).getMessage();
+            findings.add(Finding.damage(catalog, 0, 0, text));
         }
     }
 }

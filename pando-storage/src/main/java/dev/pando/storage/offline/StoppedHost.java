@@ -22,7 +22,7 @@ record StoppedHost(HostDirectory directory, Journal.Replayed replayed, Disk.Lock
         }
         try {
             return open(new ScratchDisk(disk), path, notices, lock);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             lock.close();
             throw e;
         }
@@ -46,7 +46,7 @@ record StoppedHost(HostDirectory directory, Journal.Replayed replayed, Disk.Lock
         HostDirectory directory = openDirectory(disk, path, notices);
         try {
             return new StoppedHost(directory, Journal.replay(disk, directory), lock);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             directory.close();
             throw e;
         }

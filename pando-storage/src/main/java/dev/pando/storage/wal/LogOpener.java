@@ -83,7 +83,7 @@ final class LogOpener {
                 createFirst(vote, hasSnapshots, mustExist);
             }
             return open(sequences.isEmpty() ? List.of(1L) : sequences, vote);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             vote.close();
             throw e;
         }
@@ -202,7 +202,7 @@ final class LogOpener {
                     new SegmentedLog(directory, vote, chain, sealedSegments, found.terms(), writer, snapshots, counts);
             try {
                 check.accept(opened);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 sealedSegments.close();
                 snapshots.close();
                 throw e;
@@ -212,7 +212,7 @@ final class LogOpener {
                 vote.renew(writer.durable());
             }
             return opened;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             file.release();
             throw e;
         }

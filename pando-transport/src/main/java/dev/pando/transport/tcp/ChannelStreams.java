@@ -44,7 +44,7 @@ final class ChannelStreams implements AutoCloseable {
             channel.configureBlocking(false);
             channel.register(readable, SelectionKey.OP_READ);
             channel.register(writable, SelectionKey.OP_WRITE);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             close();
             throw e;
         }

@@ -36,6 +36,7 @@ final class SelectorLoop {
         void onReady(int operations);
     }
 
+    private final Threads threads;
     private final Selector selector;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger users = new AtomicInteger(1);
@@ -51,12 +52,13 @@ final class SelectorLoop {
     private volatile boolean isWaiting;
     private volatile long roundStartNanos = System.nanoTime();
 
-    private SelectorLoop(Selector selector) {
+    private SelectorLoop(Threads threads, Selector selector) {
+        this.threads = threads;
         this.selector = selector;
     }
 
     static SelectorLoop start(Threads threads, String name) throws IOException {
-        SelectorLoop loop = new SelectorLoop(Selector.open());
+        SelectorLoop loop = new SelectorLoop(threads, Selector.open());
         try {
             threads.start(name, loop::run);
         } catch (RuntimeException | Error e) {
@@ -127,7 +129,7 @@ final class SelectorLoop {
                 try {
                     round();
                 } catch (IOException | RuntimeException | Error e) { // the other channels must still be served
-                    LOG.error("A round of the connection selector failed; it continues.", e);
+                    threads.report(LOG, "A round of the connection selector failed; it continues.", e);
                     LockSupport.parkNanos(ERROR_BACKOFF_NANOS);
                 }
             }

@@ -113,7 +113,8 @@ final class TcpConnection implements Connection {
     }
 
     /** Returns the expiry of the peer's certificate chain if it has passed, otherwise null. */
-    @Nullable ChainExpiry passedExpiry() {
+    @Nullable
+    ChainExpiry passedExpiry() {
         ChainExpiry until = expiry;
         return until != null && until.hasPassed() ? until : null;
     }
@@ -214,7 +215,7 @@ final class TcpConnection implements Connection {
 
     /** Handles a bug in a handler or in this library by closing only this connection. */
     void failed(Throwable e) {
-        LOG.error("Handling the connection to {} failed; it was closed.", remoteAddress, e);
+        context.threads().report(LOG, "Handling the connection to " + remoteAddress + " failed; it was closed.", e);
         end(CloseReason.Kind.CLOSED_HERE, "Handling the connection failed: " + e);
     }
 
@@ -223,7 +224,8 @@ final class TcpConnection implements Connection {
         try {
             handler.closed(this, reason());
         } catch (RuntimeException | Error e) {
-            LOG.error("The close handler of the connection to {} threw an exception.", remoteAddress, e);
+            context.threads()
+                    .report(LOG, "The close handler of the connection to " + remoteAddress + " threw an exception.", e);
         }
     }
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
+import org.slf4j.Logger;
 
 /** Creates a transport's threads and waits for them to end. Thread-safe. */
 final class Threads {
@@ -36,6 +37,30 @@ final class Threads {
         threads.removeIf(t -> t.getState() == Thread.State.TERMINATED);
         threads.add(thread);
         return thread;
+    }
+
+    /**
+     * Logs a failure that the calling thread has caught. Never throws, even if logging does, because the thread still has
+     * sockets to serve or close.
+     *
+     * <p>An {@link Error} or a failure to log will not go away with a retry. A thread factory that is also an
+     * {@link Thread.UncaughtExceptionHandler} receives those, so that a member or client that is starting can give up.
+     */
+    void report(Logger log, String message, Throwable failure) {
+        if (failure instanceof Error) {
+            notifyFactory(failure);
+        }
+        try {
+            log.error(message, failure);
+        } catch (RuntimeException | Error notLogged) {
+            notifyFactory(notLogged);
+        }
+    }
+
+    private void notifyFactory(Throwable failure) {
+        if (factory instanceof Thread.UncaughtExceptionHandler handler) {
+            handler.uncaughtException(Thread.currentThread(), failure);
+        }
     }
 
     /**

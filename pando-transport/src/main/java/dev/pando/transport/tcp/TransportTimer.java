@@ -58,12 +58,12 @@ final class TransportTimer {
     }
 
     /** Logs a task's exception, which would otherwise silently stop a periodic task. */
-    private static Runnable guarded(Runnable task) {
+    private Runnable guarded(Runnable task) {
         return () -> {
             try {
                 task.run();
-            } catch (RuntimeException e) {
-                LOG.error("A transport timer task failed.", e);
+            } catch (RuntimeException | Error e) {
+                threads.report(LOG, "A transport timer task failed.", e);
             }
         };
     }

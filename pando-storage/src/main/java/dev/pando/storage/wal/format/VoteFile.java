@@ -111,7 +111,7 @@ public final class VoteFile implements AutoCloseable {
         }
         try {
             return new VoteFile(file, path, group, newest(file, path, group, notices));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             file.close();
             throw e;
         }

@@ -69,7 +69,7 @@ public final class SealedSegmentCache implements AutoCloseable {
                 writeIndexFile(disk, segment, index, notices);
             }
             return new Open(new RefCountedFile(file), index, true);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             file.close();
             throw e;
         }
