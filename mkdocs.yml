@@ -27,6 +27,7 @@ nav:
       - guide/groups.md
       - guide/errors.md
       - guide/testing.md
+      - guide/libraries.md
       - guide/spring-boot.md
       - guide/extending.md
   - Operations:

@@ -43,6 +43,7 @@
     <module>dev/fuzz</module>
     <module>dev/mutants</module>
     <module>dev/doc-tests</module>
+    <module>dev/libraries</module>
     <module>dev/release-checks</module>
   </modules>
 
