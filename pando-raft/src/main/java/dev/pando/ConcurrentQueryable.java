@@ -39,8 +39,7 @@ public interface ConcurrentQueryable<Q, A> extends Queryable<Q, A> {
          * the caller has gone, or the state machine must be closed, Pando signals the read's {@link Cancellation}, and
          * {@linkplain StateMachine#mayInterruptQueries may interrupt} it. Closing waits for this method to return.
          */
-        @Nullable
-        A run() throws Exception;
+        @Nullable A run() throws Exception;
 
         /** Unpins the version. Called once, on any thread, even if {@link #run} never was. */
         @Override

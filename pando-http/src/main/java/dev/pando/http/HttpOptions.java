@@ -345,8 +345,7 @@ public final class HttpOptions {
         return tokens;
     }
 
-    @Nullable
-    TlsOptions tls() {
+    @Nullable TlsOptions tls() {
         return tls;
     }
 

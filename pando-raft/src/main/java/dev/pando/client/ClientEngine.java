@@ -181,8 +181,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     /** Returns the member that the client is, or was last, connected to. */
-    @Nullable
-    MemberId member() {
+    @Nullable MemberId member() {
         return member;
     }
 

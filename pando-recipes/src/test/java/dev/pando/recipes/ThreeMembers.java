@@ -91,8 +91,7 @@ final class ThreeMembers<C, R> implements SimulatedMachine.Owner {
     record Submitted<K, T>(K key, CompletableFuture<T> future) {
 
         /** Returns the result, or null if the operation failed or has not completed. */
-        @Nullable
-        T result() {
+        @Nullable T result() {
             return future.isDone() && !future.isCompletedExceptionally() ? future.join() : null;
         }
 

@@ -404,8 +404,7 @@ final class PendingQueries {
         }
 
         @Override
-        @Nullable
-        RaftException rejectionError(Refusal rejection) {
+        @Nullable RaftException rejectionError(Refusal rejection) {
             return rejection.code() == Refusal.Code.INVALID
                     ? new NotDoneException(
                             "The member rejected the read of state " + machine + ": " + rejection.detail())

@@ -89,8 +89,7 @@ public final class MemberSession {
     /** Checks an append before it gets a sequence number. */
     public interface Precheck {
         /** Returns why the payload must not be sent, or null if it may. */
-        @Nullable
-        String problemWith(int machine, byte[] payload);
+        @Nullable String problemWith(int machine, byte[] payload);
 
         /** Returns whether a problem may end with a protocol level that has yet to be committed or truncated. */
         default boolean isLevelPending() {

@@ -86,8 +86,7 @@ final class LocalSessions {
      * invalid one by a rejection entry, so that the session continues. This member checks the command itself only if
      * the cluster's protocol level, or the state machine's active version, is too low to rely on that.
      */
-    @Nullable
-    NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
+    @Nullable NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
         int level = components.level.committed();
         int version = components.statusPublisher.activeVersion(type.name());
         boolean isCheckedByLeader = level >= FeatureLevel.REJECTION_ENTRIES && version >= type.version();

@@ -79,8 +79,7 @@ final class MemberCloser {
     }
 
     /** Returns the failure that stopped the member; null if it is running or was closed normally. */
-    @Nullable
-    Throwable stopCause() {
+    @Nullable Throwable stopCause() {
         return closed.isDone() ? closed.handle((done, cause) -> cause).join() : null;
     }
 

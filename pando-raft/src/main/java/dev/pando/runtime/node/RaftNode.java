@@ -462,8 +462,7 @@ public final class RaftNode implements NodeContext {
         return stopped;
     }
 
-    @Nullable
-    Throwable stopCause() {
+    @Nullable Throwable stopCause() {
         return stopCause;
     }
 

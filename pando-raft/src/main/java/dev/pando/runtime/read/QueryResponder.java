@@ -84,8 +84,7 @@ final class QueryResponder {
     }
 
     /** Admits a query. If too many are unanswered, tells the client to retry and returns null. */
-    @Nullable
-    Slot admit(Packet.Query query) {
+    @Nullable Slot admit(Packet.Query query) {
         withdraw(query.requestId());
         boolean mayWait = query.waitMs() > 0 && waitBytes < waitBudget.limit(Long.MAX_VALUE);
         if (mayWait || (queryBytes < MAX_QUERY_BYTES && share.hasCapacity(Resource.QUERY_BYTES))) {

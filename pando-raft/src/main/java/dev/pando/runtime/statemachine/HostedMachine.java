@@ -152,8 +152,7 @@ final class HostedMachine<C, R> {
     }
 
     /** Returns the corruption that the store has found, or null. Called by any thread, like the next two methods. */
-    @Nullable
-    CorruptStoreException corruption() {
+    @Nullable CorruptStoreException corruption() {
         return store == null ? null : store.corruption();
     }
 
@@ -207,8 +206,7 @@ final class HostedMachine<C, R> {
         return needsReset;
     }
 
-    @Nullable
-    Path directory() {
+    @Nullable Path directory() {
         return store == null ? null : store.directory();
     }
 
@@ -238,8 +236,7 @@ final class HostedMachine<C, R> {
     }
 
     /** Ends the batch if it has changed anything. Returns what the state machine threw, now or at an earlier call. */
-    @Nullable
-    Throwable endBatch() {
+    @Nullable Throwable endBatch() {
         if (batchedChanges != changes && batchFailure == null) {
             batchedChanges = changes;
             try {

@@ -130,8 +130,7 @@ final class HostedMachines {
     }
 
     /** Returns the corruption of a file that the instances may have read; null if there is none. Called by any thread. */
-    @Nullable
-    CorruptLogException corruptFile() {
+    @Nullable CorruptLogException corruptFile() {
         CorruptLogException latest = store.sharedCorruption();
         return Objects.equals(latest, repaired) ? null : latest;
     }
@@ -415,8 +414,7 @@ final class HostedMachines {
     }
 
     /** Returns the instance with this id, or null if there is none. */
-    @Nullable
-    HostedMachine<?, ?> get(int id) {
+    @Nullable HostedMachine<?, ?> get(int id) {
         return byId.get(id);
     }
 
@@ -437,8 +435,7 @@ final class HostedMachines {
         return entry != null && entry.isRetired();
     }
 
-    @Nullable
-    CatalogEntry catalogEntry(int id) {
+    @Nullable CatalogEntry catalogEntry(int id) {
         return configuration.machines().stream()
                 .filter(entry -> MachineIds.of(entry.name()) == id)
                 .findAny()
@@ -468,8 +465,7 @@ final class HostedMachines {
     }
 
     /** The state at the last applied entry; null while loading, and after {@link #invalidate}. */
-    @Nullable
-    AppliedState state() {
+    @Nullable AppliedState state() {
         return state;
     }
 
@@ -489,8 +485,7 @@ final class HostedMachines {
     }
 
     /** Why the member stopped; null while it runs. Called by any thread. */
-    @Nullable
-    RaftException stopReason() {
+    @Nullable RaftException stopReason() {
         return stopReason;
     }
 

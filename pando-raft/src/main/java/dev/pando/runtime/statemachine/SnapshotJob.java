@@ -160,8 +160,7 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
     }
 
     /** Lets go of the state machines. Returns why the snapshot failed, or null if it can become current. */
-    @Nullable
-    Throwable release() {
+    @Nullable Throwable release() {
         views.forEach(this::releaseView);
         uses.forEach(machines.lifecycle()::finish);
         return failure;

@@ -13,8 +13,7 @@ public interface FaultTargets {
     List<SimulatedMachine> runningWithClients();
 
     /** Returns the machine of a leader, which faults prefer, or null. */
-    @Nullable
-    SimulatedMachine leader();
+    @Nullable SimulatedMachine leader();
 
     /** Starts the machine's member or host, unless it is running. */
     void start(SimulatedMachine machine);

@@ -169,8 +169,7 @@ public final class Site implements FaultTargets, FaultListener {
     }
 
     /** Returns the member that a working cluster lists at an address, or null. */
-    @Nullable
-    MemberId memberListedAt(String address) {
+    @Nullable MemberId memberListedAt(String address) {
         return nodes(Node::canCommit).stream()
                 .flatMap(node -> Objects.requireNonNull(node.serving()).briefStatus().members().stream())
                 .filter(member -> member.address().equals(address))

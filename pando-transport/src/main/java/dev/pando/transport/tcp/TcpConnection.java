@@ -113,8 +113,7 @@ final class TcpConnection implements Connection {
     }
 
     /** Returns the expiry of the peer's certificate chain if it has passed, otherwise null. */
-    @Nullable
-    ChainExpiry passedExpiry() {
+    @Nullable ChainExpiry passedExpiry() {
         ChainExpiry until = expiry;
         return until != null && until.hasPassed() ? until : null;
     }
