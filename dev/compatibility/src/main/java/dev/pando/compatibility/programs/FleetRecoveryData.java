@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  * and the second is adopted. A copy of c's directory starts too, and is fenced. Host c then misses the deletion of
  * {@code missed}, whose tombstone is left only in the metadata's snapshot.
  *
- * <p>The reader first starts the copy and c alone, so that only their own files can keep their replicas stopped. In the
- * whole fleet, it then adopts the orphan and the replica in the trash, and reads their data.
+ * <p>The reader first starts the copy and c alone, which must keep their fences. In the whole fleet, it then adopts the
+ * orphan and the replica in the trash, and reads their data.
  */
 public final class FleetRecoveryData {
     public static final List<String> HOSTS = List.of("a", "b", "c");
@@ -84,7 +84,7 @@ public final class FleetRecoveryData {
         try (Host copy = start(COPY, StoredData.LISTEN)) {
             StoredData.await("the copy's fence", () -> copy.status().recovery().isFenced());
             Files.write(
-                    addressFile(),
+                    addressFile(directory),
                     Stream.concat(addresses.stream(), Stream.of(copy.address())).toList());
         }
 
@@ -99,7 +99,7 @@ public final class FleetRecoveryData {
     }
 
     private void read() throws IOException, InterruptedException {
-        List<String> addresses = Files.readAllLines(addressFile());
+        List<String> addresses = addresses(directory);
         try (Host copy = start(COPY, addresses.get(3))) {
             System.out.println("the copy is fenced: " + copy.status().recovery().isFenced());
         }
@@ -188,7 +188,12 @@ public final class FleetRecoveryData {
         }
     }
 
-    private Path addressFile() {
+    /** Returns the addresses that the writer gave to a, b, c and the copy. */
+    public static List<String> addresses(Path directory) throws IOException {
+        return Files.readAllLines(addressFile(directory));
+    }
+
+    private static Path addressFile(Path directory) {
         return directory.resolve("addresses");
     }
 }
