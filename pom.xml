@@ -460,6 +460,7 @@
         <module>examples/sqlite-log-store</module>
         <module>examples/two-servers</module>
         <module>examples/work-queue</module>
+        <module>dev/applications</module>
         <module>dev/compatibility</module>
         <module>dev/spring-boot-3</module>
         <module>dev/spring-boot-4</module>

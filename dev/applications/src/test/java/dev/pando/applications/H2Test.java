@@ -1,0 +1,7 @@
+package dev.pando.applications;
+
+final class H2Test extends ApplicationSuite {
+    H2Test() {
+        super(H2Dialect.APPLICATION);
+    }
+}

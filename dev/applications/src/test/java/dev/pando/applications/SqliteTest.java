@@ -1,0 +1,7 @@
+package dev.pando.applications;
+
+final class SqliteTest extends ApplicationSuite {
+    SqliteTest() {
+        super(SqliteDialect.APPLICATION);
+    }
+}
