@@ -101,10 +101,10 @@ public interface StateMachine<C, R> {
 
     /**
      * Returns, for each {@linkplain CommandContext#session session} that has left something in the state, a command that
-     * removes it. A member submits a session's command when that session's client closes, or when the member itself closes
-     * or leaves. A member that has restarted submits the commands of the sessions that have ended, which include those of
-     * its earlier runs. A command may be submitted several times or never, so it must only speed up a cleanup. Must not
-     * modify the state.
+     * removes it. A member submits a session's command when that session's client closes, or when the member itself closes.
+     * The leader submits that of a member that has left or was removed. A member that has restarted submits the commands
+     * of the sessions that have ended, which include those of its earlier runs. A command may be submitted several times
+     * or never, so it must only speed up a cleanup. Must not modify the state.
      *
      * @since 0.4
      */

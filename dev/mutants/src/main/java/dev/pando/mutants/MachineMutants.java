@@ -32,6 +32,10 @@ final class MachineMutants {
                     "A closing member stops without finishing the calls that it has accepted.",
                     RAFT.edit("runtime/node/CallWindDown", "(areAllCommitted || hasLostQuorum())", "true")),
             Mutant.of(
+                    "failed-leave-ends-session",
+                    "A member that fails to leave has already removed what its session holds.",
+                    RAFT.edit("runtime/node/CallWindDown", "components.lifecycle.isClosing()", "true")),
+            Mutant.of(
                     "close-forgets-commit-index",
                     "A member that was closed restarts without the commit index that it had.",
                     RAFT.edit("runtime/log/SavedCommitIndex", "log = file().applyTo(log);", "file().applyTo(log);")),

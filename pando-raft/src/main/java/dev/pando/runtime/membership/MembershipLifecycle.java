@@ -348,6 +348,10 @@ public final class MembershipLifecycle {
         }
     }
 
+    public boolean isClosing() {
+        return isClosing;
+    }
+
     /** Returns whether the member is closing or leaving its cluster. */
     public boolean isStopping() {
         return isClosing || leaving != null;

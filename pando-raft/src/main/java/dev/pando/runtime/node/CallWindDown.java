@@ -122,9 +122,14 @@ public final class CallWindDown implements WindDown {
             await(() -> areCallsFinished() || isStuck(), () -> cleanUp(abandoned));
         }
 
-        /** The session's cleanup covers the callers that began to wait after the others were abandoned. */
+        /**
+         * The session's cleanup covers the callers that began to wait after the others were abandoned. A member that only
+         * leaves may keep running with its session, so the leader cleans that up after the removal.
+         */
         private void cleanUp(CompletableFuture<?> abandoned) {
-            CompletableFuture<?> ended = components.sessionCleanup.submitFor(components.memberSession.id());
+            CompletableFuture<?> ended = components.lifecycle.isClosing()
+                    ? components.sessionCleanup.submitFor(components.memberSession.id())
+                    : CompletableFuture.completedFuture(true);
             long deadlineNanos = node.loop().nanoTime() + node.config().electionTimeoutNanos();
             BooleanSupplier isDone = () -> abandoned.isDone() && ended.isDone();
             BooleanSupplier isLate = () -> node.loop().nanoTime() - deadlineNanos >= 0;

@@ -89,6 +89,9 @@ final class CommitPipeline implements AsyncLogWriter.Listener, Applier.Listener,
         RaftCore core = node.core();
         observer.beforeApply(core, entries);
         for (EntryRun run : Entries.runsOf(entries)) {
+            if (run.first().kind() == EntryKind.CONFIG) {
+                components.sessionCleanup.beforeApplying(run.first());
+            }
             components.sessions.apply(run);
             components.retention.applied(run.first(), run.size());
             boolean isFirstUse = components.usage.applied(run.first());

@@ -8,6 +8,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.LongMap;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -233,10 +234,23 @@ public final class SessionTable {
 
     /** Removes the sessions of members that are no longer in the configuration. */
     public void retainOwners(Configuration configuration) {
-        sessions.removeIf(s -> {
-            MemberId owner = s.owner();
-            return owner != null && !configuration.contains(owner);
-        });
+        sessions.removeIf(session -> isEndedBy(configuration, session));
+    }
+
+    /** Returns the sessions that {@link #retainOwners} would remove. */
+    public List<Session> endedBy(Configuration configuration) {
+        List<Session> ended = new ArrayList<>();
+        for (Session session : sessions.values()) {
+            if (isEndedBy(configuration, session)) {
+                ended.add(session);
+            }
+        }
+        return ended;
+    }
+
+    private static boolean isEndedBy(Configuration configuration, Session session) {
+        MemberId owner = session.owner();
+        return owner != null && !configuration.contains(owner);
     }
 
     private void evictOldestClient() {

@@ -1,5 +1,7 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.Configuration;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
@@ -10,9 +12,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a client or this member closes, a state machine may still hold something for its session, such as a place among
- * the waiters for a lock. This class submits the {@linkplain dev.pando.StateMachine#commandsIfSessionsEnded commands
- * that clean up}. {@link RestartCleanup} does the same after a crash. Runs on the node's loop.
+ * When a client or this member closes, or a member is removed, a state machine may still hold something for its session,
+ * such as a place among the waiters for a lock. This class submits the
+ * {@linkplain dev.pando.StateMachine#commandsIfSessionsEnded commands that clean up}. {@link RestartCleanup} does the
+ * same after a crash. Runs on the node's loop.
  */
 public final class SessionCleanup {
     /** How long a cleanup may delay the end of a client's session. The client waits twice as long for that end. */
@@ -49,6 +52,18 @@ public final class SessionCleanup {
         });
         CompletableFuture<?> unused = submitFor(close.session()).whenComplete((result, failure) -> proceed.run());
         return mayClose;
+    }
+
+    /**
+     * On the leader, cleans up after the members that a committed configuration removes. A leaving member cannot do that
+     * itself: before the removal it may still fail to leave, and afterwards it has no session.
+     */
+    public void beforeApplying(LogEntry configuration) {
+        if (node.isLeader()) {
+            for (Session ended : sessions.endedBy(Configuration.decode(configuration.payload()))) {
+                CompletableFuture<?> unused = submitFor(ended.id());
+            }
+        }
     }
 
     /** Submits a session's cleanup once its commands are applied. The future completes on any thread, or never. */
