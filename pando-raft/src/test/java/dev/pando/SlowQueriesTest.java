@@ -36,6 +36,7 @@ final class SlowQueriesTest {
     private static final QueryType<Long, Long> REPORT = new QueryType<>(Codec.longs(), Codec.longs());
     private static final long FAST = 0;
     private static final long SLOW = 1;
+    private static final long SLOW_COMMAND = -1;
 
     /** Actions repeat every 100 ms, so this many outlast the second after which Pando may interrupt a query. */
     private static final int ACTIONS_BEYOND_INTERRUPT = 20;
@@ -72,6 +73,10 @@ final class SlowQueriesTest {
 
         @Override
         public Long apply(CommandContext context, Long command) {
+            if (command == SLOW_COMMAND) {
+                started.complete(null);
+                work.run();
+            }
             try {
                 return (long) channel.write(ByteBuffer.allocate(1));
             } catch (IOException e) {
@@ -234,6 +239,22 @@ final class SlowQueriesTest {
 
             assertThat(slowRuns).hasValue(1);
             unblock();
+        }
+    }
+
+    /** Applications retry a read after a {@link NoLeaderException}, so only a slow query may change the type. */
+    @Test
+    void timeoutBehindACommandIsANoLeaderException() {
+        try (Member member = start()) {
+            CompletableFuture<Long> slow = member.machine(TYPE).submitAsync(SLOW_COMMAND);
+            started.join();
+
+            assertThatThrownBy(() -> member.machine(TYPE).read(FAST, Consistency.LOCAL, Duration.ofMillis(100)))
+                    .isInstanceOf(NoLeaderException.class)
+                    .hasMessageContaining("busy with other calls");
+
+            unblock();
+            assertThat(slow.join()).isOne();
         }
     }
 

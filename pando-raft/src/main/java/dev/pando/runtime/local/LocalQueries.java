@@ -3,7 +3,6 @@ package dev.pando.runtime.local;
 import dev.pando.Consistency;
 import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
-import dev.pando.NotDoneException;
 import dev.pando.Queries;
 import dev.pando.RaftException;
 import dev.pando.internal.argument.Timeouts;
@@ -88,9 +87,8 @@ class LocalQueries<Q, A> implements Queries<Q, A> {
             return new NoLeaderException(prefix + "this member has applied the log only up to entry " + appliedIndex
                     + " of " + requiredIndex + ". Try again, or pass a longer timeout.");
         }
-        return new NotDoneException(
-                prefix
-                        + "this member's state machines were restoring, or busy with other calls. Try again, or pass a longer timeout.");
+        return new NoLeaderException(prefix + "this member's state machines were restoring, replaying the log, or busy"
+                + " with other calls. Try again, or pass a longer timeout.");
     }
 
     @Override
