@@ -24,6 +24,7 @@ final class Jackson2Codec<T> implements Codec<T> {
             .registerModule(new Jackson2JdkTypes(type -> true));
 
     private final String typeName;
+    private final String advice;
     private final ObjectWriter writer;
     private final ObjectReader reader;
 
@@ -35,6 +36,7 @@ final class Jackson2Codec<T> implements Codec<T> {
         ObjectMapper complete = Jackson2Additions.addTo(extended, survey);
         JavaType type = complete.constructType(declared);
         this.typeName = type.toCanonical();
+        this.advice = survey.advice();
         this.writer = complete.writerFor(type);
         this.reader = complete.readerFor(type);
         String settings = (isDefault ? typeName : typeName + describe(mapper)) + survey.formatSuffix();
@@ -95,7 +97,7 @@ final class Jackson2Codec<T> implements Codec<T> {
         try {
             value = reader.readValue(bytes);
         } catch (IOException | IllegalArgumentException | NullPointerException e) {
-            throw JsonFailures.decoding(typeName, e);
+            throw JsonFailures.decoding(typeName, e, advice);
         }
         return JsonFailures.requireValue(typeName, value);
     }

@@ -116,6 +116,11 @@ record Jackson2Inspector(ObjectMapper mapper) implements TypeSurvey.Inspector<Ja
                 && serializerOf(type) instanceof UnknownSerializer;
     }
 
+    @Override
+    public boolean canWrite(JavaType type) throws JsonMappingException {
+        return !findsNoProperties(type) && !(serializerOf(type) instanceof UnsupportedTypeSerializer);
+    }
+
     /** Returns whether the mapper has neither a serializer nor a deserializer that was made for a class of the JDK. */
     boolean lacks(Class<?> jdkClass) {
         JavaType type = mapper.constructType(jdkClass);

@@ -27,6 +27,7 @@ import tools.jackson.databind.cfg.DateTimeFeature;
  */
 public final class Jackson3Codec<T> implements Codec<T> {
     private final String typeName;
+    private final String advice;
     private final ObjectWriter writer;
     private final ObjectReader reader;
 
@@ -35,6 +36,7 @@ public final class Jackson3Codec<T> implements Codec<T> {
         survey.check();
         ObjectMapper complete = Jackson3Additions.addTo(mapper, survey);
         this.typeName = type.toCanonical();
+        this.advice = survey.advice();
         this.writer = complete.writerFor(type);
         this.reader = complete.readerFor(type);
         boolean isDefault = mapper == Jackson3Defaults.MAPPER;
@@ -61,7 +63,7 @@ public final class Jackson3Codec<T> implements Codec<T> {
     /**
      * Returns a codec that reads and writes the same JSON as {@link JsonCodec#of(Class)} with Jackson 2.
      *
-     * @throws IllegalArgumentException if Jackson cannot write or read the type; the message says what is missing
+     * @throws IllegalArgumentException if Jackson cannot write the type; the message says what is missing
      */
     public static <T> Jackson3Codec<T> of(Class<T> type) {
         return of(type, Jackson3Defaults.MAPPER);
@@ -101,7 +103,7 @@ public final class Jackson3Codec<T> implements Codec<T> {
         try {
             value = reader.readValue(bytes);
         } catch (JacksonException | IllegalArgumentException | NullPointerException e) {
-            throw JsonFailures.decoding(typeName, e);
+            throw JsonFailures.decoding(typeName, e, advice);
         }
         return JsonFailures.requireValue(typeName, value);
     }

@@ -24,6 +24,7 @@ import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedConstructor;
 import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.ser.impl.UnknownSerializer;
+import tools.jackson.databind.ser.impl.UnsupportedTypeSerializer;
 
 /** Answers a {@link TypeSurvey} from the serializers and deserializers that a Jackson 3 mapper builds. */
 record Jackson3Inspector(ObjectMapper mapper) implements TypeSurvey.Inspector<JavaType> {
@@ -100,6 +101,12 @@ record Jackson3Inspector(ObjectMapper mapper) implements TypeSurvey.Inspector<Ja
     public boolean findsNoProperties(JavaType type) {
         return mapper.isEnabled(SerializationFeature.FAIL_ON_EMPTY_BEANS)
                 && mapper._serializationContext().findValueSerializer(type) instanceof UnknownSerializer;
+    }
+
+    @Override
+    public boolean canWrite(JavaType type) {
+        return !findsNoProperties(type)
+                && !(mapper._serializationContext().findValueSerializer(type) instanceof UnsupportedTypeSerializer);
     }
 
     @Override

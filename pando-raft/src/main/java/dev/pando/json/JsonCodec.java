@@ -35,7 +35,7 @@ public final class JsonCodec<T> implements Codec<T> {
      * has it, and otherwise Jackson 3, configured to read and write the same JSON. Jackson 3's own annotations
      * need your own mapper if Jackson 2 may be present.
      *
-     * @throws IllegalArgumentException if Jackson cannot write or read the type; the message says what is missing
+     * @throws IllegalArgumentException if Jackson cannot write the type; the message says what is missing
      * @throws IllegalStateException if the application has neither Jackson 2 nor Jackson 3
      */
     public static <T> JsonCodec<T> of(Class<T> type) {

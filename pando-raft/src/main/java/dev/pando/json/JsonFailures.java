@@ -11,9 +11,10 @@ final class JsonFailures {
         return new IllegalArgumentException("Cannot encode " + type + " as JSON: " + Failures.messageOf(cause), cause);
     }
 
-    static IllegalArgumentException decoding(String type, Exception cause) {
+    /** @param advice see {@link TypeSurvey#advice} */
+    static IllegalArgumentException decoding(String type, Exception cause, String advice) {
         return new IllegalArgumentException(
-                "Cannot decode " + type + " from JSON: " + Failures.messageOf(cause), cause);
+                "Cannot decode " + type + " from JSON: " + Failures.messageOf(cause) + advice, cause);
     }
 
     /** Returns the decoded value, and rejects a JSON null. */

@@ -83,6 +83,9 @@ final class TypeSurvey<T> {
         /** Returns whether writing the type fails because the mapper finds no property in it. */
         boolean findsNoProperties(T type) throws Exception;
 
+        /** Returns whether the mapper has a serializer that can write the type. */
+        boolean canWrite(T type) throws Exception;
+
         Class<?> classOf(T type);
 
         T subtype(T type, Class<?> subclass);
@@ -108,16 +111,30 @@ final class TypeSurvey<T> {
     }
 
     /**
-     * Rejects a type that cannot work, and warns about a part that cannot. The application may never give that part a
-     * value.
+     * Rejects a type that cannot be written, and warns about any other problem. The application may never give a part
+     * a value. It may also never read a value, because a member passes a result to a local caller without decoding it.
      */
     void check() {
         String name = mapper.classOf(root).getName();
-        if (!problems.isEmpty()) {
+        if (!problems.isEmpty() && !canWriteRoot()) {
             throw new IllegalArgumentException(
                     "Cannot create a JSON codec for " + name + ". " + String.join(" ", problems));
         }
+        problems.forEach(this::warn);
         nestedProblems.forEach(this::warn);
+    }
+
+    private boolean canWriteRoot() {
+        try {
+            return mapper.canWrite(root);
+        } catch (Exception e) {
+            return false;
+        }
+    }
+
+    /** Returns what a failure to decode should add about the type itself; empty if the type has no problem. */
+    String advice() {
+        return problems.isEmpty() ? "" : " " + String.join(" ", problems);
     }
 
     void warn(String problem) {

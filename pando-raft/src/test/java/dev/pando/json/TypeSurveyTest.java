@@ -61,11 +61,27 @@ final class TypeSurveyTest {
     }
 
     @Test
-    void aTypeOfWhichNoValueWorksIsRejected() {
+    void aTypeThatCannotBeWrittenIsRejected() {
         assertRejected(Open.class, "is abstract, and Jackson does not know its subtypes. Seal it");
         assertRejected(Hidden.class, "has no property that Jackson can write");
-        assertRejected(Immutable.class, "has no constructor that Jackson can call");
-        assertRejected(Keyed.class, "Key deserializer");
+    }
+
+    /** A member never decodes the result for a local caller, so an application may use such a type. */
+    @Test
+    void aTypeThatCanOnlyBeWrittenIsAcceptedAndDecodingNamesTheRemedy() {
+        assertWriteOnly(
+                Immutable.class, new Immutable(1, 2), "{\"sum\":3}", "has no constructor that Jackson can call");
+        assertWriteOnly(Keyed.class, new Keyed(Map.of()), "{\"values\":{}}", "Key deserializer");
+    }
+
+    private <T> void assertWriteOnly(Class<T> type, T value, String json, String reason) {
+        Codec<T> codec = codec(type);
+        byte[] encoded = codec.encode(value);
+
+        assertThat(encoded).asString(UTF_8).isEqualTo(json);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codec.decode(encoded))
+                .withMessageContaining(reason);
     }
 
     private List<String> warningsFor(Class<?> type) {

@@ -1,5 +1,6 @@
 package dev.pando.libraries;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -15,9 +16,11 @@ import org.junit.jupiter.api.Test;
 /** Uses {@link Pair}, a data class of Kotlin's standard library, so that the build needs no Kotlin compiler. */
 final class KotlinTest {
     @Test
-    void aDataClassWithoutTheKotlinModuleIsRejectedAtCreation() {
+    void aDataClassWithoutTheKotlinModuleFailsToDecodeWithTheRemedy() {
+        byte[] json = "{\"first\":1,\"second\":2}".getBytes(UTF_8);
+
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> JsonCodec.of(Pair.class))
+                .isThrownBy(() -> JsonCodec.of(Pair.class).decode(json))
                 .withMessageEndingWith("needs jackson-module-kotlin: pass jacksonObjectMapper() to the codec.");
     }
 
