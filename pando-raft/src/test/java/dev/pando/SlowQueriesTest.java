@@ -212,6 +212,30 @@ final class SlowQueriesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void closeCancelsTheQueriesThatHoldUpAnAcceptedCommand(boolean isAlreadyStuck) {
+        work = () -> awaitActions(1);
+        CompletableFuture<Long> running;
+        CompletableFuture<Long> queued;
+        CompletableFuture<Long> command;
+        try (Member member = start()) {
+            Machine<Long, Long> store = member.machine(TYPE);
+            running = store.readAsync(SLOW, Consistency.LOCAL);
+            started.join();
+            queued = store.readAsync(SLOW, Consistency.LOCAL);
+            command = store.submitAsync(1L);
+            while (isAlreadyStuck && member.readiness().state() != Readiness.State.STUCK) {
+                assertThatThrownBy(() -> store.read(FAST, Consistency.LOCAL, Duration.ofMillis(100)))
+                        .isInstanceOf(NotDoneException.class);
+            }
+        }
+
+        assertThat(command).succeedsWithin(RealClock.TIMEOUT).isEqualTo(1L);
+        assertThatThrownBy(running::join).hasCauseInstanceOf(ClosedException.class);
+        assertThatThrownBy(queued::join).hasCauseInstanceOf(ClosedException.class);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"plain", "concurrent"})
     void closeInterruptsAQueryThatIgnoresItsCancellation(String kind) {
         work = this::blockUntilInterrupted;

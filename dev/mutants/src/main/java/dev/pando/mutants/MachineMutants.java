@@ -36,6 +36,10 @@ final class MachineMutants {
                     "A member that fails to leave has already removed what its session holds.",
                     RAFT.edit("runtime/node/CallWindDown", "components.lifecycle.isClosing()", "true")),
             Mutant.of(
+                    "close-waits-behind-slow-query",
+                    "A closing member gives up on its commands, instead of on the slow query that holds them up.",
+                    RAFT.edit("runtime/node/CallWindDown", "abandonsQueries = true;", "")),
+            Mutant.of(
                     "close-forgets-commit-index",
                     "A member that was closed restarts without the commit index that it had.",
                     RAFT.edit("runtime/log/SavedCommitIndex", "log = file().applyTo(log);", "file().applyTo(log);")),

@@ -1,8 +1,10 @@
 package dev.pando.runtime.node;
 
+import dev.pando.ClosedException;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.membership.WindDown;
 import dev.pando.runtime.session.Session;
+import dev.pando.runtime.statemachine.RunningQueries;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>Its own disk has the acknowledged entries, so that a local read sees them after a restart.
  * </ol>
  *
- * <p>The member gives up after {@link #TIMEOUT_NANOS}, or earlier if it applies nothing. It does not wait for commits
- * once it has long been without a quorum. Runs on the node's event loop.
+ * <p>The member gives up after {@link #TIMEOUT_NANOS}, or earlier if it applies nothing. If slow queries are what holds
+ * up its commands, it gives up on those queries first. It does not wait for commits once it has long been without a
+ * quorum. Runs on the node's event loop.
  */
 public final class CallWindDown implements WindDown {
     public static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -90,10 +93,6 @@ public final class CallWindDown implements WindDown {
         return machines == null ? node.appliedIndex() : machines.progress().index();
     }
 
-    private boolean isStuck() {
-        return components.machines != null && components.machines.stuck().problem() != null;
-    }
-
     /** One wind-down. A leave that fails cancels it. */
     private final class Attempt {
         private final CompletableFuture<Void> finished = new CompletableFuture<>();
@@ -103,6 +102,9 @@ public final class CallWindDown implements WindDown {
         private long progressIndex;
 
         private long progressNanos = startNanos;
+
+        /** Whether the member has begun to give up on slow queries. */
+        private boolean abandonsQueries;
 
         void rejectCalls(String rejection) {
             components.acceptedCalls.rejectRequests(rejection);
@@ -147,27 +149,55 @@ public final class CallWindDown implements WindDown {
             if (current != this) {
                 return;
             }
-            noteProgress();
-            if (node.isStopped() || isOutOfTime() || condition.getAsBoolean()) {
+            long nowNanos = node.loop().nanoTime();
+            noteProgress(nowNanos);
+            abandonBlockingQuery(nowNanos);
+            boolean isOutOfTime = nowNanos - startNanos >= TIMEOUT_NANOS || isStalled(nowNanos);
+            if (node.isStopped() || isOutOfTime || condition.getAsBoolean()) {
                 next.run();
             } else {
                 node.loop().schedule(POLL_NANOS, () -> await(condition, next));
             }
         }
 
-        private void noteProgress() {
+        private void noteProgress(long nowNanos) {
             long applied = appliedIndex();
             if (applied != progressIndex) {
                 progressIndex = applied;
-                progressNanos = node.loop().nanoTime();
+                progressNanos = nowNanos;
             }
         }
 
-        private boolean isOutOfTime() {
-            long nowNanos = node.loop().nanoTime();
+        /** A read can fail without harm, whereas the outcome of a command would be unknown. */
+        private void abandonBlockingQuery(long nowNanos) {
+            StateMachineRunner machines = components.machines;
+            boolean areCommandsWaiting = !components.memberSession.isIdle() || !areResultsApplied();
+            if (machines == null || !areCommandsWaiting) {
+                return;
+            }
+            RunningQueries running = machines.reader().running();
+            if (!running.isLoopHeld()) {
+                return;
+            }
+            if (!abandonsQueries && (isStalled(nowNanos) || isStuck())) {
+                abandonsQueries = true;
+                progressNanos = nowNanos;
+            }
+            if (abandonsQueries) {
+                running.abandonSlowQuery(new ClosedException("The member is closing, and cancelled this slow query."));
+            }
+        }
+
+        /** A member that has abandoned a query may count as stuck until the next tick, so only time limits the wait. */
+        private boolean isStuck() {
+            StateMachineRunner machines = components.machines;
+            return !abandonsQueries && machines != null && machines.stuck().problem() != null;
+        }
+
+        private boolean isStalled(long nowNanos) {
             long stallNanos =
                     Math.max(MIN_STALL_NANOS, ELECTION_TIMEOUTS * node.config().electionTimeoutNanos());
-            return nowNanos - startNanos >= TIMEOUT_NANOS || nowNanos - progressNanos >= stallNanos;
+            return nowNanos - progressNanos >= stallNanos;
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.ConcurrentQueryable;
+import dev.pando.RaftException;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.call.QueryCancellation;
 import dev.pando.runtime.env.MemberLoops;
@@ -56,7 +57,8 @@ public final class RunningQueries {
     }
 
     /** Runs a concurrent read on its worker. */
-    @Nullable Object runConcurrently(
+    @Nullable
+    Object runConcurrently(
             QueryCancellation cancellation, CompletableFuture<?> result, ConcurrentQueryable.Read<?> read)
             throws Exception {
         concurrent.put(result, now());
@@ -81,6 +83,18 @@ public final class RunningQueries {
         if (isInterruptDue && query.mayInterrupt) {
             loops.machineCalls.interrupt(query.callNumber);
         }
+    }
+
+    /** Fails and cancels the query on the state machine loop, if it is slow. */
+    public void abandonSlowQuery(RaftException reason) {
+        OnLoop query = onLoop;
+        if (query == null || query.result.isDone() || now() - query.startNanos < SLOW_NANOS) {
+            return;
+        }
+        loops.callbacks.execute(() -> {
+            query.result.completeExceptionally(reason); // first, because a cancelled query may return a partial result
+            query.cancellation.cancel();
+        });
     }
 
     /** Cancels the query on the state machine loop, because the member has stopped. */
