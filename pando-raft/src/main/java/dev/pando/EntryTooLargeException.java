@@ -1,7 +1,7 @@
 package dev.pando;
 
 /**
- * A payload exceeds the cluster's maximum entry size. Split the payload, or raise {@link RaftOptions#maxEntryBytes} on
+ * A payload exceeds a member's maximum entry size. Split the payload, or raise {@link RaftOptions#maxEntryBytes} on
  * all members, in a rolling restart.
  *
  * @apiNote Application API.

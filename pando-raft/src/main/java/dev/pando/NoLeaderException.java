@@ -2,6 +2,7 @@ package dev.pando;
 
 /**
  * No leader responded within the timeout. Retry; if the error persists, check that a majority of the voters is running.
+ * A read also fails this way if its member has not applied enough of the log in time. The message then says so.
  *
  * @apiNote Application API.
  * @since 0.1

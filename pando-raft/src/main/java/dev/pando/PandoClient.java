@@ -178,7 +178,7 @@ public interface PandoClient extends AutoCloseable {
      * Appends a payload and waits up to 30 s until it is committed.
      *
      * @param payload must not be modified until this method returns, or ever if the outcome is unknown
-     * @throws EntryTooLargeException if the payload exceeds the cluster's maximum entry size; it was not appended
+     * @throws EntryTooLargeException if the payload exceeds the member's maximum entry size; it was not appended
      * @throws OutcomeUnknownException if, after the payload was sent, no response arrives in time, the client is
      *     closed, or the thread is interrupted (its interrupt status stays set). The payload may still be committed, at
      *     most once. Also thrown if the client's session expired or was evicted while an attempt had no response

@@ -33,6 +33,8 @@ final class GoldenMemberTest {
     private static final int COMPACTED = 600;
     private static final int LAST = 900;
 
+    private static final Set<String> NEVER_READ_BY_OLDER_VERSIONS = Set.of("lock", "committed");
+
     @TempDir
     @SuppressWarnings("NullAway.Init")
     private Path dir;
@@ -81,7 +83,7 @@ final class GoldenMemberTest {
             String name = file.getFileName().toString();
             if (name.equals("identity")) {
                 formats.add(Files.readAllLines(file).get(0).replace("pando-", ""));
-            } else if (!name.equals("lock") && !name.endsWith(".new")) {
+            } else if (!NEVER_READ_BY_OLDER_VERSIONS.contains(name) && !name.endsWith(".new")) {
                 try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
                     in.readLong(); // the magic
                     formats.add(name.substring(name.lastIndexOf('.') + 1) + " " + in.readInt());

@@ -132,6 +132,18 @@ final class SlowClusterTest {
     }
 
     @Test
+    void timeoutNamesABacklog() {
+        ClientEngine client = clientOfStalledMember(0);
+        Packet.MachinesStatus behind = new Packet.MachinesStatus(1, 0, "");
+        world.a.script((connection, packet) -> !(packet instanceof Packet.Status ping)
+                || connection.send(0, world.a.status(ping.requestId()).withMachines(behind)));
+
+        assertThat(world.failure(query(client, seconds(2))))
+                .isInstanceOf(NoLeaderException.class)
+                .hasMessageContaining("only up to entry 1 of " + world.cluster.lastIndex());
+    }
+
+    @Test
     void timeoutIgnoresAReportFromBeforeTheQuery() {
         ClientEngine client = clientOfStalledMember(0);
         report(new SlowQueries(/* isOwnRunning= */ true, /* isThreadHeld= */ true));

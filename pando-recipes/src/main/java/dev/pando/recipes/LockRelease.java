@@ -93,7 +93,7 @@ final class LockRelease {
     private String timeoutMessage() {
         return "The cluster did not confirm " + wording.operation + " within " + TIMEOUT_SECONDS
                 + " s. The next " + wording.successor + " may have to wait for the lease to expire."
-                + " Check that a majority of the voters is reachable.";
+                + " Check that a majority of the voters is reachable, and that no slow call holds up the state machines.";
     }
 
     /** Returns a new future that completes when the release has ended or timed out. */

@@ -104,7 +104,7 @@ public abstract class DataCommand implements Callable<Integer> {
         if (bytes.length > maxBytes) {
             throw new CommandException(String.format(
                     Locale.ROOT,
-                    "the value exceeds the cluster's maximum entry size of %,d bytes; nothing was changed. Split the"
+                    "the value exceeds the member's maximum entry size of %,d bytes; nothing was changed. Split the"
                             + " value, or raise --max-entry on all members.",
                     maxBytes));
         }

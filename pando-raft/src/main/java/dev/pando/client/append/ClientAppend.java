@@ -47,8 +47,9 @@ public abstract sealed class ClientAppend implements InflightWindow.Item permits
     }
 
     public static EntryTooLargeException tooLarge(int size, int maxEntryBytes) {
-        return new EntryTooLargeException("A payload of " + size + " bytes exceeds the cluster's maximum entry size of "
-                + maxEntryBytes + " bytes." + OversizedPayloads.REMEDY);
+        return new EntryTooLargeException(
+                "A payload of " + size + " bytes exceeds the connected member's maximum entry size of " + maxEntryBytes
+                        + " bytes." + OversizedPayloads.REMEDY);
     }
 
     @Override

@@ -201,10 +201,10 @@ public final class FailoverConnection {
         return monitor == null ? SlowQueries.NONE : monitor.slowQueries();
     }
 
-    /** Like {@link #slowQueries()}, but ignores a report from before a time on the loop's clock. */
-    public SlowQueries slowQueriesSince(long nanos) {
+    /** Returns the connected member's latest status if it has arrived since a time on the loop's clock; otherwise null. */
+    public Packet.@Nullable StatusReply statusSince(long nanos) {
         MemberMonitor monitor = current == null ? null : current.monitor;
-        return monitor == null ? SlowQueries.NONE : monitor.slowQueriesSince(nanos);
+        return monitor == null ? null : monitor.statusSince(nanos);
     }
 
     /**

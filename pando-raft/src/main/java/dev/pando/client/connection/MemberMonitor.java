@@ -7,6 +7,7 @@ import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pings the member at the other end of one connection, and reports when it is unresponsive or has no leader.
@@ -90,10 +91,10 @@ final class MemberMonitor {
     /** The number of ticks since the oldest leader check that has not succeeded, or -1 if there is none. */
     private int leaderCheckTicks = -1;
 
-    // What the member's latest status has reported, and when that status arrived.
-    private SlowQueries slowQueries = SlowQueries.NONE;
-    private boolean isStuck;
-    private long statusNanos;
+    /** The member's latest status; null until the first. */
+    private Packet.@Nullable StatusReply latest;
+
+    private long latestNanos;
 
     /** Called on the loop. */
     interface Listener {
@@ -173,17 +174,21 @@ final class MemberMonitor {
         }
     }
 
-    /** Returns what the member has reported about slow queries since a time. */
-    SlowQueries slowQueriesSince(long nanos) {
-        return statusNanos - nanos >= 0 ? slowQueries : SlowQueries.NONE;
+    /** Returns the member's latest status if it has arrived since a time; otherwise null. */
+    Packet.@Nullable StatusReply statusSince(long nanos) {
+        return latestNanos - nanos >= 0 ? latest : null;
     }
 
     SlowQueries slowQueries() {
-        return slowQueries;
+        return latest == null ? SlowQueries.NONE : SlowQueries.of(latest);
     }
 
     boolean isStuck() {
-        return isStuck;
+        Packet.StatusReply status = latest;
+        return status != null
+                && status.members().stream()
+                        .anyMatch(member -> member.id().equals(status.self())
+                                && member.state().equals(STUCK));
     }
 
     /** Returns how long ago a slow transfer last made progress, or the connection opened. */
@@ -232,11 +237,8 @@ final class MemberMonitor {
     /** Evaluates the member's own status. */
     void onStatus(Packet.StatusReply status) {
         isStatusCurrent = true;
-        slowQueries = SlowQueries.of(status);
-        isStuck = status.members().stream()
-                .anyMatch(member ->
-                        member.id().equals(status.self()) && member.state().equals(STUCK));
-        statusNanos = loop.nanoTime();
+        latest = status;
+        latestNanos = loop.nanoTime();
         if (isPingInFlight) {
             isPingInFlight = false;
             roundTripNanos = Math.min(roundTripNanos, loop.nanoTime() - pingSentNanos);

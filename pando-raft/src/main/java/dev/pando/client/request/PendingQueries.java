@@ -417,15 +417,29 @@ final class PendingQueries {
                 return halt;
             }
             long timeoutMs = TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
-            SlowQueries slow = isAtMember ? connection.slowQueriesSince(startNanos) : SlowQueries.NONE;
+            Packet.StatusReply status = isAtMember ? connection.statusSince(startNanos) : null;
+            RaftException explained = status == null ? null : explainTimeout(status, timeoutMs);
+            if (explained != null) {
+                return explained;
+            }
+            return new NoLeaderException("The read of state " + machine + " got no response within " + timeoutMs
+                    + " ms. Try again." + lastError + addresses.errors());
+        }
+
+        /** Returns the reason for a timeout that the member's status shows; null if it shows none. */
+        private @Nullable RaftException explainTimeout(Packet.StatusReply status, long timeoutMs) {
+            SlowQueries slow = SlowQueries.of(status);
             if (slow.isOwnRunning()) {
                 return Reads.slowQuery(machine, timeoutMs);
             }
             if (slow.isThreadHeld()) {
                 return Reads.behindSlowQuery(machine, timeoutMs);
             }
-            return new NoLeaderException("The read of state " + machine + " got no response within " + timeoutMs
-                    + " ms. Try again." + lastError + addresses.errors());
+            Packet.MachinesStatus machines = status.machines();
+            if (machines != null && status.canCommit() && machines.appliedIndex() < status.commitIndex()) {
+                return Reads.behindBacklog(machine, timeoutMs, machines.appliedIndex(), status.commitIndex());
+            }
+            return null;
         }
 
         @Override

@@ -56,4 +56,11 @@ public final class Reads {
                 timedOut(type, timeoutMs)
                         + "another query was slow, and held the member's state machine thread. Try again. To run slow queries on other threads, implement ConcurrentQueryable.");
     }
+
+    /** Returns the exception for a timeout that ended before the member had applied the entries that the read must see. */
+    public static NoLeaderException behindBacklog(
+            MachineType<?, ?> type, long timeoutMs, long appliedIndex, long requiredIndex) {
+        return new NoLeaderException(timedOut(type, timeoutMs) + "the member had applied the log only up to entry "
+                + appliedIndex + " of " + requiredIndex + ". Try again, or pass a longer timeout.");
+    }
 }

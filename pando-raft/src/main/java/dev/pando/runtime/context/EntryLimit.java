@@ -57,7 +57,7 @@ public final class EntryLimit {
     }
 
     private static EntryTooLargeException tooLarge(int bytes, int limit, String remedy) {
-        return new EntryTooLargeException("The payload is " + bytes + " bytes, which exceeds the cluster's limit of "
+        return new EntryTooLargeException("The payload is " + bytes + " bytes, which exceeds this member's limit of "
                 + limit + " bytes. Nothing was appended." + remedy);
     }
 

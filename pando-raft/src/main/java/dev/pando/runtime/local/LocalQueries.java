@@ -84,8 +84,7 @@ class LocalQueries<Q, A> implements Queries<Q, A> {
         long appliedIndex = reader.appliedIndex();
         long requiredIndex = barrier.join();
         if (appliedIndex < requiredIndex) {
-            return new NoLeaderException(prefix + "this member has applied the log only up to entry " + appliedIndex
-                    + " of " + requiredIndex + ". Try again, or pass a longer timeout.");
+            return Reads.behindBacklog(machine, timeoutMs, appliedIndex, requiredIndex);
         }
         return new NoLeaderException(prefix + "this member's state machines were restoring, replaying the log, or busy"
                 + " with other calls. Try again, or pass a longer timeout.");

@@ -57,8 +57,7 @@ public final class RunningQueries {
     }
 
     /** Runs a concurrent read on its worker. */
-    @Nullable
-    Object runConcurrently(
+    @Nullable Object runConcurrently(
             QueryCancellation cancellation, CompletableFuture<?> result, ConcurrentQueryable.Read<?> read)
             throws Exception {
         concurrent.put(result, now());
