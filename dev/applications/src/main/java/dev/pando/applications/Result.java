@@ -18,8 +18,7 @@ public sealed interface Result {
             Instant at,
             Optional<Instant> previous,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String currency)
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String currency)
             implements Result {}
 
     /** A command has changed nothing, because the balance is too low. */
