@@ -89,7 +89,8 @@ final class CustomStorageTest {
 
         assertThat(store.isOpen()).isFalse();
         assertThat(store.indexes()).isNotEmpty();
-        assertThat(dir.resolve("a/groups").toFile().listFiles()[0].list()).containsExactly("store-version");
+        assertThat(dir.resolve("a/groups").toFile().listFiles()[0].list())
+                .containsExactlyInAnyOrder("store-version", "committed");
         assertResumesWith(custom("a", store), "one");
     }
 

@@ -234,7 +234,7 @@ public final class MemberBootstrap {
             cleanup.push(() -> Cleanup.closeDirectory(directory, log));
             Identity resolved =
                     new IdentityResolver(environment, options, log).identify(directory, intent, advertised, via);
-            Identity identity = EarlierOptions.record(resolved, config);
+            Identity identity = EarlierOptions.record(resolved, config, environment.groupName() != null);
             log.setMember(identity.member());
             LogStore store = directory.openGroup(NodeConfig.GROUP, found -> {
                 if (environment.rollbackCheck().rejectsOnlyVoter(found.recoveredLog(), identity.member())) {
