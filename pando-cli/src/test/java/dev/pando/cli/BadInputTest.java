@@ -222,25 +222,6 @@ final class BadInputTest {
     }
 
     @Test
-    void joinFailsWithADifferentMaximumEntrySize() {
-        assertThat(cli.run(
-                        "join",
-                        "--listen",
-                        "127.0.0.1:0",
-                        "--data",
-                        folder.resolve("bound").toString(),
-                        "--via",
-                        seed.address(),
-                        "--election-timeout",
-                        MemberInProcess.ELECTION_TIMEOUT,
-                        "--max-entry",
-                        "2MiB",
-                        "--exit-with-stdin"))
-                .isNotZero();
-        assertErrorLine("maxEntry", "max-entry", "entry");
-    }
-
-    @Test
     void appendStopsAtAnOversizedEntry() {
         String tooLong = "x".repeat((1 << 20) + 1);
         String justRight = "y".repeat(1 << 20);

@@ -72,7 +72,9 @@ final class JsonKeys {
 
     private static void addConstant(AbstractInsnNode instruction, Surface surface) {
         if (instruction instanceof LdcInsnNode load && load.cst instanceof String constant) {
-            surface.add(Category.JSON_KEY, constant);
+            // Jackson also accepts a key as a JSON pointer, such as "/paths".
+            String key = constant.matches("/\\w+") ? constant.substring(1) : constant;
+            surface.add(Category.JSON_KEY, key);
         }
     }
 
