@@ -136,6 +136,57 @@ public interface Member extends AutoCloseable {
     }
 
     /**
+     * Replaces the state of all state machines on a member by the leader's, and waits until that is done. This ends a
+     * halt after a divergence, and settles the {@linkplain Status#alarms alarms} about that member. Remove the cause
+     * first, or the member will diverge again. The member serves no reads meanwhile. If it leads, it first transfers
+     * leadership to another voter.
+     *
+     * @param member the member whose state is wrong
+     * @throws NotDoneException if that member is unknown, unreachable, a witness or of a release before 0.5, or no other
+     *     healthy voter leads in time; nothing has changed
+     * @throws OutcomeUnknownException if the copy is not confirmed in time, the thread is interrupted (its interrupt
+     *     status stays set), or this member is closed. A copy that has begun continues, and retrying is safe
+     * @since 0.5
+     */
+    default void replaceState(MemberId member) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement replaceState().");
+    }
+
+    /**
+     * Asynchronous form of {@link #replaceState}. Cancelling the future stops the wait, not the operation.
+     *
+     * @since 0.5
+     */
+    default CompletableFuture<Void> replaceStateAsync(MemberId member) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement replaceStateAsync().");
+    }
+
+    /**
+     * Declares that the states of the members in a {@linkplain Alarm.Kind#DISPUTED dispute} are right, and ends the
+     * alarm. The next result that differs raises it again. A member that is down keeps its record, so dismiss the alarm
+     * again when that member returns. Succeeds if there is no alarm.
+     *
+     * @throws NotDoneException if a member is {@linkplain Alarm.Kind#OUTVOTED outvoted}, which only
+     *     {@link #replaceState} or its removal ends; nothing has changed
+     * @throws NoLeaderException if no leader is reached in time; nothing has changed
+     * @throws OutcomeUnknownException if the request was sent but is not confirmed in time, the thread is interrupted
+     *     (its interrupt status stays set), or this member is closed; retry the call
+     * @since 0.5
+     */
+    default void dismissAlarm() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement dismissAlarm().");
+    }
+
+    /**
+     * Asynchronous form of {@link #dismissAlarm}. Cancelling the future stops the wait, not the operation.
+     *
+     * @since 0.5
+     */
+    default CompletableFuture<Void> dismissAlarmAsync() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement dismissAlarmAsync().");
+    }
+
+    /**
      * Retires a state machine permanently, and waits until the change is committed. All members discard its state and
      * reject its commands and queries, and they no longer have to register it. Its name cannot be used again. Succeeds
      * if the state machine is already retired.

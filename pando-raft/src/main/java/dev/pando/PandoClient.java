@@ -445,6 +445,43 @@ public interface PandoClient extends AutoCloseable {
     }
 
     /**
+     * Like {@link Member#replaceState}, with a timeout of 30 s. The member that this client is connected to must have
+     * release 0.5 or later.
+     *
+     * @since 0.5
+     */
+    default void replaceState(MemberId member) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement replaceState().");
+    }
+
+    /**
+     * Asynchronous form of {@link #replaceState}. Cancelling the future stops the wait, not the operation.
+     *
+     * @since 0.5
+     */
+    default CompletableFuture<Void> replaceStateAsync(MemberId member) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement replaceStateAsync().");
+    }
+
+    /**
+     * Like {@link Member#dismissAlarm}, with the conditions of {@link #replaceState}.
+     *
+     * @since 0.5
+     */
+    default void dismissAlarm() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement dismissAlarm().");
+    }
+
+    /**
+     * Asynchronous form of {@link #dismissAlarm}. Cancelling the future stops the wait, not the operation.
+     *
+     * @since 0.5
+     */
+    default CompletableFuture<Void> dismissAlarmAsync() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement dismissAlarmAsync().");
+    }
+
+    /**
      * Retires a state machine permanently, and waits until the change is committed. All members discard its state and
      * reject its commands and queries, and they no longer have to register it. Its name cannot be used again. Succeeds
      * if the state machine is already retired.

@@ -38,6 +38,7 @@ import java.util.Optional;
  * @param peerAccess the policies that other members have recently reported: a leader knows its followers', and a
  *     follower its leader's. Empty if none of these members has a policy, and for a group on hosts, where
  *     {@link GroupListing.HostLoad#access} has them; since 0.4
+ * @param alarms the problems that wait for an operator, as far as the reporting member knows; since 0.5
  * @apiNote Application API.
  * @since 0.1
  */
@@ -59,7 +60,8 @@ public record Status(
         List<MemberEvent> events,
         int spareVoters,
         AccessStatus access,
-        Map<MemberId, AccessStatus> peerAccess) {
+        Map<MemberId, AccessStatus> peerAccess,
+        List<Alarm> alarms) {
     /** The maximum number of events that a status holds. */
     public static final int MAX_EVENTS = 100;
 
@@ -67,6 +69,49 @@ public record Status(
         members = List.copyOf(members);
         events = List.copyOf(events);
         peerAccess = Map.copyOf(peerAccess);
+        alarms = List.copyOf(alarms);
+    }
+
+    /** Creates the status of a cluster without an alarm. */
+    public Status(
+            ClusterId cluster,
+            MemberId self,
+            long term,
+            Optional<MemberId> leader,
+            long commitIndex,
+            long appliedIndex,
+            long lastIndex,
+            boolean canCommit,
+            long rosterIndex,
+            int protocolLevel,
+            List<MemberStatus> members,
+            Optional<MachinesStatus> machines,
+            String obstacle,
+            Vitals vitals,
+            List<MemberEvent> events,
+            int spareVoters,
+            AccessStatus access,
+            Map<MemberId, AccessStatus> peerAccess) {
+        this(
+                cluster,
+                self,
+                term,
+                leader,
+                commitIndex,
+                appliedIndex,
+                lastIndex,
+                canCommit,
+                rosterIndex,
+                protocolLevel,
+                members,
+                machines,
+                obstacle,
+                vitals,
+                events,
+                spareVoters,
+                access,
+                peerAccess,
+                List.of());
     }
 
     /** Creates the status of a cluster without an access policy. */
@@ -186,7 +231,8 @@ public record Status(
      * @param address the member's advertised address
      * @param role {@code leader}, {@code voter}, {@code learner} or {@code replica}
      * @param state {@code ok}, {@code probing}, {@code catching-up}, {@code unreachable}, {@code disk-full},
-     *     {@code stalled}, {@code repairing}, {@code halted}, {@code stuck} (both of state machines) or {@code unknown}
+     *     {@code stalled}, {@code repairing}, {@code halted}, {@code stuck}, {@code replaying} (all three of state
+     *     machines) or {@code unknown}
      * @param matchIndex the highest index up to which the member's log is durable and matches the leader's, or -1 if
      *     unknown
      * @param lag the number of entries by which the member trails the leader, or -1 if unknown
