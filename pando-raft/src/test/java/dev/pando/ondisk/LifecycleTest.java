@@ -163,7 +163,7 @@ final class LifecycleTest extends OnDiskFixture {
         halt(member);
         member.close();
 
-        assertThat(calls).containsExactly("open");
+        assertThat(calls).containsExactly("open", "blocking snapshot"); // the snapshot checks for state
     }
 
     @Test

@@ -17,6 +17,13 @@ final class MachineMutants {
                             "machine.restore(content, reader.checkpoints().hasCheckpointOf(id));",
                             "content.skip(0);")),
             Mutant.of(
+                    "shared-instance-gains-state",
+                    "Members keep sharing an instance whose snapshot was empty only at first.",
+                    RAFT.edit(
+                            "runtime/statemachine/EntryApplier",
+                            "machine.record().isShared() && !machine.isStateless()",
+                            "false")),
+            Mutant.of(
                     "s19-read-before-apply",
                     "A read is served once its index is committed, even if it is not applied locally.",
                     RAFT.edit("runtime/statemachine/MachineReader", "(index, task, this", "(0, task, this")),

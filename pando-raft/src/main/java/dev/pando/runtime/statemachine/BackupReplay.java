@@ -321,7 +321,7 @@ public final class BackupReplay {
                                     entry.kind(), spec.type().kind()));
             if (spec.type().id() == id && fits) {
                 HostedMachine<?, ?> machine = HostedMachine.create(spec, contexts.get(id), calls);
-                boolean isAcquired = machine.record().acquire(owner, id);
+                boolean isAcquired = machine.record().acquire(owner, id, machine::isStateless);
                 if (!isAcquired) {
                     throw unusable(machine, InstanceRecord.SHARED);
                 }
@@ -342,6 +342,7 @@ public final class BackupReplay {
     }
 
     private void checkIsReset(HostedMachine<?, ?> machine) {
+        machine.acceptIfStateless();
         if (machine.needsReset()) {
             throw unusable(machine, InstanceRecord.USED);
         }

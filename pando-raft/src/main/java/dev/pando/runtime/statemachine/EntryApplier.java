@@ -229,6 +229,9 @@ final class EntryApplier {
             HostedMachine<C, R> machine, LogEntry first, int offset, ByteBuffer payload, boolean isReplay) {
         long index = first.index() + offset;
         CommandOutcome<R> outcome = machine.apply(index, first, payload, machines.catalogs());
+        if (machine.record().isShared() && !machine.isStateless()) { // a snapshot may be empty only at first
+            throw new IllegalStateException("The instance is shared, and its snapshot is no longer empty.");
+        }
         if (first.session() != 0) { // also in a replay: a codec that throws halts every member
             report(first, offset, outcome, machine.recordOutcome(index, outcome), isReplay);
         }

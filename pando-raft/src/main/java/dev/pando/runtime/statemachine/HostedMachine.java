@@ -84,8 +84,7 @@ final class HostedMachine<C, R> {
         this.type = type;
         this.id = type.id();
         this.machine = machine;
-        this.record =
-                InstanceRecord.of(machine, () -> store == null && Stateless.isProven(machine, type.name(), calls));
+        this.record = InstanceRecord.of(machine);
         this.needsReset = record.isUsed();
         this.checksums = ResultChecksums.of(type, machine);
         this.mayInterruptQueries = callOptional(MachineCall.MAY_INTERRUPT_QUERIES, machine::mayInterruptQueries)
@@ -200,6 +199,20 @@ final class HostedMachine<C, R> {
 
     InstanceRecord record() {
         return record;
+    }
+
+    boolean isStateless() {
+        return store == null && SnapshotProbe.isEmpty(machine, type.name(), calls);
+    }
+
+    /** Accepts a used instance that no snapshot has reset, if it has no state to reset. */
+    void acceptIfStateless() {
+        if (needsReset && isStateless()) {
+            Optional<Long> deadline =
+                    callOptional(MachineCall.NEXT_DEADLINE, () -> Optional.of(machine.nextDeadlineMs()));
+            deadlineMs = deadline.orElse(StateMachine.NO_DEADLINE); // a failure recurs at the next command
+            needsReset = false;
+        }
     }
 
     boolean needsReset() {

@@ -255,6 +255,7 @@ final class HostedMachines {
     /** Halts the state machines that the snapshot has not reset, because a replay would apply their entries twice. */
     private void haltUsedInstances(long snapshotIndex) {
         for (HostedMachine<?, ?> machine : sorted) {
+            machine.acceptIfStateless();
             if (machine.needsReset()) {
                 loader.haltAsUnusable(machine, snapshotIndex, InstanceRecord.USED);
                 remove(machine.id());

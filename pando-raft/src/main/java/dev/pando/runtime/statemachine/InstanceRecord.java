@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * the log into that object would apply entries twice.
  *
  * <p>To detect that, the JVM has one record for each instance. It says whether the instance has been changed, and which
- * member is using it. A record lasts until its instance is garbage collected. Thread-safe.
+ * member is using it. An instance whose {@linkplain SnapshotProbe snapshot is empty} is stateless, and may be reused
+ * and shared. A record lasts until its instance is garbage collected. Thread-safe.
  */
 final class InstanceRecord {
     /** Completes the sentence "The state machine is halted, because". */
@@ -29,6 +30,9 @@ final class InstanceRecord {
     private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();
 
     private volatile boolean isUsed;
+
+    /** Whether the instance has had two users at once. It must then stay stateless. */
+    private volatile boolean isShared;
 
     /** The last owner, and the state machine id under which it runs the instance. Guarded by this. */
     private @Nullable Owner owner;
@@ -50,21 +54,10 @@ final class InstanceRecord {
 
     private InstanceRecord() {}
 
-    /**
-     * Returns an instance's record, which the first call creates.
-     *
-     * @param isStateless asked only if the instance already has a record. A {@link Stateless} instance may be reused,
-     *     so it gets a new record each time
-     */
-    static InstanceRecord of(Object instance, BooleanSupplier isStateless) {
+    /** Returns an instance's record, which the first call creates. */
+    static InstanceRecord of(Object instance) {
         removeCollected();
-        InstanceRecord created = new InstanceRecord();
-        InstanceRecord existing = RECORDS.putIfAbsent(new Key(instance), created);
-        if (existing == null) {
-            return created;
-        }
-        boolean isReusable = isStateless.getAsBoolean();
-        return isReusable ? created : existing;
+        return RECORDS.computeIfAbsent(new Key(instance), key -> new InstanceRecord());
     }
 
     private static void removeCollected() {
@@ -75,8 +68,24 @@ final class InstanceRecord {
         }
     }
 
-    /** Returns false if the instance is in use by another owner, or as another state machine. */
-    synchronized boolean acquire(Owner next, int nextMachine) {
+    /**
+     * Returns false if the instance has state, and is in use by another owner or as another state machine.
+     *
+     * @param isStateless calls the application, and so is asked without the lock
+     */
+    boolean acquire(Owner next, int nextMachine, BooleanSupplier isStateless) {
+        boolean isOnlyUser = !isShared && acquireAlone(next, nextMachine);
+        if (isOnlyUser) {
+            return true;
+        }
+        boolean mayShare = isStateless.getAsBoolean();
+        if (mayShare) {
+            isShared = true;
+        }
+        return mayShare;
+    }
+
+    private synchronized boolean acquireAlone(Owner next, int nextMachine) {
         boolean isSameUse = owner == next && machine == nextMachine;
         boolean isFree = owner == null || owner.isReleased || isSameUse;
         if (isFree) {
@@ -95,6 +104,10 @@ final class InstanceRecord {
 
     boolean isUsed() {
         return isUsed;
+    }
+
+    boolean isShared() {
+        return isShared;
     }
 
     /** Compares by identity, because an application's {@code equals} may depend on the state. */

@@ -142,7 +142,7 @@ final class MachineLifecycle {
 
     /** Reserves an instance until this member stops. Returns false if it is in use elsewhere. */
     boolean acquire(HostedMachine<?, ?> machine) {
-        return machine.record().acquire(owner, machine.id());
+        return machine.record().acquire(owner, machine.id(), machine::isStateless);
     }
 
     /**
@@ -240,7 +240,7 @@ final class MachineLifecycle {
 
     private void close(int id) {
         HostedMachine<?, ?> machine = ending.remove(id);
-        if (machine != null && !reused.contains(id)) {
+        if (machine != null && !reused.contains(id) && !machine.record().isShared()) {
             closeQuietly("State " + machine.type(), machine::close);
         }
     }
