@@ -209,7 +209,7 @@ public final class RaftOptions {
      * @param databases the directory of a closed database, for each state machine that has one. Register these state
      *     machines with {@link #machineInDirectory} first
      * @param backup a new file, which appears only if the import succeeds. The copies are made beside it
-     * @throws InvalidDataException if a store cannot open its database, finds corruption, or uses none of the files
+     * @throws InvalidDataException if a store rejects its database, finds corruption, or uses none of the files
      * @throws IOException if the backup exists or cannot be written, or a database is unreadable, in use or changing
      * @since 0.4
      */

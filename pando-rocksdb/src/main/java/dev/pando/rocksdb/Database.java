@@ -71,9 +71,11 @@ final class Database {
         List<String> declared = Stream.concat(Stream.of("default"), otherFamilies.stream())
                 .distinct()
                 .toList();
+        boolean isForeign = false;
         try {
             ExistingFiles.checkUnchanged(context);
             Set<String> files = ExistingFiles.list(directory);
+            isForeign = ForeignDatabase.isIn(files);
             ExistingFiles.checkBeforeOpen(directory, files);
             verifier = new CheckpointVerifier(directory, files);
             Options main = tune("default", tuning);
@@ -82,9 +84,11 @@ final class Database {
             List<ColumnFamilyHandle> handles = new ArrayList<>();
             db = open(main, descriptors, handles);
             families = new Families(db, declared, descriptors, handles);
-            boolean mayBeImported = !files.contains(CheckpointVerifier.MARKER);
-            if (mayBeImported) {
-                ExistingFiles.checkNoMergeOperands(db, families);
+            if (!files.contains(CheckpointVerifier.MARKER)) {
+                ForeignDatabase.checkNoMergeOperands(db, families);
+            }
+            if (isForeign) {
+                ForeignDatabase.checkNoWideColumns(db);
             }
             gaps = Stream.generate(Gaps::new).limit(handles.size()).toList();
             latest = resources.add(new ReadOptions());
@@ -93,7 +97,7 @@ final class Database {
             flusher = new Flusher(db, families, writer, memtableBytes, MemtableBudget.PROCESS);
         } catch (RocksDBException | IOException e) {
             resources.close();
-            throw failures.of(e);
+            throw failures.of(isForeign ? ForeignDatabase.explain(e) : e);
         } catch (RuntimeException | Error e) {
             resources.close();
             throw e;
@@ -146,7 +150,7 @@ final class Database {
             return resources.add(RocksDB.open(options, directory.toString(), descriptors, handles));
         } catch (RocksDBException e) {
             if (Failures.hasCode(e, Status.Code.InvalidArgument) || Failures.hasCode(e, Status.Code.NotSupported)) {
-                throw ExistingFiles.unsuitable(directory, e);
+                throw ForeignDatabase.unsuitable(directory, e);
             }
             throw e;
         }
