@@ -1,5 +1,9 @@
 package dev.pando;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -7,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import dev.pando.transport.Packet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -175,6 +180,19 @@ final class ArchitectureTest {
                         "jdk.jfr..",
                         "org.slf4j..",
                         "org.jspecify..")
+                .check(PANDO);
+    }
+
+    /** A decision reads a field of {@code PeerReport}. {@code StatusMetrics} converts the metrics that users see. */
+    @Test
+    void onlyTheCodecsOfAStatusReadItsNamedNumbers() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("dev.pando.transport..")
+                .and()
+                .haveNameNotMatching("dev\\.pando\\.status\\.(PeerReport|StatusMetrics)(\\$.*)?")
+                .should()
+                .accessTargetWhere(target(name("figures")).and(targetOwner(type(Packet.Vitals.class))))
                 .check(PANDO);
     }
 

@@ -4,6 +4,7 @@ import dev.pando.client.append.ClientAppender;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.request.PendingRequests;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.status.PeerReport;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
@@ -86,7 +87,7 @@ final class LeaderAffinity {
     }
 
     private boolean isQueryRunning() {
-        return connection.slowQueries().isOwnRunning();
+        return connection.reports(PeerReport.QUERY_RUNNING);
     }
 
     /** Abandons any move, because the client has left its member or is closing. */

@@ -1,5 +1,7 @@
 package dev.pando.status;
 
+import dev.pando.Vitals;
+import dev.pando.transport.Packet;
 import java.lang.reflect.RecordComponent;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -41,8 +43,8 @@ final class StatusMetrics {
         }
     }
 
-    static <T extends Record> T as(Class<T> type, Map<String, Long> metrics) {
-        return type.cast(build("", type, metrics));
+    static Vitals vitalsIn(Packet.Vitals packet) {
+        return (Vitals) build("", Vitals.class, packet.figures());
     }
 
     private static Object build(String prefix, Class<?> type, Map<String, Long> metrics) {

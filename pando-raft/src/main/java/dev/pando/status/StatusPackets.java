@@ -9,12 +9,14 @@ import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.Remedy;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,33 +25,24 @@ import org.jspecify.annotations.Nullable;
 /** Converts between {@link Status} and its wire packet. */
 public final class StatusPackets {
     /** The vitals of a short status. */
-    public static final Vitals UNKNOWN_VITALS = StatusMetrics.as(Vitals.class, Map.of());
+    public static final Vitals UNKNOWN_VITALS = StatusMetrics.vitalsIn(Packet.Vitals.NONE);
 
     private static final Map<String, MemberEvent.Kind> KINDS =
             Stream.of(MemberEvent.Kind.values()).collect(Collectors.toUnmodifiableMap(Enum::name, Function.identity()));
-
-    /** The name under which {@link Status#spareVoters} is sent among the metrics. Older versions do not send it. */
-    private static final String SPARE_VOTERS = "spareVoters";
-
-    /** The name of the metric behind {@link #isForwarding}. It is left out when false. */
-    private static final String FORWARDING = "forwarding";
-
-    /** Followed by the id of a halted state machine. It is left out for a skip, which older versions always offer. */
-    private static final String REMEDY_PREFIX = "remedy.";
 
     private StatusPackets() {}
 
     /** @param requestId 0 for a ping or an unsolicited status; the packet then omits vitals, events and details */
     public static Packet.StatusReply packet(long requestId, Status status) {
-        return packet(requestId, status, false, Map.of());
+        return packet(requestId, status, false, new PeerReport.Builder());
     }
 
     /**
-     * @param isForwarding see {@link #isForwarding}
-     * @param health further metrics, which other members read
+     * @param isForwarding see {@link PeerReport#FORWARDING}
+     * @param health the fields of the report that the status does not determine
      */
     public static Packet.StatusReply packet(
-            long requestId, Status status, boolean isForwarding, Map<String, Long> health) {
+            long requestId, Status status, boolean isForwarding, PeerReport.Builder health) {
         return new Packet.StatusReply(
                 requestId,
                 status.cluster(),
@@ -79,34 +72,38 @@ public final class StatusPackets {
     }
 
     private static Packet.Vitals vitals(
-            Status status, boolean isComplete, boolean isForwarding, Map<String, Long> health) {
+            Status status, boolean isComplete, boolean isForwarding, PeerReport.Builder health) {
         Map<String, Long> metrics = new LinkedHashMap<>(isComplete ? StatusMetrics.of(status.vitals()) : Map.of());
-        metrics.putAll(health);
+        metrics.putAll(new TreeMap<>(health.metrics));
         if (isComplete) {
             status.machines().ifPresent(machines -> addRemedies(machines, metrics));
         }
-        WitnessMarks.add(status.members(), metrics);
-        metrics.put(SPARE_VOTERS, (long) status.spareVoters());
-        if (isForwarding) {
-            metrics.put(FORWARDING, 1L);
+        BitSet witnesses = new BitSet();
+        for (int position = 0; position < status.members().size(); position++) {
+            witnesses.set(position, status.members().get(position).isWitness());
         }
+        PeerReport.WITNESSES.write(witnesses, metrics);
+        PeerReport.SPARE_VOTERS.write((long) status.spareVoters(), metrics);
+        PeerReport.FORWARDING.write(isForwarding, metrics);
         List<Packet.MemberEvent> events =
                 isComplete ? status.events().stream().map(StatusPackets::packet).toList() : List.of();
         return new Packet.Vitals(metrics, AccessReports.append(events, status));
     }
 
     private static void addRemedies(MachinesStatus machines, Map<String, Long> metrics) {
+        int capacity = PeerReport.REMEDIES.maxNames() - metrics.size();
+        Map<Integer, Long> codes = new LinkedHashMap<>();
         for (MachinesStatus.MachineStatus machine : machines.details()) {
             Remedy remedy = Remedy.ofText(machine.remedy());
-            if (machine.haltedIndex() != 0 && remedy != Remedy.SKIP && metrics.size() < Packet.Vitals.MAX_FIGURES / 2) {
-                metrics.put(REMEDY_PREFIX + MachineIds.of(machine.name()), (long) remedy.code());
+            if (machine.haltedIndex() != 0 && remedy != Remedy.SKIP && codes.size() < capacity) {
+                codes.put(MachineIds.of(machine.name()), (long) remedy.code());
             }
         }
+        PeerReport.REMEDIES.write(codes, metrics);
     }
 
-    private static String remedy(Packet.MachineStatus status, Map<String, Long> metrics) {
-        String name = REMEDY_PREFIX + MachineIds.of(status.machine().name());
-        long code = metrics.getOrDefault(name, (long) Remedy.SKIP.code());
+    private static String remedy(Packet.MachineStatus status, Map<Integer, Long> remedies) {
+        long code = remedies.getOrDefault(MachineIds.of(status.machine().name()), (long) Remedy.SKIP.code());
         return status.haltedIndex() == 0 ? "" : Remedy.ofCode(code).text();
     }
 
@@ -144,20 +141,17 @@ public final class StatusPackets {
     }
 
     /** Returns the spare voters that a packet states, or an estimate if its sender is too old to state them. */
-    public static int spareVoters(Packet.StatusReply reply) {
-        Long stated = reply.vitals().figures().get(SPARE_VOTERS);
-        return stated == null
-                ? estimated(reply).spareVoters()
-                : (int) Math.max(0, Math.min(stated, reply.members().size()));
-    }
-
-    /** Returns whether the sender's requests to its leader are queued behind data that is crossing a slow link. */
-    public static boolean isForwarding(Packet.StatusReply reply) {
-        return reply.vitals().figures().containsKey(FORWARDING);
+    public static int spareVoters(PeerReport report) {
+        if (!report.has(PeerReport.SPARE_VOTERS)) {
+            return estimated(report).spareVoters();
+        }
+        long stated = report.get(PeerReport.SPARE_VOTERS);
+        return (int) Math.max(0, Math.min(stated, report.status().members().size()));
     }
 
     public static Status status(Packet.StatusReply reply) {
-        Status s = estimated(reply);
+        PeerReport report = PeerReport.of(reply);
+        Status s = estimated(report);
         return new Status(
                 s.cluster(),
                 s.self(),
@@ -174,14 +168,15 @@ public final class StatusPackets {
                 s.obstacle(),
                 s.vitals(),
                 s.events(),
-                spareVoters(reply),
+                spareVoters(report),
                 AccessReports.ofSender(reply),
                 AccessReports.ofPeers(reply));
     }
 
     /** Converts a packet, estimating the spare voters from its members. */
-    private static Status estimated(Packet.StatusReply reply) {
-        Set<MemberId> witnesses = WitnessMarks.of(reply);
+    private static Status estimated(PeerReport report) {
+        Packet.StatusReply reply = report.status();
+        Set<MemberId> witnesses = report.witnesses();
         return new Status(
                 reply.cluster(),
                 reply.self(),
@@ -197,9 +192,9 @@ public final class StatusPackets {
                         .map(member -> member(member, reply.lastIndex(), witnesses.contains(member.id())))
                         .sorted(Comparator.comparing(Status.MemberStatus::id))
                         .toList(),
-                machines(reply.machines(), reply.vitals().figures()),
+                machines(reply.machines(), report.get(PeerReport.REMEDIES)),
                 reply.obstacle(),
-                StatusMetrics.as(Vitals.class, reply.vitals().figures()),
+                StatusMetrics.vitalsIn(reply.vitals()),
                 events(reply.vitals().events()));
     }
 
@@ -218,16 +213,18 @@ public final class StatusPackets {
     }
 
     private static Optional<MachinesStatus> machines(
-            Packet.@Nullable MachinesStatus machines, Map<String, Long> metrics) {
+            Packet.@Nullable MachinesStatus machines, Map<Integer, Long> remedies) {
         return Optional.ofNullable(machines)
                 .map(m -> new MachinesStatus(
                         m.appliedIndex(),
                         m.haltedIndex(),
                         m.trouble(),
-                        m.details().stream().map(each -> machine(each, metrics)).toList()));
+                        m.details().stream()
+                                .map(each -> machine(each, remedies))
+                                .toList()));
     }
 
-    private static MachinesStatus.MachineStatus machine(Packet.MachineStatus status, Map<String, Long> metrics) {
+    private static MachinesStatus.MachineStatus machine(Packet.MachineStatus status, Map<Integer, Long> remedies) {
         return new MachinesStatus.MachineStatus(
                 status.machine().name(),
                 status.machine().kind(),
@@ -235,7 +232,7 @@ public final class StatusPackets {
                 status.haltedIndex(),
                 status.trouble(),
                 new MachinesStatus.Versions(status.machine().version(), status.activeVersion(), status.awaited()),
-                remedy(status, metrics));
+                remedy(status, remedies));
     }
 
     /** Converts the events, dropping kinds that this version does not know. */

@@ -16,7 +16,7 @@ import dev.pando.client.request.ClientQuery;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.call.BufferedListener;
 import dev.pando.internal.command.QueryOutcome;
-import dev.pando.status.SlowQueries;
+import dev.pando.status.PeerReport;
 import dev.pando.transport.Packet;
 import java.time.Duration;
 import java.util.List;
@@ -78,7 +78,10 @@ final class SlowClusterTest {
     }
 
     /** Makes member a respond only to pings, with this report. */
-    private void report(SlowQueries slow) {
+    private void report(boolean isOwnRunning, boolean isThreadHeld) {
+        PeerReport.Builder slow = new PeerReport.Builder()
+                .set(PeerReport.QUERY_RUNNING, isOwnRunning)
+                .set(PeerReport.QUERY_HOLDS_THREAD, isThreadHeld);
         world.a.script((connection, packet) -> !(packet instanceof Packet.Status ping)
                 || connection.send(0, slow.addTo(world.a.status(ping.requestId()))));
     }
@@ -92,7 +95,7 @@ final class SlowClusterTest {
     @ValueSource(booleans = {false, true})
     void clientStaysWithTheMemberThatRunsItsQuery(boolean isThreadHeld) {
         ClientEngine client = clientOfStalledMember(0);
-        report(new SlowQueries(/* isOwnRunning= */ true, isThreadHeld));
+        report(/* isOwnRunning= */ true, isThreadHeld);
         CompletableFuture<?> read = query(client, Long.MAX_VALUE);
         CompletableFuture<?> append = world.append(client, "second");
 
@@ -101,7 +104,7 @@ final class SlowClusterTest {
         assertThat(client.member()).isEqualTo(world.a.id());
         assertThat(world.a.receivedPackets(Packet.Query.class)).hasSize(1);
 
-        report(SlowQueries.NONE);
+        report(/* isOwnRunning= */ false, /* isThreadHeld= */ false);
         world.pass(seconds(10));
         assertThat(read).isCompleted();
         assertThat(append).isCompleted();
@@ -110,7 +113,7 @@ final class SlowClusterTest {
     @Test
     void clientLeavesAMemberThatAnotherCallersQueryHolds() {
         ClientEngine client = clientOfStalledMember(0);
-        report(new SlowQueries(/* isOwnRunning= */ false, /* isThreadHeld= */ true));
+        report(/* isOwnRunning= */ false, /* isThreadHeld= */ true);
 
         assertFailsOverAfter(3, client, query(client, Long.MAX_VALUE));
     }
@@ -124,7 +127,7 @@ final class SlowClusterTest {
     })
     void timeoutNamesASlowQuery(boolean isOwnRunning, boolean isThreadHeld, long timeoutMs, String reason) {
         ClientEngine client = clientOfStalledMember(0);
-        report(new SlowQueries(isOwnRunning, isThreadHeld));
+        report(isOwnRunning, isThreadHeld);
 
         assertThat(world.failure(query(client, timeoutMs * 1_000_000)))
                 .isExactlyInstanceOf(NotDoneException.class)
@@ -146,7 +149,7 @@ final class SlowClusterTest {
     @Test
     void timeoutIgnoresAReportFromBeforeTheQuery() {
         ClientEngine client = clientOfStalledMember(0);
-        report(new SlowQueries(/* isOwnRunning= */ true, /* isThreadHeld= */ true));
+        report(/* isOwnRunning= */ true, /* isThreadHeld= */ true);
         world.pass(seconds(1) + 1_000_000);
         world.a.script((connection, packet) -> true);
 

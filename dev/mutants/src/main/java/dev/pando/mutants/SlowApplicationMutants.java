@@ -29,7 +29,7 @@ final class SlowApplicationMutants {
                     "A client takes a slow query to the next member.",
                     RAFT.edit(
                             "client/request/QueryWatchdog",
-                            "connection.slowQueries().isOwnRunning()",
+                            "connection.reports(PeerReport.QUERY_RUNNING)",
                             "pendingQueries < 0")),
             Mutant.of(
                     "waiting-append-restarts-a-query",

@@ -29,13 +29,16 @@ final class WitnessMutants {
             mutant(
                     "witness-keeps-its-log",
                     "A witness copies snapshots, but deletes no entries.",
-                    RAFT.edit("runtime/repair/WitnessCompaction", "compactor.limitBase(offer.maxBaseIndex());", "")),
+                    RAFT.edit(
+                            "runtime/repair/WitnessCompaction",
+                            "compactor.limitBase(offer.get(PeerReport.MAX_BASE_INDEX));",
+                            "")),
             mutant(
                     "witness-copies-no-snapshot",
                     "A witness ignores the snapshots that its leader offers.",
                     RAFT.edit(
                             "runtime/repair/WitnessCompaction",
-                            "long index = offer.snapshotIndex();",
+                            "long index = offer.get(PeerReport.OFFERED_SNAPSHOT);",
                             "long index = 0;")));
 
     private static Mutant mutant(String name, String breaks, Edit edit) {

@@ -4,7 +4,8 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.descent.ClusterChoice;
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.status.SlowQueries;
+import dev.pando.status.PeerReport;
+import dev.pando.status.ReportField;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -195,16 +196,16 @@ public final class FailoverConnection {
                 && monitor.isReceivingResults();
     }
 
-    /** Returns what the connected member has last reported about slow queries. */
-    public SlowQueries slowQueries() {
+    /** Returns whether the connected member's latest report has a flag. */
+    public boolean reports(ReportField<Boolean> flag) {
         MemberMonitor monitor = current == null ? null : current.monitor;
-        return monitor == null ? SlowQueries.NONE : monitor.slowQueries();
+        return monitor != null && monitor.reports(flag);
     }
 
-    /** Returns the connected member's latest status if it has arrived since a time on the loop's clock; otherwise null. */
-    public Packet.@Nullable StatusReply statusSince(long nanos) {
+    /** Returns the connected member's latest report if it has arrived since a time on the loop's clock, or null. */
+    public @Nullable PeerReport reportSince(long nanos) {
         MemberMonitor monitor = current == null ? null : current.monitor;
-        return monitor == null ? null : monitor.statusSince(nanos);
+        return monitor == null ? null : monitor.reportSince(nanos);
     }
 
     /**
@@ -213,8 +214,9 @@ public final class FailoverConnection {
      */
     public boolean shouldStayForQuery() {
         MemberMonitor monitor = current == null ? null : current.monitor;
-        SlowQueries queries = slowQueries();
-        return monitor != null && queries.isOwnRunning() && (queries.isThreadHeld() || !monitor.isStuck());
+        return monitor != null
+                && monitor.reports(PeerReport.QUERY_RUNNING)
+                && (monitor.reports(PeerReport.QUERY_HOLDS_THREAD) || !monitor.isStuck());
     }
 
     /** Asks the connected member for a current report. */

@@ -8,7 +8,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.internal.FailureCause;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.status.WitnessMarks;
+import dev.pando.status.PeerReport;
 import dev.pando.transport.Address;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
@@ -325,7 +325,7 @@ public final class KnownAddresses {
                         .toList());
             }
             rosterIndex = status.configurationIndex();
-            witnesses = Set.copyOf(WitnessMarks.of(status));
+            witnesses = Set.copyOf(PeerReport.of(status).witnesses());
             learned.clear();
             for (Packet.MemberStatus member : status.members()) {
                 learned.add(member.address());

@@ -1,8 +1,8 @@
 package dev.pando.client.connection;
 
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.status.SlowQueries;
-import dev.pando.status.StatusPackets;
+import dev.pando.status.PeerReport;
+import dev.pando.status.ReportField;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
@@ -91,8 +91,8 @@ final class MemberMonitor {
     /** The number of ticks since the oldest leader check that has not succeeded, or -1 if there is none. */
     private int leaderCheckTicks = -1;
 
-    /** The member's latest status; null until the first. */
-    private Packet.@Nullable StatusReply latest;
+    /** The member's latest report; null until the first. */
+    private @Nullable PeerReport latest;
 
     private long latestNanos;
 
@@ -174,17 +174,17 @@ final class MemberMonitor {
         }
     }
 
-    /** Returns the member's latest status if it has arrived since a time; otherwise null. */
-    Packet.@Nullable StatusReply statusSince(long nanos) {
+    /** Returns the member's latest report if it has arrived since a time; otherwise null. */
+    @Nullable PeerReport reportSince(long nanos) {
         return latestNanos - nanos >= 0 ? latest : null;
     }
 
-    SlowQueries slowQueries() {
-        return latest == null ? SlowQueries.NONE : SlowQueries.of(latest);
+    boolean reports(ReportField<Boolean> flag) {
+        return PeerReport.valueIn(latest, flag);
     }
 
     boolean isStuck() {
-        Packet.StatusReply status = latest;
+        Packet.StatusReply status = latest == null ? null : latest.status();
         return status != null
                 && status.members().stream()
                         .anyMatch(member -> member.id().equals(status.self())
@@ -237,14 +237,14 @@ final class MemberMonitor {
     /** Evaluates the member's own status. */
     void onStatus(Packet.StatusReply status) {
         isStatusCurrent = true;
-        latest = status;
+        latest = PeerReport.of(status);
         latestNanos = loop.nanoTime();
         if (isPingInFlight) {
             isPingInFlight = false;
             roundTripNanos = Math.min(roundTripNanos, loop.nanoTime() - pingSentNanos);
         }
         isFollower = status.leader() != null && !status.self().equals(status.leader());
-        if (StatusPackets.isForwarding(status)) {
+        if (reports(PeerReport.FORWARDING)) {
             leaderCheckTicks = -1; // the check is queued behind data that is reaching the leader
         }
         boolean canForward = !isFollower || leaderCheckTicks < TICKS_PER_ELECTION_TIMEOUT;

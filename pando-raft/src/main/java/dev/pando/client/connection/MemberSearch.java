@@ -2,7 +2,7 @@ package dev.pando.client.connection;
 
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.status.WitnessMarks;
+import dev.pando.status.PeerReport;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
@@ -163,7 +163,7 @@ final class MemberSearch {
             addresses.learn(status);
             if (!status.canCommit()
                     || !MemberMonitor.listsItself(status)
-                    || WitnessMarks.of(status).contains(status.self())
+                    || PeerReport.of(status).witnesses().contains(status.self())
                     || status.self().equals(current)) {
                 return;
             }

@@ -15,7 +15,7 @@ import dev.pando.internal.call.Reads;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.command.QueryOutcome;
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.status.SlowQueries;
+import dev.pando.status.PeerReport;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.nio.ByteBuffer;
@@ -125,8 +125,8 @@ final class PendingQueries {
             isCheckScheduled = true;
             loop.schedule(TimeUnit.MILLISECONDS.toNanos(CHECK_MS), () -> {
                 isCheckScheduled = false;
-                SlowQueries slow = connection.slowQueries();
-                boolean mayBeRunning = slow.isOwnRunning() && slow.isThreadHeld(); // a repeat would cancel that run
+                boolean mayBeRunning = connection.reports(PeerReport.QUERY_RUNNING)
+                        && connection.reports(PeerReport.QUERY_HOLDS_THREAD); // a repeat would cancel that run
                 if (!mayBeRunning) {
                     held.stream().limit(1L + waits.queued.size()).toList().forEach(request -> request.send(1));
                 }
@@ -417,8 +417,8 @@ final class PendingQueries {
                 return halt;
             }
             long timeoutMs = TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
-            Packet.StatusReply status = isAtMember ? connection.statusSince(startNanos) : null;
-            RaftException explained = status == null ? null : explainTimeout(status, timeoutMs);
+            PeerReport report = isAtMember ? connection.reportSince(startNanos) : null;
+            RaftException explained = report == null ? null : explainTimeout(report, timeoutMs);
             if (explained != null) {
                 return explained;
             }
@@ -427,14 +427,14 @@ final class PendingQueries {
         }
 
         /** Returns the reason for a timeout that the member's status shows; null if it shows none. */
-        private @Nullable RaftException explainTimeout(Packet.StatusReply status, long timeoutMs) {
-            SlowQueries slow = SlowQueries.of(status);
-            if (slow.isOwnRunning()) {
+        private @Nullable RaftException explainTimeout(PeerReport report, long timeoutMs) {
+            if (report.get(PeerReport.QUERY_RUNNING)) {
                 return Reads.slowQuery(machine, timeoutMs);
             }
-            if (slow.isThreadHeld()) {
+            if (report.get(PeerReport.QUERY_HOLDS_THREAD)) {
                 return Reads.behindSlowQuery(machine, timeoutMs);
             }
+            Packet.StatusReply status = report.status();
             Packet.MachinesStatus machines = status.machines();
             if (machines != null && status.canCommit() && machines.appliedIndex() < status.commitIndex()) {
                 return Reads.behindBacklog(machine, timeoutMs, machines.appliedIndex(), status.commitIndex());

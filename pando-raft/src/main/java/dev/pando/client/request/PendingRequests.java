@@ -10,7 +10,7 @@ import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.internal.command.QueryOutcome;
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.status.WitnessMarks;
+import dev.pando.status.PeerReport;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.util.LinkedHashMap;
@@ -67,7 +67,7 @@ public final class PendingRequests {
         status(
                 Long.MAX_VALUE,
                 status -> {
-                    if (WitnessMarks.of(status).contains(status.self())) { // a witness reports no versions
+                    if (PeerReport.of(status).witnesses().contains(status.self())) { // a witness reports no versions
                         committedStatusAfterQuorum(onStatus, onError);
                     } else if (status.configurationIndex() > 0 && status.configurationIndex() <= status.commitIndex()) {
                         onStatus.accept(status);

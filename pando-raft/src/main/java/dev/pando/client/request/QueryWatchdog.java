@@ -3,6 +3,7 @@ package dev.pando.client.request;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.status.PeerReport;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +67,7 @@ final class QueryWatchdog {
         if (pendingQueries == 0) {
             return;
         }
-        if (connection.slowQueries().isOwnRunning()) {
+        if (connection.reports(PeerReport.QUERY_RUNNING)) {
             sinceNanos = loop.nanoTime();
         } else if (connection.isOverdue(
                 sinceNanos, connection.timeoutNanos(ClientTimeout.QUERY_FAILOVER) << doublings)) {

@@ -8,6 +8,8 @@ import dev.pando.runtime.context.MachinesLookup;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.metrics.StatusPoller;
+import dev.pando.status.PeerReport;
+import dev.pando.storage.snapshot.Runs;
 import dev.pando.transport.Packet;
 import java.util.Map;
 import java.util.Objects;
@@ -122,29 +124,31 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns the metrics that complete this member's health in its status.
+     * Adds this member's health to its report.
      *
      * @param isComparing whether the member has yet to find out if its results match the voters'
      */
-    public Map<String, Long> metrics(boolean isComparing, boolean isLogAtLimit, boolean reachesQuorum) {
-        MachineHealth.Progress own = progress();
+    public void addTo(PeerReport.Builder report, boolean isComparing, boolean isLogAtLimit, boolean reachesQuorum) {
+        report.set(PeerReport.STORING, disk.isFull() && !writer.awaitsSpace());
         MachineHealth local = machines.find();
-        Map<String, Long> metrics = Map.of();
-        if (local != null) {
-            // Without reported progress, the leader gives this member neither a vote nor the leadership.
-            boolean withholdsProgress = isComparing && !own.isHalted();
-            MachineHealth.Progress reported = withholdsProgress ? MachineHealth.Progress.NONE : own;
-            metrics = HealthReport.metrics(reported, isLogAtLimit, reachesQuorum);
-            if (own.isHalted()) {
-                metrics = new TreeMap<>(metrics);
-                metrics.putAll(RunReports.metrics(local.skipTargets().runs()));
-            }
-            if (local.stuck().wasRecentlySlow()) {
-                metrics = HealthReport.withSlow(metrics);
-            }
+        if (local == null) {
+            return;
         }
-        boolean usesPreallocatedSpace = disk.isFull() && !writer.awaitsSpace();
-        return usesPreallocatedSpace ? HealthReport.withStoring(metrics) : metrics;
+        MachineHealth.Progress own = local.progress();
+        // Without reported progress, the leader gives this member neither a vote nor the leadership.
+        boolean withholdsProgress = isComparing && !own.isHalted();
+        report.set(PeerReport.CHECKED_INDEX, withholdsProgress ? 0 : own.index());
+        report.set(PeerReport.LOG_AT_LIMIT, isLogAtLimit);
+        report.set(PeerReport.NO_QUORUM, !reachesQuorum);
+        report.set(PeerReport.SLOW, local.stuck().wasRecentlySlow());
+        if (own.isHalted()) {
+            Runs runs = local.skipTargets().runs();
+            report.set(PeerReport.HALTED_INDEX, own.haltedIndex());
+            report.set(PeerReport.APPLIED, own.appliedByHalted());
+            report.set(PeerReport.IN_DOUBT, own.inDoubtByHalted());
+            report.set(PeerReport.ACCOUNTED_RUNS, runs.accounted());
+            report.set(PeerReport.SEEN_RUNS, runs.seen());
+        }
     }
 
     /** Runs a task once this member's health is known up to an index that the node has applied. */
@@ -186,14 +190,12 @@ public final class ClusterHealth {
 
     /** Returns whether a member's disk is full, and it has also used up the space that it had preallocated. */
     public boolean awaitsSpace(MemberId member) {
-        Packet.StatusReply status = poller.of(member);
-        return status != null && stateOf(member).equals(DISK_FULL) && !HealthReport.isStoring(status);
+        return stateOf(member).equals(DISK_FULL) && !PeerReport.valueIn(poller.of(member), PeerReport.STORING);
     }
 
     /** Returns whether a member's state machines were recently slow, and so may soon be stuck if it leads. */
     public boolean wasRecentlySlow(MemberId member) {
-        Packet.StatusReply status = poller.of(member);
-        return status != null && HealthReport.isSlow(status);
+        return PeerReport.valueIn(poller.of(member), PeerReport.SLOW);
     }
 
     /** Returns whether a member has a halted state machine. A follower learns that of the others from its leader. */
@@ -201,11 +203,11 @@ public final class ClusterHealth {
         if (member.equals(node.self())) {
             return halt() != null;
         }
-        Packet.StatusReply status = node.isLeader() ? poller.of(member) : poller.ofLeader();
-        if (status == null) {
+        PeerReport report = node.isLeader() ? poller.of(member) : poller.ofLeader();
+        if (report == null) {
             return false;
         }
-        return status.members().stream()
+        return report.status().members().stream()
                 .filter(listed -> listed.id().equals(member))
                 .anyMatch(listed -> listed.state().equals(HALTED));
     }
@@ -215,8 +217,8 @@ public final class ClusterHealth {
         if (member.equals(node.self())) {
             return progress().index() >= index && halt() == null;
         }
-        Packet.StatusReply status = poller.of(member);
-        Packet.MachinesStatus reported = status == null ? null : status.machines();
+        PeerReport report = poller.of(member);
+        Packet.MachinesStatus reported = report == null ? null : report.status().machines();
         return reported != null && reported.haltedIndex() == 0 && reported.appliedIndex() >= index;
     }
 
@@ -231,8 +233,9 @@ public final class ClusterHealth {
      * A leader compares its followers, and a follower knows only its leader.
      */
     public OptionalLong smallestBacklogOfOthers() {
-        return poller.recentStatuses()
-                .filter(status -> HealthReport.of(status).isHealthy())
+        return poller.recentReports()
+                .filter(report -> HealthReport.of(report).isHealthy())
+                .map(PeerReport::status)
                 .filter(status -> status.machines() != null)
                 .mapToLong(ClusterHealth::backlogOf)
                 .min();
@@ -250,12 +253,12 @@ public final class ClusterHealth {
 
     /** Returns whether a member is healthy at an index, is not stalled or under repair, and could win an election. */
     public boolean isFitToLead(MemberId member, long index) {
-        Packet.StatusReply status = poller.of(member);
-        if (status == null || node.configuration().isWitness(member)) {
+        PeerReport report = poller.of(member);
+        if (report == null || node.configuration().isWitness(member)) {
             return false;
         }
-        HealthReport report = HealthReport.of(status);
-        return report.state().equals(OK) && report.isHealthyAt(index) && HealthReport.reachesQuorum(status);
+        HealthReport health = HealthReport.of(report);
+        return health.state().equals(OK) && health.isHealthyAt(index) && !report.get(PeerReport.NO_QUORUM);
     }
 
     /**
@@ -305,8 +308,8 @@ public final class ClusterHealth {
      * if there is no such status, or if the member has not reached the entry. Does not block.
      */
     EntryFate fateOrPoll(MemberId member, int machine, long index, long sinceNanos) {
-        Packet.StatusReply status = poller.since(member, sinceNanos);
-        EntryFate fate = status == null ? EntryFate.NOT_REACHED : EntryFate.of(status, machine, index);
+        PeerReport report = poller.since(member, sinceNanos);
+        EntryFate fate = report == null ? EntryFate.NOT_REACHED : EntryFate.of(report, machine, index);
         if (fate == EntryFate.NOT_REACHED) {
             poller.pollSoon(member);
         }
@@ -315,21 +318,22 @@ public final class ClusterHealth {
 
     /** Returns what this leader and its responsive followers know of the members' restarts. */
     RunReports runReports() {
-        Map<MemberId, Map<String, Long>> reports = new TreeMap<>();
+        Map<MemberId, Runs> reports = new TreeMap<>();
         MachineHealth own = machines.find();
         if (own != null) {
-            reports.put(node.self(), RunReports.metrics(own.skipTargets().runs()));
+            reports.put(node.self(), own.skipTargets().runs());
         }
         for (FollowerStatus follower : node.core().followers()) {
-            Packet.StatusReply status = poller.of(follower.member());
-            if (status != null && node.isResponsive(follower.member())) {
-                reports.put(follower.member(), status.vitals().figures());
+            PeerReport report = poller.of(follower.member());
+            if (report != null && node.isResponsive(follower.member())) {
+                Runs runs = new Runs(report.get(PeerReport.ACCOUNTED_RUNS), report.get(PeerReport.SEEN_RUNS));
+                reports.put(follower.member(), runs);
             }
         }
         return new RunReports(reports);
     }
 
-    private static @Nullable HealthReport parse(Packet.@Nullable StatusReply status) {
-        return status == null ? null : HealthReport.of(status);
+    private static @Nullable HealthReport parse(@Nullable PeerReport report) {
+        return report == null ? null : HealthReport.of(report);
     }
 }

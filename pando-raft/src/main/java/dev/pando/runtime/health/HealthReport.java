@@ -1,13 +1,11 @@
 package dev.pando.runtime.health;
 
+import dev.pando.status.PeerReport;
 import dev.pando.transport.Packet;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's {@linkplain ClusterHealth health}, as another member reads it from a status response. The response has no
- * fields for some of these facts, so they travel among its metrics. This record both writes and reads those metrics.
+ * A member's {@linkplain ClusterHealth health}, as another member reads it from its {@link PeerReport}.
  *
  * @param state the state in which the member lists itself
  * @param problem why the member is unhealthy; null if it is healthy
@@ -20,59 +18,8 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
     static final long NOT_HALTED = 0;
     static final long ANY_INDEX = Long.MAX_VALUE;
 
-    private static final String CHECKED_INDEX = "health.checkedIndex";
-    private static final String HALTED_INDEX = "health.haltedIndex";
-    private static final String LOG_AT_LIMIT = "health.logAtLimit";
-    private static final String NO_QUORUM = "health.noQuorum";
-    private static final String STORING = "health.storing";
-    private static final String SLOW = "health.slow";
-
-    /** Returns the health metrics for this member's own status. */
-    static Map<String, Long> metrics(MachineHealth.Progress progress, boolean isLogAtLimit, boolean reachesQuorum) {
-        Map<String, Long> metrics = new TreeMap<>();
-        metrics.put(CHECKED_INDEX, progress.index());
-        if (progress.isHalted()) {
-            metrics.put(HALTED_INDEX, progress.haltedIndex());
-            EntryFate.addMetrics(progress, metrics);
-        }
-        if (isLogAtLimit) {
-            metrics.put(LOG_AT_LIMIT, 1L);
-        }
-        if (!reachesQuorum) {
-            metrics.put(NO_QUORUM, 1L);
-        }
-        return metrics;
-    }
-
-    /** Adds that the member still stores entries, although its disk is full. */
-    static Map<String, Long> withStoring(Map<String, Long> metrics) {
-        return withFlag(metrics, STORING);
-    }
-
-    /** Adds that the member's state machines were recently slow. */
-    static Map<String, Long> withSlow(Map<String, Long> metrics) {
-        return withFlag(metrics, SLOW);
-    }
-
-    private static Map<String, Long> withFlag(Map<String, Long> metrics, String flag) {
-        Map<String, Long> extended = new TreeMap<>(metrics);
-        extended.put(flag, 1L);
-        return extended;
-    }
-
-    static boolean isSlow(Packet.StatusReply status) {
-        return status.vitals().figures().containsKey(SLOW);
-    }
-
-    static boolean isStoring(Packet.StatusReply status) {
-        return status.vitals().figures().containsKey(STORING);
-    }
-
-    static boolean reachesQuorum(Packet.StatusReply status) {
-        return !status.vitals().figures().containsKey(NO_QUORUM);
-    }
-
-    static HealthReport of(Packet.StatusReply status) {
+    static HealthReport of(PeerReport report) {
+        Packet.StatusReply status = report.status();
         String state = stateOfSender(status);
         if (state.equals(ClusterHealth.DISK_FULL)) {
             return withoutHalt(state, "Its disk is full.", ANY_INDEX);
@@ -87,8 +34,8 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
         } else if (state.equals(ClusterHealth.STUCK)) {
             problem = "Its state machines are stuck. Its readiness says why.";
         }
-        boolean isLogAtLimit = status.vitals().figures().containsKey(LOG_AT_LIMIT);
-        return new HealthReport(state, problem, checkedIndexOf(status, machines), machines.haltedIndex(), isLogAtLimit);
+        boolean isLogAtLimit = report.get(PeerReport.LOG_AT_LIMIT);
+        return new HealthReport(state, problem, checkedIndexOf(report, machines), machines.haltedIndex(), isLogAtLimit);
     }
 
     static HealthReport withoutHalt(String state, @Nullable String problem, long checkedIndex) {
@@ -108,15 +55,15 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
     /**
      * Returns the index up to which the sender's state machines have processed the log; 0 while one is being rebuilt.
      */
-    static long checkedIndexOf(Packet.StatusReply status, Packet.MachinesStatus machines) {
-        Map<String, Long> metrics = status.vitals().figures();
-        Long reportedIndex = metrics.get(CHECKED_INDEX);
-        if (reportedIndex == null) { // an older release
-            return machines.haltedIndex() == NOT_HALTED ? machines.appliedIndex() : status.appliedIndex();
+    static long checkedIndexOf(PeerReport report, Packet.MachinesStatus machines) {
+        if (!report.has(PeerReport.CHECKED_INDEX)) { // an older release
+            return machines.haltedIndex() == NOT_HALTED
+                    ? machines.appliedIndex()
+                    : report.status().appliedIndex();
         }
-        // When a halt begins or ends, the metric follows only after the state machine has been rebuilt.
-        boolean isRebuilding = metrics.getOrDefault(HALTED_INDEX, NOT_HALTED) != machines.haltedIndex();
-        return isRebuilding ? 0 : reportedIndex;
+        // When a halt begins or ends, the field follows only after the state machine has been rebuilt.
+        boolean isRebuilding = report.get(PeerReport.HALTED_INDEX) != machines.haltedIndex();
+        return isRebuilding ? 0 : report.get(PeerReport.CHECKED_INDEX);
     }
 
     boolean isStuck() {

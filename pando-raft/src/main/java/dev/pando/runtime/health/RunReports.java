@@ -12,31 +12,10 @@ import org.jspecify.annotations.Nullable;
  * <em>run</em> is the time from one start of a member to its stop. A member <em>accounts for</em> a run if it has
  * stored how far that run applied the log. It cannot do so if the run crashed, or if its disk went back in time.
  *
- * <p>Halted members report in their status metrics which of their own {@link Runs} they account for, and which runs of
- * other members they have seen. This record writes those metrics, and compares them on the leader.
- *
- * @param byMember each member's status metrics
+ * <p>Halted members report which of their own {@link Runs} they account for, and which runs of other members they have
+ * seen. This record compares those reports on the leader.
  */
-record RunReports(Map<MemberId, Map<String, Long>> byMember) {
-    /** Followed by {@code RUN.MACHINE}. The value is the last index for which the member accounts. */
-    private static final String ACCOUNTED_PREFIX = "health.run.";
-    /**
-     * Followed by {@code MEMBER.RUN}. The value is the end of the observer's log when it saw that member's next run.
-     */
-    private static final String SEEN_PREFIX = "health.seen.";
-
-    static Map<String, Long> metrics(Runs runs) {
-        Map<String, Long> metrics = new TreeMap<>();
-        for (Runs.Accounted accounted : runs.accounted()) {
-            String run = Long.toHexString(accounted.run());
-            metrics.put(accountedName(run, accounted.machine()), accounted.index());
-        }
-        for (Runs.Seen seen : runs.seen()) {
-            String run = Long.toHexString(seen.run());
-            metrics.put(SEEN_PREFIX + seen.member() + "." + run, seen.endIndex());
-        }
-        return metrics;
-    }
+record RunReports(Map<MemberId, Runs> byMember) {
 
     /** Returns a member that cannot account for a run that may have applied an entry; null if there is none. */
     @Nullable MemberId inDoubt(int machine, long index) {
@@ -47,28 +26,27 @@ record RunReports(Map<MemberId, Map<String, Long>> byMember) {
                 .orElse(null);
     }
 
-    private boolean isInDoubt(MemberId member, Map<String, Long> memberMetrics, int machine, long index) {
-        if (memberMetrics.keySet().stream().noneMatch(name -> name.startsWith(ACCOUNTED_PREFIX))) {
+    private boolean isInDoubt(MemberId member, Runs runs, int machine, long index) {
+        if (runs.accounted().isEmpty()) {
             return false; // an older version, or a member without state machines
         }
-        return runsThatMayHaveReached(member, index).anyMatch(run -> !accountsFor(memberMetrics, run, machine, index));
+        return runsThatMayHaveReached(member, index).anyMatch(seen -> !accountsFor(runs, seen.run(), machine, index));
     }
 
     /** Returns the runs of a member that another member has seen, and that did not end before an index. */
-    private Stream<String> runsThatMayHaveReached(MemberId member, long index) {
-        String prefix = SEEN_PREFIX + member + ".";
+    private Stream<Runs.Seen> runsThatMayHaveReached(MemberId member, long index) {
         return byMember.values().stream()
-                .flatMap(metrics -> metrics.entrySet().stream())
-                .filter(seen -> seen.getKey().startsWith(prefix) && seen.getValue() >= index)
-                .map(seen -> seen.getKey().substring(prefix.length()));
+                .flatMap(runs -> runs.seen().stream())
+                .filter(seen -> seen.member().equals(member.toString()) && seen.endIndex() >= index);
     }
 
-    private static boolean accountsFor(Map<String, Long> memberMetrics, String run, int machine, long index) {
-        long accountedIndex = memberMetrics.getOrDefault(accountedName(run, machine), 0L);
-        return accountedIndex >= index || memberMetrics.containsKey(accountedName(run, Runs.ALL_MACHINES));
-    }
-
-    private static String accountedName(String run, int machine) {
-        return ACCOUNTED_PREFIX + run + "." + machine;
+    private static boolean accountsFor(Runs runs, long run, int machine, long index) {
+        Map<Integer, Long> lastIndexes = new TreeMap<>();
+        for (Runs.Accounted accounted : runs.accounted()) {
+            if (accounted.run() == run) {
+                lastIndexes.put(accounted.machine(), accounted.index());
+            }
+        }
+        return lastIndexes.getOrDefault(machine, 0L) >= index || lastIndexes.containsKey(Runs.ALL_MACHINES);
     }
 }

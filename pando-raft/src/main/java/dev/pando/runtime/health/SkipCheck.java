@@ -9,6 +9,7 @@ import dev.pando.internal.format.Postponement;
 import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
+import dev.pando.status.PeerReport;
 import dev.pando.storage.snapshot.Runs;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
@@ -237,6 +238,6 @@ public final class SkipCheck {
 
     /** Returns whether a halted leader understands a forced skip. An older one needs no force. */
     public static boolean knowsForce(Packet.StatusReply leader) {
-        return EntryFate.isReportedIn(leader);
+        return PeerReport.of(leader).has(PeerReport.APPLIED);
     }
 }

@@ -6,6 +6,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.PeerLinks;
 import dev.pando.status.AccessReports;
+import dev.pando.status.PeerReport;
 import dev.pando.transport.Packet;
 import java.util.Map;
 import java.util.Objects;
@@ -33,7 +34,7 @@ public final class StatusPoller {
 
     private final NodeContext node;
     private final PeerLinks peers;
-    private final Map<MemberId, Report> reports = new TreeMap<>();
+    private final Map<MemberId, Received> reports = new TreeMap<>();
 
     /** The members for which an extra poll is scheduled. */
     private final Set<MemberId> awaited = new TreeSet<>();
@@ -53,7 +54,7 @@ public final class StatusPoller {
     private long unansweredTicks;
 
     /** @param atNanos the time from which the expiry counts */
-    private record Report(Packet.StatusReply status, long arrivedNanos, long atNanos) {}
+    private record Received(PeerReport report, long arrivedNanos, long atNanos) {}
 
     public StatusPoller(NodeContext node, PeerLinks peers) {
         this.node = node;
@@ -64,7 +65,7 @@ public final class StatusPoller {
     public void tick() {
         long expiryNanos = EXPIRY_TIMEOUTS * node.config().electionTimeoutNanos();
         long now = node.loop().nanoTime();
-        reports.values().removeIf(report -> now - report.atNanos > expiryNanos);
+        reports.values().removeIf(received -> now - received.atNanos > expiryNanos);
         boolean isNewLeader = !Objects.equals(leader, node.core().leader());
         boolean isQueued = leader != null && peers.isOutboundBusy(leader);
         unansweredTicks = isNewLeader || isQueued ? 0 : unansweredTicks + 1;
@@ -78,7 +79,7 @@ public final class StatusPoller {
     /** Keeps the reports from expiring for the time that the group was quiescent, in which changes are pushed. */
     public void renewReports() {
         long now = node.loop().nanoTime();
-        reports.replaceAll((member, report) -> new Report(report.status, report.arrivedNanos, now));
+        reports.replaceAll((member, received) -> new Received(received.report, received.arrivedNanos, now));
     }
 
     private void poll() {
@@ -128,21 +129,21 @@ public final class StatusPoller {
             return false;
         }
         long now = node.loop().nanoTime();
-        reports.put(from, new Report(status, now, now));
+        reports.put(from, new Received(PeerReport.of(status), now, now));
         if (from.equals(leader)) {
             unansweredTicks = 0;
         }
         return true;
     }
 
-    /** Returns a member's recent status, or null if there is none. */
-    public Packet.@Nullable StatusReply of(MemberId member) {
-        Report report = reports.get(member);
-        return report == null ? null : report.status;
+    /** Returns a member's recent report, or null if there is none. */
+    public @Nullable PeerReport of(MemberId member) {
+        Received received = reports.get(member);
+        return received == null ? null : received.report;
     }
 
-    public Stream<Packet.StatusReply> recentStatuses() {
-        return reports.values().stream().map(Report::status);
+    public Stream<PeerReport> recentReports() {
+        return reports.values().stream().map(Received::report);
     }
 
     /** Returns the access policies in the recent reports; none if neither they nor this member have a policy. */
@@ -151,30 +152,30 @@ public final class StatusPoller {
             return Map.of();
         }
         Map<MemberId, AccessStatus> peers = new TreeMap<>();
-        reports.forEach((member, report) -> peers.put(member, AccessReports.ofSender(report.status)));
+        reports.forEach((member, received) -> peers.put(member, AccessReports.ofSender(received.report.status())));
         return peers;
     }
 
     private boolean isAnyPolicyReported() {
-        for (Report report : reports.values()) {
-            if (AccessReports.ofSender(report.status).mode() != AccessStatus.Mode.OFF) {
+        for (Received received : reports.values()) {
+            if (AccessReports.ofSender(received.report.status()).mode() != AccessStatus.Mode.OFF) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Returns a member's status if it arrived after a time; otherwise null. */
-    public Packet.@Nullable StatusReply since(MemberId member, long nanos) {
-        Report report = reports.get(member);
-        return report == null || report.arrivedNanos - nanos <= 0 ? null : report.status;
+    /** Returns a member's report if it arrived after a time; otherwise null. */
+    public @Nullable PeerReport since(MemberId member, long nanos) {
+        Received received = reports.get(member);
+        return received == null || received.arrivedNanos - nanos <= 0 ? null : received.report;
     }
 
-    /** Returns the recent status that the leader reported in the current term, or null if there is none. */
-    public Packet.@Nullable StatusReply ofLeader() {
+    /** Returns the recent report that the leader sent in the current term, or null if there is none. */
+    public @Nullable PeerReport ofLeader() {
         MemberId current = node.core().leader();
-        Packet.StatusReply status = current == null ? null : of(current);
-        return status != null && status.term() == node.term() ? status : null;
+        PeerReport report = current == null ? null : of(current);
+        return report != null && report.status().term() == node.term() ? report : null;
     }
 
     /** Returns how long the leader has left this follower's polls unanswered. */

@@ -14,6 +14,7 @@ import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.status.PeerReport;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -184,7 +185,7 @@ final class ClusterSurvey {
 
     private int spareVoters(Set<MemberId> reliable) {
         if (!node.isLeader()) {
-            Packet.StatusReply leader = components.poller.ofLeader();
+            PeerReport leader = components.poller.ofLeader();
             return leader == null ? 0 : StatusPackets.spareVoters(leader);
         }
         Configuration configuration = node.configuration();
@@ -225,7 +226,8 @@ final class ClusterSurvey {
             String notFormed = components.seedGate.obstacle();
             return notFormed != null ? notFormed : diskObstacle(members);
         }
-        Packet.StatusReply leader = components.poller.ofLeader();
+        PeerReport report = components.poller.ofLeader();
+        Packet.StatusReply leader = report == null ? null : report.status();
         return leader == null || leader.canCommit()
                 ? ""
                 : "The leader, " + leader.self().brief() + ", reports: " + leader.obstacle();

@@ -58,6 +58,7 @@ import dev.pando.runtime.statemachine.SessionCleanup;
 import dev.pando.runtime.statemachine.SkipHandler;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.runtime.statemachine.TimerScheduler;
+import dev.pando.status.PeerReport;
 import dev.pando.storage.LogStore;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -262,7 +263,8 @@ public final class NodeComponents {
 
     /** A repaired member may replace an unhealthy leader, but its priority does not count until it restarts. */
     private boolean isUnfitToLead(MemberId member) {
-        return catalog.lacksUsedMachine(member) || (health.isHealthy() && StateRepair.wasOutvoted(poller.of(member)));
+        boolean wasOutvoted = PeerReport.valueIn(poller.of(member), PeerReport.OUTVOTED);
+        return catalog.lacksUsedMachine(member) || (health.isHealthy() && wasOutvoted);
     }
 
     private void copySnapshot(long minIndex) {

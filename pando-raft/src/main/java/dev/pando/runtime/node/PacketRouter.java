@@ -340,7 +340,7 @@ final class PacketRouter {
 
     private Packet withSlowQueries(ClientCaller client, Packet response) {
         if (response instanceof Packet.StatusReply status && status.requestId() == StatusPoller.PING_ID) {
-            return queries.slowQueries(client.connection()).addTo(status);
+            return queries.slowQueryReport(client.connection()).addTo(status);
         }
         return response;
     }

@@ -8,6 +8,7 @@ import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.peer.PeerConnections;
+import dev.pando.status.PeerReport;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -91,9 +92,9 @@ final class PeerWiring implements PeerConnections.Connector, PeerConnections.Lis
         if (components.stateRepair != null) {
             components.stateRepair.onStatusOf(member);
         }
-        Packet.StatusReply leaderStatus = components.poller.ofLeader();
-        if (components.machines != null && leaderStatus != null) {
-            components.machines.initialFiles().compareWith(leaderStatus.vitals().figures());
+        PeerReport leaderReport = components.poller.ofLeader();
+        if (components.machines != null && leaderReport != null) {
+            components.machines.initialFiles().compareWith(leaderReport);
         }
     }
 

@@ -22,12 +22,12 @@ import dev.pando.runtime.metrics.AvailabilityMonitor;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.statemachine.StateMachineRunner;
+import dev.pando.status.PeerReport;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -315,22 +315,24 @@ public final class StatusPublisher {
                 requestId,
                 status(requestId != StatusPoller.PING_ID, node.committedLevel()), // clients gate commands by it
                 leader != null && components.peers.isOutboundBusy(leader),
-                healthMetrics());
+                healthReport());
     }
 
-    private Map<String, Long> healthMetrics() {
-        Map<String, Long> metrics = new TreeMap<>(components.health.metrics(
+    private PeerReport.Builder healthReport() {
+        PeerReport.Builder report = new PeerReport.Builder();
+        components.health.addTo(
+                report,
                 isComparing(),
                 components.validator.haltLimit().isReached(),
-                Quorum.isQuorum(node.configuration(), id -> id.equals(node.self()) || components.peers.isOpen(id))));
-        components.witnessSource.addMetrics(metrics);
+                Quorum.isQuorum(node.configuration(), id -> id.equals(node.self()) || components.peers.isOpen(id)));
+        components.witnessSource.addTo(report);
         if (components.stateRepair != null) {
-            components.stateRepair.addMetrics(metrics);
+            components.stateRepair.addTo(report);
         }
         if (components.machines != null) {
-            components.machines.initialFiles().addMetrics(metrics);
+            components.machines.initialFiles().addTo(report);
         }
-        return metrics;
+        return report;
     }
 
     boolean isComparing() {

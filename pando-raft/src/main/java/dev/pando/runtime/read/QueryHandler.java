@@ -9,7 +9,7 @@ import dev.pando.runtime.statemachine.MachineQuery;
 import dev.pando.runtime.statemachine.MachineReader;
 import dev.pando.runtime.statemachine.RunningQueries;
 import dev.pando.runtime.statemachine.StateMachineRunner;
-import dev.pando.status.SlowQueries;
+import dev.pando.status.PeerReport;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.IdentityHashMap;
@@ -74,14 +74,16 @@ public final class QueryHandler {
     }
 
     /** Returns what a client should know about the queries that are running. */
-    public SlowQueries slowQueries(Connection connection) {
+    public PeerReport.Builder slowQueryReport(Connection connection) {
         QueryResponder responder = responders.get(connection);
         if (responder == null || machines == null) {
-            return SlowQueries.NONE;
+            return new PeerReport.Builder();
         }
         RunningQueries running = machines.reader().running();
         boolean isOwnRunning = !running.isEmpty() && responder.anyResult(running::isSlow);
-        return new SlowQueries(isOwnRunning, running.isLoopHeld());
+        return new PeerReport.Builder()
+                .set(PeerReport.QUERY_RUNNING, isOwnRunning)
+                .set(PeerReport.QUERY_HOLDS_THREAD, running.isLoopHeld());
     }
 
     public void withdraw(Connection connection, long requestId) {

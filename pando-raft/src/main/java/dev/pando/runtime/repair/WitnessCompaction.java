@@ -11,7 +11,7 @@ import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.runtime.snapshot.PressureCompaction;
-import dev.pando.transport.Packet;
+import dev.pando.status.PeerReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A witness stores the log but runs no state machines, so it cannot take snapshots. This class compacts its log with
- * copies of the snapshots that the leader {@linkplain WitnessOffer offers}.
+ * copies of the snapshots that the leader {@linkplain WitnessSource offers}.
  *
  * <p>A witness cannot tell whether a snapshot is correct. A copy therefore replaces the current snapshot only once the
  * full members have compared their results up to its index. During a <em>dispute</em>, in which a voter contradicts the
@@ -89,19 +89,19 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
      *     then be unable to commit, so even a disputed snapshot is accepted
      */
     public void tick(boolean isPaused) {
-        Packet.StatusReply leader = poller.ofLeader();
-        WitnessOffer offer = leader == null ? null : WitnessOffer.of(leader);
+        PeerReport leader = poller.ofLeader();
+        PeerReport offer = leader != null && leader.has(PeerReport.OFFERED_SNAPSHOT) ? leader : null;
         appliedIndex = node.appliedIndex();
-        canSnapshot = offer != null && offer.takesSnapshotsOnRequest();
-        boolean isDisputed = StateRepair.isDisputed(leader);
+        canSnapshot = offer != null && takesSnapshotsOnRequest(offer);
+        boolean isDisputed = PeerReport.valueIn(leader, PeerReport.DISPUTED);
         if (isDisputed) {
             onDispute();
-        } else if (resources.snapshotIndex() <= StateRepair.suspectIndex(leader)) {
+        } else if (resources.snapshotIndex() <= PeerReport.valueIn(leader, PeerReport.SUSPECT_INDEX)) {
             suspectIndex = resources.snapshotIndex();
         }
         boolean isCorrupt = resources.store().snapshots().isDamaged(); // its repair makes a copy of its own
         boolean awaitsEndOfDispute = isDisputed && !isPaused;
-        if (leader == null || offer == null || isCorrupt || awaitsEndOfDispute || node.isStopped()) {
+        if (offer == null || isCorrupt || awaitsEndOfDispute || node.isStopped()) {
             endCopy();
             failRequests();
             return;
@@ -109,10 +109,14 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
         if (copyTerm != node.term()) {
             onNewTerm();
         }
-        compactor.limitBase(offer.maxBaseIndex());
+        compactor.limitBase(offer.get(PeerReport.MAX_BASE_INDEX));
         completeRequests(offer);
-        long approvedIndex = isDisputed ? Long.MAX_VALUE : offer.comparedIndex();
-        obtainSnapshot(leader.self(), offer, approvedIndex, isPaused);
+        long approvedIndex = isDisputed ? Long.MAX_VALUE : offer.get(PeerReport.COMPARED_INDEX);
+        obtainSnapshot(offer.status().self(), offer, approvedIndex, isPaused);
+    }
+
+    private static boolean takesSnapshotsOnRequest(PeerReport offer) {
+        return offer.get(PeerReport.MAX_BASE_INDEX) == PeerReport.ANY_BASE;
     }
 
     private void onNewTerm() {
@@ -123,14 +127,14 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
     }
 
     /** @param approvedIndex the highest index of a snapshot that may become the current one */
-    private void obtainSnapshot(MemberId leader, WitnessOffer offer, long approvedIndex, boolean isPaused) {
+    private void obtainSnapshot(MemberId leader, PeerReport offer, long approvedIndex, boolean isPaused) {
         if (copy != null) {
             copy.approveUpTo(approvedIndex);
             poller.pollSoon(leader); // the next offer may approve the copy
-        } else if (isPaused && offer.snapshotIndex() > node.commitIndex()) {
+        } else if (isPaused && offer.get(PeerReport.OFFERED_SNAPSHOT) > node.commitIndex()) {
             // A copy needs the entries up to its index. There is no space for them, so replace the whole log instead.
-            if (offer.snapshotIndex() <= approvedIndex) {
-                installer.fetchSnapshot(new Ready.Fetch(offer.snapshotIndex(), leader));
+            if (offer.get(PeerReport.OFFERED_SNAPSHOT) <= approvedIndex) {
+                installer.fetchSnapshot(new Ready.Fetch(offer.get(PeerReport.OFFERED_SNAPSHOT), leader));
             }
         } else if (node.loop().nanoTime() - retryAtNanos >= 0) {
             node.configuration().server(leader).ifPresent(source -> copyIfDue(source, offer));
@@ -146,26 +150,26 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
         }
     }
 
-    private void copyIfDue(Server source, WitnessOffer offer) {
+    private void copyIfDue(Server source, PeerReport offer) {
         long minIndex = wantedIndex(offer);
         if (minIndex <= resources.snapshotIndex() || minIndex > node.appliedIndex()) {
             return;
         }
         copy = new SnapshotCopy(
                 node, resources, dialer, source, minIndex, node::appliedIndex, result -> finished(source, result));
-        copy.approveUpTo(offer.comparedIndex());
+        copy.approveUpTo(offer.get(PeerReport.COMPARED_INDEX));
     }
 
     /**
      * Returns the index that the next copy must cover. It may be later than the offered one, to replace a suspect
      * snapshot or to serve a request. The query then makes the leader take a snapshot, which a retry copies.
      */
-    private long wantedIndex(WitnessOffer offer) {
-        long index = offer.snapshotIndex();
-        if (offer.takesSnapshotsOnRequest() && suspectIndex != 0) {
+    private long wantedIndex(PeerReport offer) {
+        long index = offer.get(PeerReport.OFFERED_SNAPSHOT);
+        if (takesSnapshotsOnRequest(offer) && suspectIndex != 0) {
             index = Math.max(index, suspectIndex + 1);
         }
-        if (offer.takesSnapshotsOnRequest() && !requests.isEmpty()) {
+        if (takesSnapshotsOnRequest(offer) && !requests.isEmpty()) {
             index = Math.max(index, requests.get(0).index());
         }
         return index;
@@ -186,9 +190,9 @@ public final class WitnessCompaction implements PressureCompaction.Machines {
         }
     }
 
-    private void completeRequests(WitnessOffer offer) {
+    private void completeRequests(PeerReport offer) {
         long coveredIndex = resources.snapshotIndex();
-        boolean hasNewest = !offer.takesSnapshotsOnRequest() && offer.snapshotIndex() <= coveredIndex;
+        boolean hasNewest = !takesSnapshotsOnRequest(offer) && offer.get(PeerReport.OFFERED_SNAPSHOT) <= coveredIndex;
         while (!requests.isEmpty() && (hasNewest || requests.get(0).index() <= coveredIndex)) {
             Request oldest = requests.remove(0);
             oldest.done().complete(null);

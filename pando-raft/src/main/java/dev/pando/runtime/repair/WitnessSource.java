@@ -7,13 +7,14 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.statemachine.StateMachineRunner;
+import dev.pando.status.PeerReport;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A witness runs no state machines, so it copies the leader's snapshots, and cannot tell whether they are correct. This
- * class makes the leader's {@link WitnessOffer}, which says how far the snapshots can be trusted. The leader offers
+ * class makes the leader's offer, which says how far the snapshots can be trusted. The leader offers
  * nothing while a state machine is halted, and approves nothing while a voter contradicts its results.
  *
  * <p>The full members compare their results in the background. An index counts as <em>compared</em> if the voters
@@ -72,15 +73,15 @@ public final class WitnessSource {
         this.repair = repair;
     }
 
-    /** Adds the offer, if there is one, to the metrics of this member's status. */
-    public void addMetrics(Map<String, Long> metrics) {
+    /** Adds the offer, if there is one, to this member's report. */
+    public void addTo(PeerReport.Builder report) {
         boolean isFullLeader = node.isLeader() && !node.config().isWitness();
         if (!isFullLeader || node.configuration().servers().stream().noneMatch(Server::isWitness)) {
             return;
         }
         long baseIndex = node.core().baseIndex();
         if (machines == null || repair == null) { // without state machines, there are no results to compare
-            new WitnessOffer(resources.snapshotIndex(), node.appliedIndex(), baseIndex).addTo(metrics);
+            offer(report, node.appliedIndex(), baseIndex);
             return;
         }
         if (health.halt() != null || machines.isRestoring() || machines.isSnapshotWrong()) {
@@ -95,8 +96,14 @@ public final class WitnessSource {
         }
         boolean keepsLog = node.config().options().compaction().equals(CompactionPolicy.never());
         boolean takesSnapshotsOnRequest = machines.canSnapshot() && !keepsLog;
-        long maxBaseIndex = takesSnapshotsOnRequest ? WitnessOffer.ANY_BASE : baseIndex;
-        new WitnessOffer(resources.snapshotIndex(), comparedIndex, maxBaseIndex).addTo(metrics);
+        long maxBaseIndex = takesSnapshotsOnRequest ? PeerReport.ANY_BASE : baseIndex;
+        offer(report, comparedIndex, maxBaseIndex);
+    }
+
+    private void offer(PeerReport.Builder report, long approvedIndex, long maxBaseIndex) {
+        report.set(PeerReport.OFFERED_SNAPSHOT, resources.snapshotIndex());
+        report.set(PeerReport.COMPARED_INDEX, approvedIndex);
+        report.set(PeerReport.MAX_BASE_INDEX, maxBaseIndex);
     }
 
     private void advanceComparedIndex(long ownIndex) {

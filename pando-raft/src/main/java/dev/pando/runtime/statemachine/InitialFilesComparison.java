@@ -5,9 +5,10 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.transport.Packet;
+import dev.pando.status.PeerReport;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Runs on the state machine loop, except where a method says otherwise.
  */
 public final class InitialFilesComparison {
-    /** The most origins that a status reports, so that it stays within its size limit. */
-    private static final int MAX_MACHINES = 64;
-
     private final NodeContext node;
     private final EventLoop loop;
     private final HostedMachines machines;
@@ -77,26 +75,24 @@ public final class InitialFilesComparison {
         this.publishHalts = publishHalts;
     }
 
-    /** Adds the origins to the metrics of this member's status. Called on the node's loop. */
-    public void addMetrics(Map<String, Long> metrics) {
+    /** Adds the origins to this member's report. Called on the node's loop. */
+    public void addTo(PeerReport.Builder report) {
         if (!DirectoryFactory.isUsedBy(node.config().options())) {
             return;
         }
         boolean isRestoring = runner.isRestoring();
         boolean isComplete = !isRestoring && machines.all().stream().noneMatch(this::isWithheld);
-        metrics.put(OriginReport.COMPLETE, isComplete ? 1L : 0L);
+        report.set(PeerReport.ORIGINS_COMPLETE, isComplete);
         if (isRestoring) {
             return; // an instance may not have read its origin yet
         }
         Comparator<HostedMachine<?, ?>> beingAddedFirst = Comparator.comparing(machine -> !isBeingAdded(machine));
-        List<HostedMachine<?, ?>> reported = machines.all().stream()
+        Map<Integer, Long> origins = new LinkedHashMap<>();
+        machines.all().stream()
                 .filter(this::isReported)
-                .sorted(beingAddedFirst)
-                .limit(MAX_MACHINES)
-                .toList();
-        for (HostedMachine<?, ?> machine : reported) {
-            metrics.put(OriginReport.PREFIX + machine.id(), machine.origin().id());
-        }
+                .sorted(beingAddedFirst) // the report has a limit
+                .forEach(machine -> origins.put(machine.id(), machine.origin().id()));
+        report.set(PeerReport.ORIGINS, origins);
     }
 
     /**
@@ -126,7 +122,7 @@ public final class InitialFilesComparison {
      * @return whether all members have the same origin. Only checkpoints pass an origin on, so the files are then
      *     durable
      */
-    public boolean agreeOn(int id, Function<MemberId, Packet.@Nullable StatusReply> statuses) {
+    public boolean agreeOn(int id, Function<MemberId, @Nullable PeerReport> statuses) {
         boolean hasDirectory = node.config().options().machines().stream()
                 .anyMatch(spec -> spec.type().id() == id && spec.hasDirectory());
         if (!hasDirectory || !InitialFiles.needsAgreement(node.configuration(), node.self())) {
@@ -145,14 +141,14 @@ public final class InitialFilesComparison {
                 .allMatch(server -> hasSameOrigin(machine, statuses.apply(server.id())));
     }
 
-    private boolean hasSameOrigin(HostedMachine<?, ?> machine, Packet.@Nullable StatusReply follower) {
+    private boolean hasSameOrigin(HostedMachine<?, ?> machine, @Nullable PeerReport follower) {
         if (follower == null) {
             return false;
         }
-        OriginReport report = OriginReport.from(follower.vitals().figures());
+        OriginReport report = OriginReport.from(follower);
         Origin origin = report.originOf(machine);
         if (origin == null) { // a member of 0.3 cannot take part
-            return report.isEmpty() && node.configuration().level() < FeatureLevel.MACHINE_VERSIONS;
+            return !report.isSent() && node.configuration().level() < FeatureLevel.MACHINE_VERSIONS;
         }
         return !origin.conflictsWith(machine.origin());
     }
@@ -166,13 +162,13 @@ public final class InitialFilesComparison {
         }
     }
 
-    /** Receives the metrics of the leader's status, and resolves any conflict of origins. Called on the node's loop. */
-    public void compareWith(Map<String, Long> leaderMetrics) {
+    /** Receives the leader's report, and resolves any conflict of origins. Called on the node's loop. */
+    public void compareWith(PeerReport fromLeader) {
         MemberId leader = node.core().leader();
         if (leader != null && node.configuration().isWitness(leader)) {
             return; // a witness has no origins, which does not show that the files agree
         }
-        OriginReport report = OriginReport.from(leaderMetrics);
+        OriginReport report = OriginReport.from(fromLeader);
         leaderReport = report;
         if (neededIndex != 0 || machines.all().stream().anyMatch(report::conflictsWith)) {
             loop.execute(() -> compare(report));

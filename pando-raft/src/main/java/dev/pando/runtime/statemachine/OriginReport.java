@@ -1,46 +1,34 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.status.PeerReport;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link Origin} of each of a member's state machines, as that member has reported it. An origin identifies the
- * files from which a state machine has started. Origins travel as named numbers among the metrics of a member's status,
- * where {@link InitialFilesComparison} writes and reads them. Immutable.
+ * files from which a state machine has started. Immutable.
+ *
+ * @param isSent whether the member reports origins at all
+ * @param isComplete false while the member has origins that it will report later
+ * @param ids the origins' ids, by the state machine's id
  */
-record OriginReport(Map<String, Long> metrics) {
-    /** An origin's metric is named with this prefix and the state machine's id. */
-    static final String PREFIX = "health.origin.";
-
-    /** The name of a metric that is 0 while the sender has origins that it will report later, and otherwise 1. */
-    static final String COMPLETE = PREFIX + "complete";
-
+record OriginReport(boolean isSent, boolean isComplete, Map<Integer, Long> ids) {
     /** There is nothing to compare with: the sender reports no origins at all, or this member is the leader. */
-    static final OriginReport NONE = new OriginReport(Map.of());
+    static final OriginReport NONE = new OriginReport(/* isSent= */ false, /* isComplete= */ true, Map.of());
 
     /** No status has arrived yet. */
-    static final OriginReport AWAITED = new OriginReport(Map.of(COMPLETE, 0L));
+    static final OriginReport AWAITED = new OriginReport(/* isSent= */ true, /* isComplete= */ false, Map.of());
 
-    static OriginReport from(Map<String, Long> statusMetrics) {
-        if (!statusMetrics.containsKey(COMPLETE)) {
+    static OriginReport from(PeerReport report) {
+        if (!report.has(PeerReport.ORIGINS_COMPLETE)) {
             return NONE;
         }
-        return new OriginReport(statusMetrics.entrySet().stream()
-                .filter(metric -> metric.getKey().startsWith(PREFIX))
-                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue)));
-    }
-
-    boolean isEmpty() {
-        return metrics.isEmpty();
-    }
-
-    boolean isComplete() {
-        return metrics.getOrDefault(COMPLETE, 1L) != 0;
+        return new OriginReport(
+                /* isSent= */ true, report.get(PeerReport.ORIGINS_COMPLETE), report.get(PeerReport.ORIGINS));
     }
 
     @Nullable Origin originOf(HostedMachine<?, ?> machine) {
-        Long id = metrics.get(PREFIX + machine.id());
+        Long id = ids.get(machine.id());
         return id == null ? null : new Origin(id);
     }
 
