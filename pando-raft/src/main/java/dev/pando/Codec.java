@@ -24,7 +24,7 @@ public interface Codec<T> {
 
     /**
      * Encodes a value. The bytes may differ between calls, as long as {@link #decode} returns an equal value. A codec
-     * for results must then override {@link #resultChecksum}.
+     * for results may then have to override {@link #resultChecksum}.
      */
     byte[] encode(T value);
 
@@ -49,13 +49,21 @@ public interface Codec<T> {
     }
 
     /**
-     * Returns the checksum by which members compare a command's result, to detect {@linkplain MemberEvent.Kind#DIVERGED
-     * divergence}. By default it covers all bytes. Override this method if equal results can have different encodings
-     * within one release, for example in different JVMs: return a checksum of what must be equal, or
-     * a constant to compare only whether commands were rejected. An exception halts the state machine.
+     * Returns a checksum of a command's result. Members compare their results to detect {@linkplain
+     * MemberEvent.Kind#DIVERGED divergence}. Unless this method is overridden, they compare them as follows:
      *
-     * <p>If a release changes an encoding other than by adding, removing or moving JSON fields, or changes this method,
-     * raise the state machine's {@linkplain MachineType#withVersion version}.
+     * <ul>
+     *   <li>{@link #longs} and the text of {@link #strings} must always be equal.
+     *   <li>JSON objects and arrays are compared as values. Spelling, order and fields that only one member has do not
+     *       count.
+     *   <li>Any other bytes must be equal on members that declare the same {@linkplain MachineType#withVersion version}.
+     * </ul>
+     *
+     * <p>Override this method if equal results can differ in other ways within one release, for example in different
+     * JVMs. Return a checksum of what must be equal, or a constant to compare only whether commands were rejected.
+     * Members that declare the same version then compare only that checksum. An exception halts the state machine.
+     *
+     * <p>If a release changes this method, or an encoding other than JSON, raise the state machine's version.
      *
      * @param encoded what {@link #encode} returned for the result; must not be modified
      */

@@ -13,8 +13,8 @@ package dev.pando;
  * @param waiting the amount of pending work
  * @param divergedMachines the number of state machines whose results have {@linkplain MemberEvent.Kind#DIVERGED
  *     differed}, since this member started, from those of a member that is still in the cluster
- * @param partlyComparedMachines the number of state machines whose results differ from another member's in a way that
- *     another encoding may explain, as during an upgrade. A divergence may go undetected meanwhile. Since 0.4
+ * @param partlyComparedMachines the number of state machines whose results cannot be compared in full with another
+ *     member's, as during an upgrade that adds a JSON field. A divergence may go undetected meanwhile. Since 0.4
  * @apiNote Application API.
  * @since 0.1
  */

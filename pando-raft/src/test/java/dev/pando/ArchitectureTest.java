@@ -231,8 +231,6 @@ final class ArchitectureTest {
                         "dev.pando.host.runtime",
                         "dev.pando.host.agent",
                         "dev.pando.client..")
-                .and()
-                .doNotHaveSimpleName("BuildFingerprint") // reads the application's code, not a member's data
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.nio.channels..")

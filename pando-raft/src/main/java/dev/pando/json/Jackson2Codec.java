@@ -3,18 +3,13 @@ package dev.pando.json;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import dev.pando.Codec;
 import dev.pando.internal.evolution.ResultFormat;
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.util.List;
-import java.util.stream.Stream;
 
 /** Implements {@link JsonCodec} with Jackson 2. Loaded only if the application has Jackson 2. Thread-safe. */
 final class Jackson2Codec<T> implements Codec<T> {
@@ -39,8 +34,7 @@ final class Jackson2Codec<T> implements Codec<T> {
         this.advice = survey.advice();
         this.writer = complete.writerFor(type);
         this.reader = complete.readerFor(type);
-        String settings = (isDefault ? typeName : typeName + describe(mapper)) + survey.formatSuffix();
-        ResultFormat.registerJson(this, type.getRawClass(), ResultFormat.Kind.JACKSON_2, isDefault, settings);
+        ResultFormat.registerJson(this, Jackson2Marker.encoder(writer, typeName));
     }
 
     private static TypeSurvey<JavaType> survey(ObjectMapper mapper, Type type) {
@@ -57,21 +51,6 @@ final class Jackson2Codec<T> implements Codec<T> {
         } catch (IllegalStateException | LinkageError e) { // a subclass without copy(), or a Jackson older than 2.12
             return mapper;
         }
-    }
-
-    private static String describe(ObjectMapper mapper) {
-        SerializationConfig config = mapper.getSerializationConfig();
-        Object naming = config.getPropertyNamingStrategy();
-        List<Object> settings = List.of(
-                Stream.of(SerializationFeature.values())
-                        .filter(config::isEnabled)
-                        .toList(),
-                Stream.of(MapperFeature.values()).filter(config::isEnabled).toList(),
-                String.valueOf(config.getDefaultPropertyInclusion()),
-                naming == null ? "" : naming.getClass().getName(),
-                mapper.mixInCount(),
-                mapper.getRegisteredModuleIds().size());
-        return settings.toString();
     }
 
     static <T> Codec<T> withDefaults(Class<T> type) {

@@ -2,18 +2,12 @@ package dev.pando.json;
 
 import dev.pando.Codec;
 import dev.pando.internal.evolution.ResultFormat;
-import java.util.List;
-import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JavaType;
-import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.SerializationConfig;
-import tools.jackson.databind.SerializationFeature;
-import tools.jackson.databind.cfg.DateTimeFeature;
 
 /**
  * Like {@link JsonCodec}, for Jackson 3. This is a separate class so that each compiles without the other Jackson.
@@ -39,25 +33,7 @@ public final class Jackson3Codec<T> implements Codec<T> {
         this.advice = survey.advice();
         this.writer = complete.writerFor(type);
         this.reader = complete.readerFor(type);
-        boolean isDefault = mapper == Jackson3Defaults.MAPPER;
-        ResultFormat.Kind kind = isDefault ? ResultFormat.Kind.JACKSON_2 : ResultFormat.Kind.JACKSON_3;
-        String settings = (isDefault ? typeName : typeName + describe(mapper)) + survey.formatSuffix();
-        ResultFormat.registerJson(this, type.getRawClass(), kind, isDefault, settings);
-    }
-
-    private static String describe(ObjectMapper mapper) {
-        SerializationConfig config = mapper.serializationConfig();
-        Object naming = config.getPropertyNamingStrategy();
-        List<Object> settings = List.of(
-                Stream.of(SerializationFeature.values())
-                        .filter(config::isEnabled)
-                        .toList(),
-                Stream.of(MapperFeature.values()).filter(config::isEnabled).toList(),
-                String.valueOf(config.getDefaultPropertyInclusion()),
-                naming == null ? "" : naming.getClass().getName(),
-                Stream.of(DateTimeFeature.values()).filter(config::isEnabled).toList(),
-                mapper.registeredModules().size());
-        return settings.toString();
+        ResultFormat.registerJson(this, Jackson3Marker.encoder(writer, typeName));
     }
 
     /**

@@ -81,7 +81,10 @@ public final class JsonCodec<T> implements Codec<T> {
         return codec.encode(value);
     }
 
-    /** Ignores the order of properties and array elements, which differs between JVMs for equal maps and sets. */
+    /**
+     * Ignores the order of properties and array elements, which differs between JVMs for equal maps and sets. Members
+     * use this checksum only if another codec delegates to it. They compare this codec's own results as values.
+     */
     @Override
     public long resultChecksum(byte[] encoded) {
         return JsonChecksum.of(encoded);

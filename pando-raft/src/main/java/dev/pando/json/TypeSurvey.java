@@ -105,11 +105,6 @@ final class TypeSurvey<T> {
         return !problems.isEmpty() || !nestedProblems.isEmpty();
     }
 
-    /** Returns what members must know to compare results: a release without tags wrote other JSON for a nested case. */
-    String formatSuffix() {
-        return untagged.isEmpty() ? "" : " tagged";
-    }
-
     /**
      * Rejects a type that cannot be written, and warns about any other problem. The application may never give a part
      * a value. It may also never read a value, because a member passes a result to a local caller without decoding it.

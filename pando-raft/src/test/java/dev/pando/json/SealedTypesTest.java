@@ -12,8 +12,6 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import dev.pando.Codec;
-import dev.pando.MachineType;
-import dev.pando.internal.evolution.ResultFormat;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -191,11 +189,5 @@ final class SealedTypesTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> codec(Ambiguous.class))
                 .withMessageContaining("have the same name. Give one of them another with @JsonTypeName.");
-    }
-
-    @Test
-    void membersWithEitherLineCompareTheirResults() {
-        assertThat(ResultFormat.of(new MachineType<>("m", Codec.longs(), codec(Batch.class))))
-                .isEqualTo(ResultFormat.of(new MachineType<>("m", Codec.longs(), JsonCodec.of(Batch.class))));
     }
 }

@@ -12,7 +12,7 @@ final class DivergenceMutants {
             Mutant.of(
                     "divergence-between-checkpoints-is-missed",
                     "Only the results at the checkpoints are compared, not the sums.",
-                    RAFT.edit("runtime/divergence/PeerComparison", "gapDifference == 0", "true")),
+                    RAFT.edit("runtime/divergence/PeerComparison", "inGap == 0 && inResult == 0", "inResult == 0")),
             Mutant.of(
                     "divergence-check-mixes-instances",
                     "The sums of a restarted member are compared as if they continued, which raises a false alarm.",

@@ -37,7 +37,7 @@ final class VitalsReport {
         }
         if (now.partlyComparedMachines() > 0) {
             lines.add("compared    " + now.partlyComparedMachines()
-                    + " of the state machines only in part; see this member's log");
+                    + " of the state machines only in part, as during an upgrade");
         }
         events(status, lines);
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();

@@ -3,43 +3,41 @@ package dev.pando.internal.evolution;
 import dev.pando.Codec;
 import dev.pando.MachineType;
 import dev.pando.internal.argument.ForwardingCodec;
-import dev.pando.internal.format.Checksums;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Describes how a state machine's results are encoded. Members compare checksums of their encoded results to detect
- * divergence. During an upgrade, two members may encode the same result differently, so they compare their formats too.
- * Immutable.
- *
- * @param id a checksum that differs between members whose codec or declared version differs; 0 if nothing sets the
- *     codec apart
- * @param isClosed whether members with this id always encode equal results with the same JSON fields
+ * What a state machine's type declares about its results: the kind of its codec, and its version. These alone decide
+ * how members compare the results ({@code docs/reference/divergence.md}). Immutable.
  */
-public record ResultFormat(long id, Kind kind, boolean isClosed) {
-    /** The format of results whose encoding never changes. */
-    public static final ResultFormat STABLE = new ResultFormat(0, Kind.STABLE, /* isClosed= */ true);
-
+public final class ResultFormat<R> {
     /**
-     * What each of Pando's JSON codecs encodes. The codecs register here, because they are public, and an accessor on
-     * them would become part of the API.
+     * The encoders of Pando's JSON codecs. The codecs register here, because they are public, and an accessor on them
+     * would become part of the API.
      */
-    private static final Map<Codec<?>, JsonSource> JSON_CODECS = Collections.synchronizedMap(new WeakHashMap<>());
+    private static final Map<Codec<?>, Function<Object, EncodedResult>> JSON_ENCODERS =
+            Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** How results are written and checksummed. JSON values of two kinds cannot be compared. */
+    private final Codec<R> codec;
+    private final int version;
+    private final @Nullable Function<Object, EncodedResult> jsonEncoder;
+    private final Kind kind;
+
+    /** The kind of a result codec. */
     public enum Kind {
-        /** The encoding never changes, as with Pando's own state machines. */
-        STABLE(0),
-        /** The checksum covers all bytes. */
-        BYTES(1),
-        /** The application's codec overrides {@link Codec#resultChecksum}. */
-        OWN_CHECKSUM(2),
-        /** A JSON codec of Pando, with the default mapper or a mapper of Jackson 2. */
-        JACKSON_2(3),
-        /** A JSON codec of Pando with the application's mapper of Jackson 3, which writes some values differently. */
-        JACKSON_3(4);
+        RECIPE(0),
+        LONGS(1),
+        STRINGS(2),
+        /** One of Pando's JSON codecs. */
+        JSON(3),
+        /** A codec that overrides {@link Codec#resultChecksum}. */
+        OWN_CHECKSUM(4),
+        /** Any other codec. */
+        BYTES(5);
 
         /** Part of what members compare, so it never changes. */
         final int code;
@@ -49,58 +47,62 @@ public record ResultFormat(long id, Kind kind, boolean isClosed) {
         }
     }
 
-    private record JsonSource(Class<?> type, Kind kind, boolean hasDefaultMapper, int settings) {}
+    /** Calls no code of the application. */
+    public ResultFormat(MachineType<?, R> type) {
+        Codec<?> unwrapped = ForwardingCodec.unwrap(type.results());
+        boolean isJsonCodec = unwrapped.getClass().getPackageName().equals("dev.pando.json");
+        this.codec = type.results();
+        this.version = type.version();
+        this.jsonEncoder = isJsonCodec ? JSON_ENCODERS.get(unwrapped) : null;
+        this.kind = type.kind().startsWith("pando/") ? Kind.RECIPE : kindOf(unwrapped.getClass(), jsonEncoder != null);
+    }
 
-    /**
-     * Records what one of Pando's JSON codecs encodes.
-     *
-     * @param settings a description of the generic type, and of the mapper unless that is the default. It must be the
-     *     same in every process
-     */
-    public static void registerJson(
-            Codec<?> codec, Class<?> type, Kind kind, boolean hasDefaultMapper, String settings) {
-        JSON_CODECS.put(codec, new JsonSource(type, kind, hasDefaultMapper, settings.hashCode()));
+    /** @param encoder writes the codec's bytes, and marks their maps and floats. It must not refer to the codec */
+    public static void registerJson(Codec<?> codec, Function<Object, EncodedResult> encoder) {
+        JSON_ENCODERS.put(codec, encoder);
     }
 
     /** Records that a codec passes its calls on to a registered one. */
     public static void registerWrapper(Codec<?> wrapper, Codec<?> codec) {
-        JSON_CODECS.put(wrapper, Objects.requireNonNull(JSON_CODECS.get(codec)));
+        JSON_ENCODERS.put(wrapper, Objects.requireNonNull(JSON_ENCODERS.get(codec)));
     }
 
-    /** Calls no code of the application. Reads class files the first time that it meets a class. */
-    public static ResultFormat of(MachineType<?, ?> type) {
-        Codec<?> results = ForwardingCodec.unwrap(type.results());
-        Class<?> codec = results.getClass();
-        boolean isBuiltIn = type.kind().startsWith("pando/");
-        if (isBuiltIn || codec == Codec.longs().getClass()) {
-            return STABLE;
+    private static Kind kindOf(Class<?> codec, boolean isJsonCodec) {
+        if (isJsonCodec) {
+            return Kind.JSON;
         }
-        JsonSource json = codec.getPackageName().equals("dev.pando.json") ? JSON_CODECS.get(results) : null;
-        if (json != null) {
-            return ofJson(json, type.version());
+        if (codec == Codec.longs().getClass()) {
+            return Kind.LONGS;
         }
-        if (overridesChecksum(codec)) {
-            return new ResultFormat(type.version(), Kind.OWN_CHECKSUM, /* isClosed= */ false);
+        if (codec == Codec.strings().getClass()) {
+            return Kind.STRINGS;
         }
-        boolean isBuiltInCodec = codec.getNestHost() == Codec.class;
-        long id = isBuiltInCodec ? 0 : TypeFingerprint.of(codec).value();
-        return new ResultFormat(id + type.version(), Kind.BYTES, /* isClosed= */ false);
-    }
-
-    private static ResultFormat ofJson(JsonSource json, int version) {
-        TypeFingerprint resultType = TypeFingerprint.of(json.type());
-        int mapperCode = json.hasDefaultMapper() ? 0 : json.kind().code;
-        long id = Checksums.extend(resultType.value(), mapperCode);
-        id = Checksums.extend(id, json.settings());
-        boolean isClosed = json.hasDefaultMapper() && resultType.isClosed();
-        return new ResultFormat(id + version, json.kind(), isClosed);
+        return overridesChecksum(codec) ? Kind.OWN_CHECKSUM : Kind.BYTES;
     }
 
     private static boolean overridesChecksum(Class<?> codec) {
         try {
             return codec.getMethod("resultChecksum", byte[].class).getDeclaringClass() != Codec.class;
-        } catch (NoSuchMethodException | LinkageError e) { // reflection is unavailable for this class
-            return false;
+        } catch (NoSuchMethodException | LinkageError e) { // without reflection, assume the kind that compares less
+            return true;
         }
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    int version() {
+        return version;
+    }
+
+    /** Any exception comes from the codec. */
+    public EncodedResult encode(R result) {
+        return jsonEncoder == null ? new EncodedResult(codec.encode(result)) : jsonEncoder.apply(result);
+    }
+
+    /** Any exception comes from the codec. */
+    long checksum(EncodedResult result) {
+        return codec.resultChecksum(result.bytes());
     }
 }

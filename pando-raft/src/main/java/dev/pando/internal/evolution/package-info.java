@@ -1,4 +1,4 @@
-/** What keeps results the same across releases: versions, random numbers and the formats of results. */
+/** What keeps results the same across releases: versions, random numbers and the rules for comparing results. */
 @NullMarked
 package dev.pando.internal.evolution;
 

@@ -1,28 +1,37 @@
 package dev.pando.runtime.divergence;
 
+import dev.pando.internal.evolution.FieldSums;
+
 /**
- * Members detect diverged state machines by comparing digests of the commands' results. A checkpoint holds the digests
- * of one state machine instance after one command. The difference between two checkpoints' sums covers all commands
- * between them. It is unrelated to the checkpoints that snapshots consist of.
+ * Members detect diverged state machines by comparing checksums of the commands' results. A checkpoint holds the sums of
+ * one state machine instance after one command. The difference between two checkpoints covers all commands between them.
+ * It is unrelated to the checkpoints that snapshots consist of.
  *
  * @param index the command's log index
- * @param result the digest of the command's result
- * @param sum the sum of the digests of all of the instance's results, including this one
- * @param rejections the part of the sum's checksum that comes from rejected commands, which members can compare even if
- *     they encode results differently; 0 if the instance does not track or report it
+ * @param result the checksum of the command's index and result
+ * @param sum the sum of these checksums, including this command's
+ * @param fields the {@link FieldSums}, including this command's; never modified
+ * @param rank see {@link CheckpointHistory}; 0 in another member's checkpoint
  */
-record Checkpoint(long index, Digest result, Digest sum, long rejections) {
-    /** Returns {@link #rejections} without this command. */
-    long rejectionsBefore() {
-        return isRejection() ? rejections - result.checksum() : rejections;
-    }
+@SuppressWarnings("ArrayRecordComponent") // a copy for each command would be too slow
+record Checkpoint(long index, long result, long sum, long[] fields, int rank) {
+    /** Precedes an instance's first command. */
+    static final Checkpoint ORIGIN = new Checkpoint(0, 0, 0, FieldSums.ZERO, 0);
+
+    /** The heap that a checkpoint takes apart from its sums of fields. */
+    private static final int FIXED_BYTES = 64;
 
     /** Returns {@link #sum} without this command. */
-    Digest sumBefore() {
-        return sum.minus(result);
+    long sumBefore() {
+        return sum - result;
     }
 
-    boolean isRejection() {
-        return result.checksum() == ResultChecksums.withIndex(index, ResultChecksums.REJECTED);
+    /** Returns whether no command lies between another checkpoint of the instance and this one. */
+    boolean follows(Checkpoint earlier) {
+        return earlier.sum == sumBefore();
+    }
+
+    int heapBytes() {
+        return FIXED_BYTES + Long.BYTES * fields.length;
     }
 }

@@ -101,7 +101,6 @@ public final class DivergenceDetector {
             List<Divergence> divergences,
             Set<MemberId> contradicting,
             long divergedMachines,
-            List<PartialComparison.Notice> notices,
             long partlyComparedMachines,
             boolean hasUnreported,
             boolean isConfirmed) {}
@@ -265,15 +264,6 @@ public final class DivergenceDetector {
             monitor.record(MemberEvent.Kind.DIVERGED, divergence.about(), divergence.describe());
         }
         monitor.metrics().setPartlyComparedMachines(output.partlyComparedMachines());
-        output.notices().forEach(this::report);
-    }
-
-    private void report(PartialComparison.Notice notice) {
-        if (notice.isError()) {
-            monitor.record(MemberEvent.Kind.FAILURE, notice.about(), notice.message());
-        } else {
-            node.log().warn("{}", notice.message());
-        }
     }
 
     // The rest runs on the state machine loop.
@@ -293,7 +283,6 @@ public final class DivergenceDetector {
         List<Addressed> toSend = takeUnsent(input.ready()); // before a halt, so that the others report it too
         Set<MemberId> unresolved = new TreeSet<>();
         List<Divergence> divergences = new ArrayList<>();
-        List<PartialComparison.Notice> notices = new ArrayList<>();
         long diverged = 0;
         long partlyCompared = 0;
         boolean hasUnreported = false;
@@ -303,7 +292,6 @@ public final class DivergenceDetector {
             if (divergence != null) {
                 divergences.add(divergence);
             }
-            notices.addAll(machine.takeNotices(machineLoop.nanoTime()));
             partlyCompared += machine.isPartlyCompared() ? 1 : 0;
             diverged += machine.hasDiverged() ? 1 : 0;
             hasUnreported |= machine.hasUnreported();
@@ -316,7 +304,6 @@ public final class DivergenceDetector {
                 divergences,
                 Set.copyOf(unresolved),
                 diverged,
-                notices,
                 partlyCompared,
                 hasUnreported,
                 areAllConfirmed || input.isOverdue());
@@ -364,12 +351,10 @@ public final class DivergenceDetector {
                     due.add(machine);
                 }
             }
-            if (due.size() > MAX_PACKETS_PER_MEMBER) {
-                due.sort(Comparator.comparingLong(machine -> machine.sentIndex(member)));
-                due.subList(MAX_PACKETS_PER_MEMBER, due.size()).clear();
-            }
-            for (MachineComparison machine : due) {
-                toSend.add(new Addressed(member, machine.takeUnsent(member)));
+            due.sort(Comparator.comparingLong(machine -> machine.sentIndex(member)));
+            int limit = toSend.size() + MAX_PACKETS_PER_MEMBER;
+            for (int next = 0; next < due.size() && toSend.size() < limit; next++) {
+                due.get(next).takeUnsent(member).forEach(packet -> toSend.add(new Addressed(member, packet)));
             }
         }
         return toSend;

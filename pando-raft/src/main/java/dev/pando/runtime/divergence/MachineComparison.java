@@ -4,6 +4,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.internal.loop.LogThrottle;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -34,9 +35,6 @@ final class MachineComparison {
 
     /** The members whose results have differed. Equal results later do not show that their state is equal again. */
     private final Set<MemberId> diverged = new TreeSet<>();
-
-    /** The members that may have another encoding. An entry stays until a new instance has been compared in full. */
-    private final Map<MemberId, PartialComparison> partials = new TreeMap<>();
 
     private ResultChecksums own;
 
@@ -71,8 +69,7 @@ final class MachineComparison {
 
     /** Forgets the members that have left the cluster. */
     void retain(Configuration configuration) {
-        for (Set<MemberId> members :
-                List.of(peers.keySet(), partials.keySet(), sentIndexes.keySet(), unreported.keySet(), diverged)) {
+        for (Set<MemberId> members : List.of(peers.keySet(), sentIndexes.keySet(), unreported.keySet(), diverged)) {
             members.removeIf(member -> !configuration.contains(member));
         }
         if (diverged.isEmpty()) {
@@ -106,16 +103,23 @@ final class MachineComparison {
     }
 
     /** Returns the checkpoints that a member has not been sent yet, and counts them as sent. */
-    Packet.Checksums takeUnsent(MemberId member) {
+    List<Packet.Checksums> takeUnsent(MemberId member) {
         long sentIndex = sentIndex(member);
         sentIndexes.put(member, own.lastIndex());
-        return own.reportAfter(sentIndex).toPacket(own.machine(), instance, sentIndex == 0);
+        PeerComparison peer = peers.get(member);
+        boolean isHidden = own.kind() != ResultFormat.Kind.RECIPE && (peer == null || !peer.isOlderWithLongs());
+        return own.reportAfter(sentIndex).toPackets(own.machine(), instance, sentIndex == 0, isHidden);
     }
 
     /** Compares what has been received, once per round. Returns a divergence if a report is due. */
-    @Nullable Divergence compare(MemberId self) {
+    @Nullable
+    Divergence compare(MemberId self) {
         for (Map.Entry<MemberId, PeerComparison> peer : peers.entrySet()) {
+            boolean wasOlderWithLongs = peer.getValue().isOlderWithLongs();
             Mismatch mismatch = peer.getValue().compare(own);
+            if (peer.getValue().isOlderWithLongs() && !wasOlderWithLongs) {
+                resendTo(peer.getKey()); // the reports so far were hidden from it
+            }
             if (mismatch != null) {
                 unreported.putIfAbsent(peer.getKey(), mismatch);
                 diverged.add(peer.getKey());
@@ -148,23 +152,8 @@ final class MachineComparison {
         return new Divergence(own.machine(), earliest, agreeing, differing);
     }
 
-    /** Returns what is due to be reported of the results that differ in a way that proves nothing. */
-    List<PartialComparison.Notice> takeNotices(long nowNanos) {
-        List<PartialComparison.Notice> notices = new ArrayList<>();
-        peers.forEach((member, peer) -> {
-            if (peer.hasOtherEncoding()) {
-                PartialComparison partial =
-                        partials.computeIfAbsent(member, id -> new PartialComparison(own.machine(), id, nowNanos));
-                partial.addDueNotice(nowNanos, peer.hasSameRelease(own), notices);
-            } else if (peer.hasCompared()) {
-                partials.remove(member);
-            }
-        });
-        return notices;
-    }
-
     boolean isPartlyCompared() {
-        return !partials.isEmpty();
+        return peers.values().stream().anyMatch(PeerComparison::isPartlyCompared);
     }
 
     ResultChecksums own() {
@@ -184,7 +173,8 @@ final class MachineComparison {
      *
      * @param isOneEnough whether a single voter decides
      */
-    @Nullable Mismatch outvoted(Configuration configuration, boolean isOneEnough) {
+    @Nullable
+    Mismatch outvoted(Configuration configuration, boolean isOneEnough) {
         for (Server voter : configuration.voters()) {
             PeerComparison peer = peers.get(voter.id());
             if (peer != null

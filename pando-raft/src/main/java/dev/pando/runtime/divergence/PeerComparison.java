@@ -1,23 +1,26 @@
 package dev.pando.runtime.divergence;
 
+import dev.pando.internal.evolution.FieldSums;
+import dev.pando.internal.evolution.ResultDigester;
+import dev.pando.internal.evolution.ResultFormat.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares one state machine instance on this member with one instance on another. While their results are equal, their
- * sums grow alike. A difference counts only if the {@link Evidence} rules out another encoding.
- * Runs on the state machine loop.
+ * sums grow alike. If the sums of a range differ, that is a mismatch if the results have the same shape, or if a shared
+ * field differs ({@link FieldSums}). Otherwise the peer may only encode them differently.
+ *
+ * <p>A version before 0.5 sends no fields, and does not say which codec it has. Its results are compared only once they
+ * are known to have this member's encoding. Runs on the state machine loop.
  */
 final class PeerComparison {
-    /** The most checkpoints that wait for this member to catch up. */
-    static final int MAX_PENDING = 1_024;
+    /** Bounds the checkpoints that wait for this member to catch up. */
+    private static final int MAX_PENDING_BYTES = 2 * ResultChecksums.RECENT_BYTES;
 
     private static final int MAX_DIFFERENCES = 256;
 
@@ -27,56 +30,42 @@ final class PeerComparison {
     private final List<Checkpoint> pending = new ArrayList<>();
 
     private long receivedIndex;
-    private long peerFormat;
-    private CodeId peerCode = CodeId.UNKNOWN;
+    private long[] peerKeys = ChecksumReport.NO_KEYS;
 
-    /** The JSON fields of some pending results, by index. */
-    private final NavigableMap<Long, Map<Long, Long>> pendingFields = new TreeMap<>();
+    /** The last checkpoint that was taken from {@link #pending}, whether or not this member had one for its index. */
+    private Checkpoint lastTaken = Checkpoint.ORIGIN;
 
-    /** Whether the instances have had an equal result that {@linkplain Evidence#showsEncoding shows its encoding}. */
-    private boolean hadEqualResult;
+    private boolean isOlderWithLongs;
 
-    private boolean hasOtherEncoding;
+    private boolean isPartlyCompared;
 
     /** The last index at which both sums were known; 0 if there is none. */
     private long comparedIndex;
 
-    /** Both sums at {@link #comparedIndex}. */
-    private Digest ourSum = new Digest(0, 0, 0);
+    /** Both checkpoints at {@link #comparedIndex}. */
+    private Checkpoint ourLast = Checkpoint.ORIGIN;
 
-    private Digest theirSum = ourSum;
+    private Checkpoint theirLast = Checkpoint.ORIGIN;
 
     /** All results from this index to {@link #comparedIndex} are equal. */
     private long agreedFromIndex;
 
-    /** The first index at which both sums were known. */
+    /** The first index whose results were compared. */
     private long firstIndex;
 
     /** The total of the mismatches since {@link #firstIndex}. */
     private long totalDifference;
 
+    /** The same for the shared fields alone. Unlike the other total, it does not depend on the ranges. */
+    private long totalFieldDifference;
+
     private @Nullable Mismatch firstMismatch;
 
-    /** The latest totals of all differences since {@link #firstIndex}. Peers that share one had the same results. */
+    /** The latest values of both totals. Peers that share one had the same results. */
     private final Set<Long> totalDifferences = new LinkedHashSet<>();
 
     /** The latest differences in single results. */
     private final Set<Long> resultDifferences = new LinkedHashSet<>();
-
-    /** The latest differences in shared fields, which are equal for peers that agree but have other encodings. */
-    private final Set<Long> fieldDifferences = new LinkedHashSet<>();
-
-    /** Whether both members' sums of rejections were known at {@link #comparedIndex}. */
-    private boolean areRejectionsKnown;
-
-    /** The peer's sum of rejections minus this member's, at {@link #comparedIndex}. */
-    private long rejectionOffset;
-
-    /** That offset when it was first known. */
-    private long firstRejectionOffset;
-
-    /** Like {@link #totalDifferences}, for rejections alone. */
-    private final Set<Long> rejectionDifferences = new LinkedHashSet<>();
 
     /** Whether a majority of the voters has contradicted the peer's instance. */
     private boolean isOutvoted;
@@ -90,135 +79,115 @@ final class PeerComparison {
     }
 
     void receive(ChecksumReport report) {
-        peerFormat = report.format();
-        peerCode = report.code();
-        pendingFields.putAll(report.fields());
-        while (pendingFields.size() > 2 * FieldSamples.KEPT) { // a member that lags reaches the oldest ones first
-            pendingFields.pollLastEntry();
-        }
+        peerKeys = report.keys();
+        int maxPending = Integer.MAX_VALUE;
         for (Checkpoint checkpoint : report.checkpoints()) {
             if (checkpoint.index() > receivedIndex) { // the peer repeats itself after it has reconnected
                 receivedIndex = checkpoint.index();
                 pending.add(checkpoint);
+                maxPending = MAX_PENDING_BYTES / checkpoint.heapBytes();
             }
         }
-        if (pending.size() > MAX_PENDING) { // the sums on both sides of the gap still cover it
-            pending.subList(MAX_PENDING / 2, pending.size() - MAX_PENDING / 2).clear();
+        if (pending.size() > maxPending) { // the sums on both sides of the gap still cover it
+            pending.subList(maxPending / 2, pending.size() - maxPending / 2).clear();
         }
     }
 
     /** Compares the checkpoints that this member has reached, and returns the first new mismatch. */
-    @Nullable Mismatch compare(ResultChecksums own) {
+    @Nullable
+    Mismatch compare(ResultChecksums own) {
         Mismatch first = null;
         int count = 0;
         for (; count < pending.size() && pending.get(count).index() <= own.lastIndex(); count++) {
             Checkpoint theirs = pending.get(count);
-            Checkpoint ours = own.find(theirs.index());
+            Checkpoint ours = own.history().find(theirs.index());
             Mismatch found = ours == null ? null : compare(own, ours, theirs);
             first = first == null ? found : first;
+            lastTaken = theirs;
         }
         pending.subList(0, count).clear();
-        pendingFields.headMap(own.lastIndex(), true).clear();
         return first;
     }
 
     private @Nullable Mismatch compare(ResultChecksums own, Checkpoint ours, Checkpoint theirs) {
         long index = ours.index();
-        boolean isSameCode = own.codeId().isSameAs(peerCode, hadEqualResult);
-        Evidence evidence = new Evidence(own.format(), peerFormat, theirs.sum().hasJson(), isSameCode);
-        Mismatch inGap = null;
+        boolean isEqualResult = ours.result() == theirs.result()
+                && ours.result() != ResultChecksums.withIndex(index, ResultDigester.REJECTED);
+        isOlderWithLongs |= peerKeys.length == 0 && own.kind() == Kind.LONGS && isEqualResult;
         if (comparedIndex == 0) {
-            firstIndex = index;
-            agreedFromIndex = index;
-        } else {
-            boolean hasOtherRejections =
-                    areRejectionsKnown && theirs.rejectionsBefore() - ours.rejectionsBefore() != rejectionOffset;
-            inGap = compareGap(
-                    evidence,
-                    hasOtherRejections,
-                    index,
-                    ours.sumBefore().minus(ourSum),
-                    theirs.sumBefore().minus(theirSum));
+            start(own, ours, theirs);
         }
-        Mismatch inResult = compareResults(evidence, own, ours, theirs);
-        if (own.tracksRejections() && evidence.hasPeerRejections()) {
-            trackRejections(ours, theirs);
+        Mismatch mismatch = index > comparedIndex ? compareUpTo(own, ours, theirs) : null;
+        if (totalFieldDifference != 0) { // this total has few bits, so it must not match by chance at another index
+            remember(totalDifferences, ResultChecksums.withIndex(index, totalFieldDifference));
         }
         comparedIndex = index;
-        ourSum = ours.sum();
-        theirSum = theirs.sum();
-        return inGap != null ? inGap : inResult;
-    }
-
-    private void trackRejections(Checkpoint ours, Checkpoint theirs) {
-        if (!areRejectionsKnown) {
-            areRejectionsKnown = true;
-            firstRejectionOffset = theirs.rejectionsBefore() - ours.rejectionsBefore();
-        }
-        rejectionOffset = theirs.rejections() - ours.rejections();
-        remember(rejectionDifferences, rejectionOffset - firstRejectionOffset);
-    }
-
-    /** Compares the results after {@link #comparedIndex} and before an index. */
-    private @Nullable Mismatch compareGap(
-            Evidence evidence, boolean hasOtherRejections, long index, Digest ours, Digest theirs) {
-        long gapDifference = theirs.checksum() - ours.checksum();
-        if (gapDifference == 0) {
-            return null;
-        }
-        agreedFromIndex = index;
-        if (!hasOtherRejections && !evidence.provesDivergence(ours, theirs)) {
-            hasOtherEncoding = true;
-            return null;
-        }
-        return record(new Mismatch(comparedIndex + 1, index - 1, gapDifference));
-    }
-
-    private @Nullable Mismatch compareResults(
-            Evidence evidence, ResultChecksums own, Checkpoint ours, Checkpoint theirs) {
-        long index = ours.index();
-        long difference = theirs.result().checksum() - ours.result().checksum();
-        if (difference == 0) {
-            hadEqualResult |= !hasOtherEncoding && evidence.showsEncoding(ours.result());
-            return null;
-        }
-        agreedFromIndex = index + 1;
-        boolean isProven =
-                ours.isRejection() || theirs.isRejection() || evidence.provesDivergence(ours.result(), theirs.result());
-        hasOtherEncoding |= !isProven;
-        long inFields = Evidence.contradiction(own.fieldsAt(index), pendingFields.getOrDefault(index, Map.of()));
-        if (inFields != 0) {
-            remember(fieldDifferences, ResultChecksums.withIndex(index, inFields));
-        } else if (!isProven) {
-            return null;
-        }
-        remember(resultDifferences, difference);
-        return record(new Mismatch(index, index, difference));
-    }
-
-    private Mismatch record(Mismatch mismatch) {
-        firstMismatch = firstMismatch == null ? mismatch : firstMismatch;
-        totalDifference += mismatch.difference();
-        remember(totalDifferences, totalDifference);
+        ourLast = ours;
+        theirLast = theirs;
         return mismatch;
     }
 
-    boolean hasCompared() {
-        return comparedIndex != 0;
+    /** Starts before the first shared command if both members' sums are known there, and otherwise after it. */
+    private void start(ResultChecksums own, Checkpoint ours, Checkpoint theirs) {
+        ourLast = own.history().before(ours.index());
+        theirLast = lastTaken;
+        boolean isIncluded = ours.follows(ourLast) && theirs.follows(theirLast);
+        firstIndex = isIncluded ? ours.index() : ours.index() + 1;
+        agreedFromIndex = firstIndex;
+        comparedIndex = firstIndex - 1;
     }
 
-    /** Returns whether checksums have differed in a way that another encoding may explain. */
-    boolean hasOtherEncoding() {
-        return hasOtherEncoding;
+    /** Compares the results after {@link #comparedIndex}, up to and including those of two checkpoints. */
+    private @Nullable Mismatch compareUpTo(ResultChecksums own, Checkpoint ours, Checkpoint theirs) {
+        long index = ours.index();
+        long inGap = (theirs.sumBefore() - theirLast.sum()) - (ours.sumBefore() - ourLast.sum());
+        long inResult = theirs.result() - ours.result();
+        if (inGap == 0 && inResult == 0) {
+            return null;
+        }
+        agreedFromIndex = inResult == 0 ? index : index + 1;
+        long[] ourFields = FieldSums.between(ourLast.fields(), ours.fields());
+        long[] theirFields = FieldSums.between(theirLast.fields(), theirs.fields());
+        long inFields = own.fields().difference(ourFields, peerKeys, theirFields);
+        boolean hasSameShape = peerKeys.length == 0
+                ? own.kind() == Kind.RECIPE || isOlderWithLongs
+                : FieldSums.haveSameShape(ourFields, theirFields);
+        if (!hasSameShape && inFields == 0) {
+            isPartlyCompared = true;
+            return null;
+        }
+        totalFieldDifference += inFields;
+        remember(totalDifferences, totalDifference + inGap);
+        totalDifference += inGap + inResult;
+        remember(totalDifferences, totalDifference);
+        remember(resultDifferences, inResult);
+        Mismatch mismatch;
+        if (inGap == 0) {
+            mismatch = new Mismatch(index, index, inResult);
+        } else if (hasSameShape || inResult == 0) {
+            mismatch = new Mismatch(comparedIndex + 1, index - 1, inGap);
+        } else {
+            mismatch = new Mismatch(comparedIndex + 1, index, inGap + inResult);
+        }
+        firstMismatch = firstMismatch == null ? mismatch : firstMismatch;
+        return mismatch;
     }
 
-    /** Returns whether the peer is known to have this member's build, codec and version. */
-    boolean hasSameRelease(ResultChecksums own) {
-        return peerFormat == own.format().id() && own.codeId().isSameBuild(peerCode);
+    /** Returns whether the peer's version is before 0.5, and it is known to encode its results as longs too. */
+    boolean isOlderWithLongs() {
+        return isOlderWithLongs;
+    }
+
+    /** Returns whether the peer's results have differed from this member's in a way that is not compared. */
+    boolean isPartlyCompared() {
+        return isPartlyCompared;
     }
 
     private static void remember(Set<Long> differences, long difference) {
-        if (difference != 0 && differences.add(difference) && differences.size() > MAX_DIFFERENCES) {
+        if (difference != 0) {
+            differences.add(difference);
+        }
+        if (differences.size() > MAX_DIFFERENCES) {
             differences.remove(differences.iterator().next());
         }
     }
@@ -232,7 +201,8 @@ final class PeerComparison {
         return firstMismatch != null && !isOutvoted;
     }
 
-    @Nullable Mismatch firstMismatch() {
+    @Nullable
+    Mismatch firstMismatch() {
         return firstMismatch;
     }
 
@@ -244,18 +214,10 @@ final class PeerComparison {
     /**
      * Returns whether this peer and another differ from this member in the same way. Single results count only if the
      * totals cannot match, because with random results each member would soon be outvoted on one.
-     *
-     * <p>With another encoding, a total also depends on which checkpoints the peer happened to send. The rejections
-     * and the shared fields do not.
      */
     boolean sidesWith(PeerComparison other) {
         if (firstMismatch == null || other.firstMismatch == null) {
             return false;
-        }
-        boolean shareADetail = !Collections.disjoint(rejectionDifferences, other.rejectionDifferences)
-                || !Collections.disjoint(fieldDifferences, other.fieldDifferences);
-        if ((hasOtherEncoding || other.hasOtherEncoding) && shareADetail) {
-            return true;
         }
         boolean haveSameOrigin =
                 firstMismatch.fromIndex() >= other.firstIndex && other.firstMismatch.fromIndex() >= firstIndex;

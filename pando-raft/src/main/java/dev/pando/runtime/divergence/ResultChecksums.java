@@ -1,140 +1,73 @@
 package dev.pando.runtime.divergence;
 
-import dev.pando.MachineType;
-import dev.pando.internal.evolution.JsonStructure;
-import dev.pando.internal.evolution.MachineCode;
+import dev.pando.internal.evolution.EncodedResult;
+import dev.pando.internal.evolution.FieldSums;
+import dev.pando.internal.evolution.ResultDigester;
 import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.internal.format.Checksums;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The rolling checksum of the results of one state machine instance, and its values at earlier commands. Runs on the
+ * The rolling checksums of the results of one state machine instance, and their values at earlier commands. Runs on the
  * state machine loop.
  *
- * <p>The checksum is a sum that starts at 0 with each instance, so no snapshot stores it. Two instances that started at
+ * <p>Each checksum is a sum that starts at 0 with each instance, so no snapshot stores it. Two instances that started at
  * different indexes are compared by how much their sums grew between two commands that both have applied.
- *
- * <p>Checkpoints thin out with age. One is kept for the first command, for each recent command, and for the first
- * command in each recent window of 64, 4,096 and 262,144 indexes. All members choose the same commands, so they have
- * checkpoints in common even if one lags far behind.
  */
 public final class ResultChecksums {
-    /** Stands for the result of any rejected command. The reason is prose, which may vary by locale or version. */
-    public static final long REJECTED = 0x52454A4543544544L;
+    /** The memory that the checkpoints may take, unless the lowest density of {@link CheckpointHistory} needs more. */
+    public static final int RECENT_BYTES = 64 << 10;
 
-    private static final int LEVELS = 4;
+    /** Replaces {@link #RECENT_BYTES} if the group is idle, or the process has many groups. */
+    private static final int FEW_BYTES = 4 << 10;
 
-    /** Each level's windows are 64 times as wide as those of the level below. */
-    private static final int BITS_PER_LEVEL = 6;
+    /** Thinning visits every checkpoint, so it waits for at least this many new ones. */
+    private static final int MIN_ADDED = 32;
 
-    private static final int KEPT_COMMANDS = 1_024;
-    private static final int KEPT_WINDOWS = 256;
-
-    /** The most memory that the checkpoints of recent commands take. */
-    public static final int RECENT_BYTES = 8 * Long.BYTES * KEPT_COMMANDS;
-
-    private static final int FEW_COMMANDS = 16;
-
-    /** The most commands in a packet whose mismatch is reported by exact index. The sums cover the others. */
-    private static final int SENT_COMMANDS = 4;
-
-    /** Enough windows to span one window of the next level. */
-    private static final int SENT_WINDOWS = 1 << BITS_PER_LEVEL;
-
-    /** The largest result that is kept, so that its fields can be compared. */
-    private static final int MAX_KEPT_BYTES = 1_024;
+    /** A report after the first needs only one checkpoint that the receiver has too. */
+    private static final int LATER_REPORT_CHECKPOINTS = 8;
 
     private final String machine;
-    private final ResultFormat format;
-    private final @Nullable MachineCode code;
-    private final FieldSamples samples = new FieldSamples();
-    private final CheckpointRing[] levels = new CheckpointRing[LEVELS];
+    private final ResultFormat<?> format;
+    private final ResultDigester digester;
+    private final CheckpointHistory history = new CheckpointHistory();
 
-    private @Nullable Checkpoint first;
-    private long lastIndex;
-    private long sum;
-    private long shapeSum;
-    private long outlineSum;
-
-    /** See {@link Checkpoint#rejections}. */
-    private long rejections;
-
-    /** The last command's result, if it is JSON and small. */
-    private byte @Nullable [] lastJson;
+    /** The number of checkpoints after the last thinning. */
+    private int thinnedSize;
 
     private boolean isWrong;
 
-    /** @param instance the state machine, as its factory has returned it */
-    public static ResultChecksums of(MachineType<?, ?> type, Object instance) {
-        ResultFormat format = ResultFormat.of(type);
-        MachineCode code = format.isClosed() ? null : new MachineCode(instance, type.results());
-        return new ResultChecksums(type.name(), format, code);
+    public ResultChecksums(String machine, ResultFormat<?> format) {
+        this.machine = machine;
+        this.format = format;
+        this.digester = new ResultDigester(format);
     }
 
     /** Returns empty checksums for the same instance. */
     public ResultChecksums restarted() {
-        return new ResultChecksums(machine, format, code);
+        return new ResultChecksums(machine, format);
     }
 
-    /** @param code null if only the format identifies the encoding */
-    ResultChecksums(String machine, ResultFormat format, @Nullable MachineCode code) {
-        this.code = code;
-        this.format = format;
-        this.machine = machine;
-        for (int level = 0; level < LEVELS; level++) {
-            levels[level] = new CheckpointRing(level == 0 ? KEPT_COMMANDS : KEPT_WINDOWS);
-        }
+    /** Adds the next command's result. Any exception comes from the codec. */
+    public void add(long index, EncodedResult result) {
+        long checksum = digester.add(index, result);
+        addCheckpoint(index, checksum);
     }
 
-    /** Adds the next command's result. Unless that is JSON, this allocates nothing once the rings have grown. */
-    public void add(long index, long timeMs, long checksum, byte[] encoded) {
-        JsonStructure json = JsonStructure.of(encoded, format);
-        if (json == null) {
-            add(index, checksum);
-        } else {
-            add(index, checksum, json.shape(), json.outline());
-            lastJson = encoded.length <= MAX_KEPT_BYTES ? encoded : null;
-            if (samples.isDue(index, timeMs)) {
-                samples.add(Objects.requireNonNull(find(index)), timeMs, JsonStructure.fieldsOf(encoded, format));
-            }
-        }
+    /** Adds the next command's rejection. */
+    public void addRejection(long index) {
+        digester.addRejection(index);
+        addCheckpoint(index, ResultDigester.REJECTED);
     }
 
-    /** Adds the next command's rejection, or a result that is not JSON. */
-    public void add(long index, long checksum) {
-        add(index, checksum, 0, 0);
-        lastJson = null;
-    }
-
-    private void add(long index, long checksum, long shape, long outline) {
+    private void addCheckpoint(long index, long checksum) {
+        Checkpoint previous = history.last();
         long result = withIndex(index, checksum);
-        shapeSum += shape;
-        outlineSum += outline;
-        sum += result;
-        if (checksum == REJECTED && tracksRejections()) {
-            rejections += result;
+        int rank = CheckpointHistory.rank(previous.index(), index);
+        Checkpoint next = new Checkpoint(index, result, previous.sum() + result, fields().sums(), rank);
+        history.add(next);
+        if (history.size() * next.heapBytes() > RECENT_BYTES && hasGrown()) {
+            thin(RECENT_BYTES * 3 / 4);
         }
-        if (first == null) {
-            Digest digest = new Digest(result, shape, outline);
-            first = new Checkpoint(index, digest, digest, rejections);
-        }
-        long changedBits = index ^ lastIndex;
-        for (int level = 0; level < LEVELS && changedBits != 0; level++, changedBits >>>= BITS_PER_LEVEL) {
-            levels[level].add(index, result, sum);
-            if (outlineSum != 0 || rejections != 0) {
-                levels[level].addDetails(shape, outline, shapeSum, outlineSum, rejections);
-            }
-        }
-        lastIndex = index;
-    }
-
-    /** Returns whether rejections have a sum of their own. With a stable encoding, the sum of all results suffices. */
-    boolean tracksRejections() {
-        return format.kind() != ResultFormat.Kind.STABLE;
     }
 
     /** Mixes the index into a checksum, so that swapped results do not cancel. */
@@ -142,43 +75,35 @@ public final class ResultChecksums {
         return Checksums.extend(Checksums.extend(0, index), checksum);
     }
 
-    public ResultFormat format() {
-        return format;
+    private boolean hasGrown() {
+        return history.size() >= thinnedSize + MIN_ADDED;
     }
 
-    /** Only JSON results need the code's id, so other applications never pay for reading the class path. */
-    CodeId codeId() {
-        return code == null || outlineSum == 0 ? CodeId.UNKNOWN : new CodeId(code.build(), code.settings());
+    private void thin(int bytes) {
+        history.thin(bytes / history.last().heapBytes());
+        thinnedSize = history.size();
     }
 
-    /** Returns the JSON fields of a command's result; empty if they are unknown. */
-    Map<Long, Long> fieldsAt(long index) {
-        FieldSamples.Sample sample = samples.find(index);
-        if (sample != null) {
-            return sample.fields();
-        }
-        return index != lastIndex || lastJson == null ? Map.of() : JsonStructure.fieldsOf(lastJson, format);
-    }
-
-    /** Returns what to send to a member that has been sent the checkpoints up to an index. */
-    ChecksumReport reportAfter(long index) {
-        Map<Long, Map<Long, Long>> fields = new TreeMap<>();
-        samples.after(index).forEach(sample -> fields.put(sample.checkpoint.index(), sample.fields()));
-        fields.put(lastIndex, fieldsAt(lastIndex));
-        return new ChecksumReport(format.id(), codeId(), after(index), fields);
-    }
-
-    /** Forgets the recent commands other than those that members at the same index send. The windows cover them. */
+    /** Frees memory while the group is idle. */
     void trim() {
-        levels[0].keepNewest(SENT_COMMANDS);
-        samples.keepNewest(1);
+        thin(FEW_BYTES);
     }
 
-    /** Keeps fewer recent commands, to save memory. A mismatch is then more often reported as a range of indexes. */
+    /** Keeps fewer checkpoints, to save memory. A mismatch is then more often reported as a range of indexes. */
     public void keepFew() {
-        if (levels[0].size() > 3 * FEW_COMMANDS) {
-            levels[0].keepNewest(FEW_COMMANDS);
+        if (hasGrown()) {
+            trim();
         }
+    }
+
+    /**
+     * Returns what to send to a member that has been sent the checkpoints up to an index. The first report has all of
+     * them, so that a member that has restarted can compare its replay from wherever that began.
+     */
+    ChecksumReport reportAfter(long index) {
+        long[] keys = kind() == ResultFormat.Kind.RECIPE ? ChecksumReport.NO_KEYS : fields().keys();
+        int limit = index == 0 ? Integer.MAX_VALUE : LATER_REPORT_CHECKPOINTS;
+        return new ChecksumReport(keys, history.after(index, limit, /* minDensity= */ 1));
     }
 
     /** Notes that the instance has diverged, so that its results must not count against another member's. */
@@ -195,30 +120,20 @@ public final class ResultChecksums {
         return machine;
     }
 
+    ResultFormat.Kind kind() {
+        return format.kind();
+    }
+
+    FieldSums fields() {
+        return digester.fields();
+    }
+
+    CheckpointHistory history() {
+        return history;
+    }
+
     /** The index of the last command; 0 if there is none. */
     long lastIndex() {
-        return lastIndex;
-    }
-
-    @Nullable Checkpoint find(long index) {
-        Checkpoint found = first != null && first.index() == index ? first : null;
-        for (int level = 0; level < LEVELS && found == null; level++) {
-            found = levels[level].find(index);
-        }
-        FieldSamples.Sample sample = samples.find(index);
-        return sample == null ? found : sample.checkpoint;
-    }
-
-    /** Returns the checkpoints to send to a member that has been sent those up to an index, in index order. */
-    List<Checkpoint> after(long index) {
-        Map<Long, Checkpoint> selected = new TreeMap<>();
-        if (first != null && first.index() > index) {
-            selected.put(first.index(), first);
-        }
-        for (int level = 0; level < LEVELS; level++) {
-            levels[level].copyNewest(index, level == 0 ? SENT_COMMANDS : SENT_WINDOWS, selected);
-        }
-        samples.after(index).forEach(sample -> selected.put(sample.checkpoint.index(), sample.checkpoint));
-        return List.copyOf(selected.values());
+        return history.last().index();
     }
 }

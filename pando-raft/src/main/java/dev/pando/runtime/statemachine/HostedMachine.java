@@ -1,7 +1,6 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.ClosedException;
-import dev.pando.Codec;
 import dev.pando.CommandRejectedException;
 import dev.pando.CorruptStoreException;
 import dev.pando.FileStateMachine;
@@ -19,6 +18,8 @@ import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.evolution.CatalogHistory;
+import dev.pando.internal.evolution.EncodedResult;
+import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.divergence.ResultChecksums;
 import dev.pando.storage.snapshot.LocalFiles;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** Wraps an application's state machine with its codecs and command context. Runs on the state machine loop. */
 final class HostedMachine<C, R> {
     private final MachineType<C, R> type;
+    private final ResultFormat<R> format;
     private final int id;
     private final StateMachine<C, R> machine;
     private final @Nullable StoreContext store;
@@ -86,7 +88,8 @@ final class HostedMachine<C, R> {
         this.machine = machine;
         this.record = InstanceRecord.of(machine);
         this.needsReset = record.isUsed();
-        this.checksums = ResultChecksums.of(type, machine);
+        this.format = new ResultFormat<>(type);
+        this.checksums = new ResultChecksums(type.name(), format);
         this.mayInterruptQueries = callOptional(MachineCall.MAY_INTERRUPT_QUERIES, machine::mayInterruptQueries)
                 .orElse(store == null);
     }
@@ -151,7 +154,8 @@ final class HostedMachine<C, R> {
     }
 
     /** Returns the corruption that the store has found, or null. Called by any thread, like the next two methods. */
-    @Nullable CorruptStoreException corruption() {
+    @Nullable
+    CorruptStoreException corruption() {
         return store == null ? null : store.corruption();
     }
 
@@ -219,7 +223,8 @@ final class HostedMachine<C, R> {
         return needsReset;
     }
 
-    @Nullable Path directory() {
+    @Nullable
+    Path directory() {
         return store == null ? null : store.directory();
     }
 
@@ -249,7 +254,8 @@ final class HostedMachine<C, R> {
     }
 
     /** Ends the batch if it has changed anything. Returns what the state machine threw, now or at an earlier call. */
-    @Nullable Throwable endBatch() {
+    @Nullable
+    Throwable endBatch() {
         if (batchedChanges != changes && batchFailure == null) {
             batchedChanges = changes;
             try {
@@ -317,17 +323,17 @@ final class HostedMachine<C, R> {
 
     /** Encodes a command's outcome and adds it to the {@link #checksums}. Any exception comes from the codec. */
     byte[] recordOutcome(long index, CommandOutcome<R> outcome) {
-        Codec<R> codec = type.results();
+        R value = outcome.value();
+        if (value == null) {
+            checksums.addRejection(index);
+            return outcome.encode(type.results());
+        }
         calls.enter(type.name(), MachineCall.ENCODE_RESULT);
         try {
-            byte[] content = outcome.content(codec);
+            EncodedResult result = format.encode(value);
             calls.moveTo(MachineCall.RESULT_CHECKSUM);
-            if (outcome.value() == null) {
-                checksums.add(index, ResultChecksums.REJECTED);
-            } else {
-                checksums.add(index, context.timeMs(), codec.resultChecksum(content), content);
-            }
-            return outcome.encodeWith(content);
+            checksums.add(index, result);
+            return outcome.encodeWith(result.bytes());
         } catch (Throwable thrown) {
             throw Failures.rethrowContained(thrown);
         } finally {

@@ -17,16 +17,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Members compare checksums of their results to detect a state machine that has diverged. During an upgrade, two
  * releases may encode the same result differently, so the results can be compared only in part. The status must show
- * this, and a real divergence must be detected after the upgrade.
+ * this. A divergence must be detected at once in a shared field, and otherwise after the upgrade.
  *
- * <p>A template describes a release's encoding: its "#" is replaced by the current sum.
+ * <p>A template describes a release's encoding: its "#" is replaced by the current sum, and its "?" by whether that is 150.
  */
 @Tag("slow")
 final class PartialComparisonTest {
@@ -48,7 +47,7 @@ final class PartialComparisonTest {
         @Override
         public String apply(CommandContext context, Long command) {
             sum += command;
-            return template.replace("#", Long.toString(sum));
+            return template.replace("#", Long.toString(sum)).replace("?", Boolean.toString(sum == 150));
         }
 
         @Override
@@ -83,6 +82,10 @@ final class PartialComparisonTest {
     private void upgrade(int position, int version, String template) {
         SimulatedMachine host = all.get(position);
         cluster.await(member(host).compactAsync());
+        restart(host, version, template);
+    }
+
+    private void restart(SimulatedMachine host, int version, String template) {
         host.kill();
         install(host, version, template);
         cluster.up(host, Intent.RESUME);
@@ -111,9 +114,8 @@ final class PartialComparisonTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            1 | old #      | new #
+            1 | old #      | {"new":#}
             1 | {"old":#}  | {"new":#}
-            0 | {"old#":1} | {"new#":1}
             """)
     void divergenceDuringAnUpgradeIsDetectedByTheFirstResultAfterIt(int version, String before, String after) {
         start(before);
@@ -135,28 +137,28 @@ final class PartialComparisonTest {
         assertThat(all).map(PartialComparisonTest::partlyCompared).containsOnly(0L);
     }
 
-    @Test
-    void otherFieldsFromTheSameBuildAndVersionAreAnErrorWithoutAHalt() {
-        start("{\"old\":#}");
-        upgrade(/* position= */ 2, /* version= */ 0, "{\"new\":#}");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0 | # false              | # ?
+            1 | # false              | # ?
+            0 | {"a":#,"b":[false]}  | {"c":#,"b":[?],"a":#}
+            1 | {"a":#,"b":[false]}  | {"c":#,"b":[?],"a":#}
+            """)
+    void oneChangedResultInTheReplayHaltsTheFirstUpgradedMember(int version, String before, String after) {
+        start(before);
+        submitMany(100);
+        cluster.await(member(all.get(2)).compactAsync());
+        submitMany(900);
+        cluster.runFor(30_000);
 
-        submit();
+        restart(all.get(2), version, after);
 
-        assertThat(haveReported("may have diverged")).containsOnly(true);
-        assertThat(haveReported("is halted")).containsOnly(false);
+        assertThat(haveReported("has diverged, and is halted")).containsExactly(false, false, true);
     }
 
-    @Test
-    void otherEncodingBecomesAnErrorAfterAnHour() {
-        start("old #");
-        upgrade(/* position= */ 2, /* version= */ 1, "new #");
-        submit();
-
-        cluster.runFor(Duration.ofMinutes(59).toMillis());
-        assertThat(haveReported("may have diverged")).containsOnly(false);
-
-        cluster.runFor(Duration.ofMinutes(2).toMillis());
-        assertThat(haveReported("may have diverged")).containsOnly(true);
-        assertThat(haveReported("is halted")).containsOnly(false);
+    private void submitMany(int count) {
+        for (int i = 0; i < count; i++) {
+            cluster.await(member(all.get(0)).machine(TYPE).submitAsync(1L));
+        }
     }
 }
