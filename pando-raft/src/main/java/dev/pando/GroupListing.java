@@ -2,6 +2,7 @@ package dev.pando;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.format.Roles;
 import java.util.List;
 import java.util.Optional;
 
@@ -91,8 +92,7 @@ public record GroupListing(
         /** Returns whether the group has a healthy leader, and a majority of its voters are running and healthy. */
         public boolean canServe() {
             List<Replica> voters = replicas.stream()
-                    .filter(replica ->
-                            replica.role().equals("leader") || replica.role().equals("voter"))
+                    .filter(replica -> Roles.isVoter(replica.role()))
                     .toList();
             List<String> healthy = voters.stream()
                     .filter(voter ->

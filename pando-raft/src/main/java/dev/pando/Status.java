@@ -4,6 +4,7 @@ import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.format.Roles;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -191,7 +192,7 @@ public record Status(
 
     private static int estimateSpareVoters(List<MemberStatus> members) {
         List<String> states = members.stream()
-                .filter(member -> member.role().equals("voter") || member.role().equals("leader"))
+                .filter(member -> Roles.isVoter(member.role()))
                 .map(MemberStatus::state)
                 .toList();
         long acknowledging =

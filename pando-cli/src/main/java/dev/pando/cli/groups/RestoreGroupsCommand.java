@@ -6,6 +6,7 @@ import dev.pando.Groups;
 import dev.pando.PandoClient;
 import dev.pando.cli.output.BackupFile;
 import dev.pando.cli.output.Json;
+import dev.pando.cli.output.Roles;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
@@ -81,8 +82,10 @@ final class RestoreGroupsCommand extends GroupsSubcommand {
 
     private List<String> withTooFewVoters(Groups groups, List<String> names) {
         return GroupSelection.byName(groups.list()).values().stream()
-                .filter(group ->
-                        group.replicas().stream().filter(StopBlockers::isVoter).count() < replicas)
+                .filter(group -> group.replicas().stream()
+                                .filter(replica -> Roles.isVoter(replica.role()))
+                                .count()
+                        < replicas)
                 .map(GroupListing.Group::name)
                 .filter(names::contains)
                 .toList();

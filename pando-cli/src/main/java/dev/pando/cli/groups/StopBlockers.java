@@ -4,6 +4,7 @@ import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.GroupListing.Group;
 import dev.pando.GroupListing.Replica;
+import dev.pando.cli.output.Roles;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.internal.Failures;
@@ -96,20 +97,22 @@ final class StopBlockers {
     private static boolean countsForQuorum(String host, Group group) {
         return hasQuorum(group)
                 && group.replicas().stream()
-                        .anyMatch(replica -> replica.host().equals(host) && isVoter(replica) && isRunning(replica));
+                        .anyMatch(replica ->
+                                replica.host().equals(host) && Roles.isVoter(replica.role()) && isRunning(replica));
     }
 
     /** Returns whether a majority of the voters runs, so that the group has a leader or can elect one. */
     static boolean hasQuorum(Group group) {
-        List<Replica> voters =
-                group.replicas().stream().filter(StopBlockers::isVoter).toList();
+        List<Replica> voters = group.replicas().stream()
+                .filter(replica -> Roles.isVoter(replica.role()))
+                .toList();
         return 2 * voters.stream().filter(StopBlockers::isRunning).count() > voters.size();
     }
 
     /** A learner counts as missing, because it may be replacing a voter that is already removed. */
     private static String fault(Replica replica, long requiredIndex, boolean mustBeHealthy) {
         boolean isLearner = replica.role().equals("learner");
-        if (!isVoter(replica) && !(isLearner && mustBeHealthy)) {
+        if (!Roles.isVoter(replica.role()) && !(isLearner && mustBeHealthy)) {
             return "";
         }
         if (!isRunning(replica)) {
@@ -119,10 +122,6 @@ final class StopBlockers {
             return isFull(replica) ? "disk full" : "unhealthy";
         }
         return isLearner || replica.commitIndex() < requiredIndex ? "catching up" : "";
-    }
-
-    static boolean isVoter(Replica replica) {
-        return replica.role().equals("voter") || replica.role().equals("leader");
     }
 
     private static boolean isRunning(Replica replica) {

@@ -6,6 +6,7 @@ import dev.pando.Status;
 import dev.pando.Status.MemberStatus;
 import dev.pando.cli.options.FullDiskTimeout;
 import dev.pando.cli.options.MemberSelector;
+import dev.pando.cli.output.Roles;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.core.membership.MemberId;
@@ -77,7 +78,7 @@ final class SafeStop {
     /** Witnesses may keep the quorum, but cannot serve. An unhealthy member may still stop, to receive its fix. */
     private static boolean leavesOnlyWitnesses(Status status, MemberId stopping) {
         List<MemberStatus> remaining = status.members().stream()
-                .filter(member -> isVoter(member) && !member.id().equals(stopping))
+                .filter(member -> Roles.isVoter(member.role()) && !member.id().equals(stopping))
                 .toList();
         return isHealthy(status, stopping)
                 && !remaining.isEmpty()
@@ -98,7 +99,7 @@ final class SafeStop {
     private static boolean countsForQuorum(Status status, MemberId id) {
         return status.members().stream()
                 .anyMatch(member -> member.id().equals(id)
-                        && isVoter(member)
+                        && Roles.isVoter(member.role())
                         && !member.state().equals("unreachable"));
     }
 
@@ -108,8 +109,9 @@ final class SafeStop {
         return status.members().stream()
                 .filter(member ->
                         !member.role().equals("replica") && !member.id().equals(except))
-                .filter(member -> isHealthy || isVoter(member)) // no learner is promoted during a halt on all voters
-                .filter(member -> !isVoter(member)
+                // No learner is promoted during a halt on all voters.
+                .filter(member -> isHealthy || Roles.isVoter(member.role()))
+                .filter(member -> !Roles.isVoter(member.role())
                         || !keepsUp(member, earlierCommitIndex)
                         || (isHealthy && UNHEALTHY.contains(member.state())))
                 .toList();
@@ -125,9 +127,5 @@ final class SafeStop {
             case "catching-up", "halted", "stuck", "disk-full" -> member.matchIndex() >= earlierCommitIndex;
             default -> false;
         };
-    }
-
-    private static boolean isVoter(MemberStatus member) {
-        return member.role().equals("voter") || member.role().equals("leader");
     }
 }

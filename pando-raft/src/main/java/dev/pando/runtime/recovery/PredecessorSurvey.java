@@ -4,6 +4,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.descent.AddressSweep;
+import dev.pando.internal.format.Roles;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
@@ -69,13 +70,9 @@ final class PredecessorSurvey implements AddressSweep.Listener {
                 .map(Packet.StatusReply::members)
                 .orElse(List.of());
         return latestMembers.stream()
-                .filter(PredecessorSurvey::isVoter)
+                .filter(member -> Roles.isVoter(member.role()))
                 .map(Packet.MemberStatus::id)
                 .toList();
-    }
-
-    private static boolean isVoter(Packet.MemberStatus member) {
-        return member.role().equals("voter") || member.role().equals("leader");
     }
 
     private Stream<Packet.StatusReply> statusesFrom(ClusterId cluster) {

@@ -10,6 +10,7 @@ import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.HostRecord;
 import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.internal.UnknownAddress;
+import dev.pando.internal.format.Roles;
 import dev.pando.internal.loop.SingleFlight;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -127,7 +128,7 @@ final class MetadataVoters {
     private Candidate describe(Status.MemberStatus member, @Nullable HostRecord host) {
         String zone = host == null ? "" : host.zone();
         boolean isLeader = member.role().equals("leader");
-        boolean isVoter = isLeader || member.role().equals("voter");
+        boolean isVoter = Roles.isVoter(member.role());
         return new Candidate(member.id(), zone, rankOf(member, host), isImpaired(member), isVoter, isLeader);
     }
 

@@ -6,6 +6,7 @@ import dev.pando.GroupListing.HostLoad;
 import dev.pando.GroupListing.Replica;
 import dev.pando.Trouble;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.format.Roles;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -144,8 +145,7 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
 
     private static long voters(List<Replica> replicas) {
         return replicas.stream()
-                .filter(replica ->
-                        replica.role().equals("leader") || replica.role().equals("voter"))
+                .filter(replica -> Roles.isVoter(replica.role()))
                 .count();
     }
 
