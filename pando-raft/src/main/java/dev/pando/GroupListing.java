@@ -112,9 +112,23 @@ public record GroupListing(
      *     not have it) or {@code unreachable}
      * @param problem why it has failed, or is unhealthy because of a halted state machine or its disk; otherwise empty
      * @param commitIndex the highest committed index that it has; 0 unless it is running
+     * @param memberState {@code halted} or {@code replaying}, if that is its {@linkplain Status.MemberStatus#state
+     *     state as a member} and its host has release 0.5 or later; otherwise empty; since 0.5
      */
     public record Replica(
-            String host, Optional<MemberId> member, String role, String state, String problem, long commitIndex) {}
+            String host,
+            Optional<MemberId> member,
+            String role,
+            String state,
+            String problem,
+            long commitIndex,
+            String memberState) {
+        /** Creates a replica that is neither halted nor replaying. */
+        public Replica(
+                String host, Optional<MemberId> member, String role, String state, String problem, long commitIndex) {
+            this(host, member, role, state, problem, commitIndex, "");
+        }
+    }
 
     /**
      * One host.

@@ -52,6 +52,10 @@ public record Trouble(
         REPLICA_FAILED,
         /** A host does not have a replica that the group counts on. */
         REPLICA_MISSING,
+        /** A group has an {@linkplain Alarm.Kind#DISPUTED alarm about disputed results}; since 0.5. */
+        RESULTS_DISPUTED,
+        /** A replica is {@linkplain Alarm.Kind#OUTVOTED outvoted}; since 0.5. */
+        REPLICA_OUTVOTED,
         /** A replica runs, but its state machine has halted or its disk has a problem. */
         REPLICA_UNHEALTHY,
         /** A move or a removal has left a replica without a purpose. */
@@ -125,7 +129,11 @@ public record Trouble(
         /** Take the host's fleet into this one. */
         MERGE,
         /** Lift the host's fence. */
-        UNFENCE;
+        UNFENCE,
+        /** {@link PandoClient#replaceState}, for the host's replica of the group; since 0.5. */
+        REPLACE_STATE,
+        /** {@link PandoClient#dismissAlarm}, for the group; since 0.5. */
+        DISMISS_ALARM;
 
         /** Returns the name that the CLI and the HTTP API use, such as {@code remove-host}. */
         public String label() {
@@ -178,6 +186,8 @@ public record Trouble(
                 case ADOPT -> groups("adopt " + group + ofCluster);
                 case MERGE -> groups("merge " + host);
                 case UNFENCE -> groups("unfence " + host);
+                case REPLACE_STATE -> pando("replace-state " + host + " --yes --group " + group);
+                case DISMISS_ALARM -> pando("dismiss-alarm --group " + group);
             };
         }
 
@@ -186,7 +196,11 @@ public record Trouble(
         }
 
         private String groups(String arguments) {
-            return "pando groups " + arguments + (via.isEmpty() ? "" : " --via " + via);
+            return pando("groups " + arguments);
+        }
+
+        private String pando(String arguments) {
+            return "pando " + arguments + (via.isEmpty() ? "" : " --via " + via);
         }
     }
 

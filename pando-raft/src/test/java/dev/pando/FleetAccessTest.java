@@ -120,6 +120,7 @@ final class FleetAccessTest {
                 .containsExactly("b-1");
         assertThat(teamB.call(firstHost, new Request.Inspect(List.of(), ""))
                         .join()
+                        .page()
                         .replicas())
                 .extracting(HostPacket.Replica::group)
                 .containsExactly("b-1");

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
                     + " host, description, and remedies with action, when and command. Unknown values are null."
         })
 final class ListGroupsCommand extends GroupsSubcommand {
-    private static final int MAX_TROUBLES_PER_KIND = 5;
+    static final int MAX_TROUBLES_PER_KIND = 5;
 
     @Option(
             names = "--trouble",

@@ -4,6 +4,7 @@ import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.GroupListing.Group;
 import dev.pando.GroupListing.Replica;
+import dev.pando.Trouble;
 import dev.pando.cli.output.Roles;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.HostConditions;
@@ -17,12 +18,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Finds the groups in which a host would become the second voter that is missing, if it stopped. Stateless. */
+/**
+ * Finds the groups in which a host would become the second voter that is missing if it stopped, or would take away what
+ * may be the only right state. Stateless.
+ */
 final class StopBlockers {
+    private static final Set<Trouble.Kind> ALARMS =
+            Set.of(Trouble.Kind.RESULTS_DISPUTED, Trouble.Kind.REPLICA_OUTVOTED);
+
     private StopBlockers() {}
 
-    /** @param description such as {@code b:10240 (unreachable in orders and 3 more)}; empty if the host can stop */
-    record Found(String description, boolean hasFullDisk) {}
+    /**
+     * @param description such as {@code b:10240 (unreachable in orders and 3 more)}; empty if the host can stop
+     * @param alarms the alarms of the groups in which the host has a replica
+     */
+    record Found(String description, boolean hasFullDisk, List<Trouble> alarms) {}
 
     /**
      * Returns what the host must wait for.
@@ -38,16 +48,30 @@ final class StopBlockers {
         Map<String, Affected> byCause = new TreeMap<>();
         List<Group> groups = new ArrayList<>(now.groups());
         now.fleet().ifPresent(fleet -> groups.add(metadataGroup(fleet)));
+        Map<Optional<ClusterId>, List<Trouble>> alarmsByCluster = now.troubles().stream()
+                .filter(trouble -> ALARMS.contains(trouble.kind()))
+                .collect(Collectors.groupingBy(Trouble::cluster));
+        List<Trouble> alarms = new ArrayList<>();
         for (Group group : groups) {
-            if (group.isOrphan() || !countsForQuorum(host, group)) {
+            Replica own = group.replicas().stream()
+                    .filter(replica -> replica.host().equals(host))
+                    .findAny()
+                    .orElse(null);
+            if (group.isOrphan() || own == null) {
+                continue;
+            }
+            List<Trouble> standing = alarmsByCluster.getOrDefault(group.cluster(), List.of());
+            alarms.addAll(standing);
+            if (mayHoldOnlyRightState(own, group, standing)) {
+                byCause.merge("an operator (alarm", new Affected(group.name(), 0), Affected::andAnother);
+            }
+            if (!countsForQuorum(host, group)) {
                 continue;
             }
             long required =
                     group.cluster().isEmpty() ? 0 : committed.getOrDefault(group.cluster(), group.commitIndex());
-            // Unhealthy replicas do not wait for each other or for learners, or no fix could be deployed.
-            boolean isHealthy = group.replicas().stream()
-                    .noneMatch(replica ->
-                            replica.host().equals(host) && !replica.problem().isEmpty());
+            // Unhealthy replicas do not wait for each other, for learners or for a replay, or no fix could be deployed.
+            boolean isHealthy = own.problem().isEmpty();
             for (Replica replica : group.replicas()) {
                 String fault =
                         replica.host().equals(host) && isRunning(replica) ? "" : fault(replica, required, isHealthy);
@@ -60,7 +84,23 @@ final class StopBlockers {
         String description = byCause.entrySet().stream()
                 .map(each -> each.getKey() + " in " + each.getValue().describe() + ")")
                 .collect(Collectors.joining(", "));
-        return new Found(description, hasFullDisk);
+        return new Found(description, hasFullDisk, alarms);
+    }
+
+    /**
+     * In a dispute, any replica that is not halted may be the one that is right. An outvoted replica needs a healthy
+     * voter to copy from, and {@link #fault} covers every voter but the only one.
+     */
+    private static boolean mayHoldOnlyRightState(Replica own, Group group, List<Trouble> alarms) {
+        if (alarms.isEmpty()
+                || own.state().equals("missing")
+                || own.memberState().equals("halted")) {
+            return false;
+        }
+        boolean isOnlyVoter =
+                group.replicas().stream().filter(StopBlockers::isVoter).toList().equals(List.of(own));
+        return alarms.stream().anyMatch(alarm -> alarm.kind() == Trouble.Kind.RESULTS_DISPUTED)
+                || (isOnlyVoter && own.problem().isEmpty());
     }
 
     /** A host that is full still votes. An unhealthy one has a stalled disk. */
@@ -120,6 +160,9 @@ final class StopBlockers {
         }
         if (mustBeHealthy && !replica.problem().isEmpty()) {
             return isFull(replica) ? "disk full" : "unhealthy";
+        }
+        if (mustBeHealthy && replica.memberState().equals("replaying")) {
+            return "replaying";
         }
         return isLearner || replica.commitIndex() < requiredIndex ? "catching up" : "";
     }

@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
             "Waits until a host can be stopped: in each group where it votes, every other voter is healthy and has"
                     + " caught up. If it votes in the metadata group, the other voters must be up. Orphans, and groups"
                     + " that have no quorum anyway, are ignored. The wait for a missing voter has no timeout."
+                    + " While an alarm disputes a group's results, the host waits unless its replica is halted."
                     + FullDiskTimeout.HELP,
             "With --json: one object with host."
         })
@@ -57,6 +58,8 @@ final class WaitToStopCommand extends GroupsSubcommand {
         while (!blockers.description().isEmpty()) {
             if (!blockers.description().equals(reported)) {
                 environment.err().println("waiting for " + TerminalText.escape(blockers.description()));
+                TroubleReport.lines(blockers.alarms(), ListGroupsCommand.MAX_TROUBLES_PER_KIND)
+                        .forEach(line -> environment.err().println(TerminalText.escape(line)));
                 reported = blockers.description();
             }
             fullDisk.check(blockers.hasFullDisk(), reported);

@@ -6,10 +6,12 @@ import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.GroupListing.Group;
 import dev.pando.GroupListing.Replica;
+import dev.pando.Trouble;
 import dev.pando.core.membership.ClusterId;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,8 +27,9 @@ final class StopBlockersTest {
                         Optional.empty(),
                         word[1],
                         word[2],
-                        word.length > 4 ? word[4] : "",
-                        Long.parseLong(word[3])))
+                        word.length > 4 && !word[4].equals("replaying") ? word[4] : "",
+                        Long.parseLong(word[3]),
+                        word.length > 4 && !word[4].equals("stuck") ? word[4] : ""))
                 .toList();
         long commitIndex = parsed.stream().mapToLong(Replica::commitIndex).max().orElseThrow();
         return new Group(
@@ -124,6 +127,31 @@ final class StopBlockersTest {
         GroupListing listing = listing(new Group("g", Optional.empty(), Optional.of("a"), 1, 9, replicas, ""));
 
         assertThat(StopBlockers.find("a", listing, listing))
-                .isEqualTo(new StopBlockers.Found("b (disk full in g)", true));
+                .isEqualTo(new StopBlockers.Found("b (disk full in g)", true, List.of()));
+    }
+
+    /** A replica's fifth word is its problem or its state as a member; "halted" is both. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                         | a leader running 9; b voter running 9 replaying; c voter running 9 | b (replaying in g)
+                         | a leader running 9 replaying; b voter running 9; c voter running 9 | ''
+                         | a leader running 9 stuck; b voter running 9 replaying              | ''
+        RESULTS_DISPUTED | a leader running 9; b voter running 9                              | an operator (alarm in g)
+        RESULTS_DISPUTED | a leader running 9 stuck; b voter running 9                        | an operator (alarm in g)
+        RESULTS_DISPUTED | a voter running 9; b voter unreachable 0                           | an operator (alarm in g)
+        RESULTS_DISPUTED | a voter running 9 halted; b leader running 9; c voter running 9    | ''
+        RESULTS_DISPUTED | b leader running 9; c voter running 9                              | ''
+        REPLICA_OUTVOTED | a voter running 9 halted; b leader running 9; c voter running 9    | ''
+        REPLICA_OUTVOTED | a leader running 9; b replica running 9 halted                     | an operator (alarm in g)
+        REPLICA_OUTVOTED | a leader running 9; b replica running 9 halted; c voter running 9  | ''
+        """)
+    void aHostWaitsWhileItMayHoldTheOnlyRightState(Trouble.@Nullable Kind alarm, String replicas, String expected) {
+        Group group = group("g", replicas);
+        List<Trouble> troubles = Stream.ofNullable(alarm)
+                .map(kind -> new Trouble(kind, "g", group.cluster(), "", "Results differ.", List.of()))
+                .toList();
+        GroupListing listing = new GroupListing(List.of(group), List.of(), Optional.empty(), troubles);
+
+        assertThat(StopBlockers.find("a", listing, listing).description()).isEqualTo(expected);
     }
 }

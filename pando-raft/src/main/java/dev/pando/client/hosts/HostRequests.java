@@ -129,10 +129,11 @@ public final class HostRequests implements HostAccess {
                             } else if (response instanceof HostPacket.Located located) {
                                 return type.cast(new Request.Location(located, false, Optional.empty()));
                             }
+                            HostPacket.ReplicaPage page = (HostPacket.ReplicaPage) response;
                             return type.cast(
                                     request instanceof Request.Describe
-                                            ? HostInfo.of((HostPacket.ReplicaPage) response)
-                                            : response);
+                                            ? HostInfo.of(page)
+                                            : new Request.Inspection(page, Optional.empty()));
                         }));
     }
 

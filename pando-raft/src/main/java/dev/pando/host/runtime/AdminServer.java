@@ -237,7 +237,7 @@ final class AdminServer implements Transport.Acceptor {
             response = CompletableFuture.supplyAsync(
                     () -> {
                         inspections.decrementAndGet();
-                        return reports.pageAfter(inspect.after(), inspect.groups(), caller);
+                        return reports.inspect(inspect, caller);
                     },
                     listingLoop);
         } else if (request instanceof Request.Keep keep) {

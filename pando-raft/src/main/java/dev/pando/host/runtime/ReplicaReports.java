@@ -1,6 +1,7 @@
 package dev.pando.host.runtime;
 
 import dev.pando.AccessRole;
+import dev.pando.Alarm;
 import dev.pando.HostedGroup;
 import dev.pando.Peer;
 import dev.pando.Readiness;
@@ -24,8 +25,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +38,9 @@ import java.util.stream.Stream;
 record ReplicaReports(HostResources host, ReplicaTable replicas) {
     /** Ends a page early, so that large rosters do not make it exceed a frame. */
     private static final int MAX_PAGE_ROSTER_ENTRIES = 2_048;
+
+    private static final String ALARM_WITHHELD =
+            "Results have differed between replicas. The details need the role 'read'.";
 
     /** Returns whether this host has a replica of a group, its cluster if it runs, and the other hosts to ask. */
     HostPacket.Located locate(String group) {
@@ -79,6 +85,36 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
             rosterEntries += report.roster().size();
         }
         return new ReplicaPage(host.address, otherHosts(Stream.empty()), page, !views.hasNext());
+    }
+
+    /** Returns a page of replicas, with their alarms and the states that bear on them. */
+    Request.Inspection inspect(Request.Inspect request, HostCaller caller) {
+        ReplicaPage page = pageAfter(request.after(), request.groups(), caller);
+        Map<MemberId, Request.Notice> notices = new TreeMap<>();
+        for (HostPacket.Replica replica : page.replicas()) {
+            ReplicaView view = replicas.view(replica.group());
+            LocalMember member = view == null ? null : view.member();
+            if (member != null) {
+                boolean mayRead = caller.may(Permission.onWholeGroup(AccessRole.READ, replica.group()));
+                noticeOf(member.briefStatus(), mayRead)
+                        .ifPresent(notice -> notices.put(member.self().id(), notice));
+            }
+        }
+        return new Request.Inspection(page, Optional.of(notices));
+    }
+
+    private static Optional<Request.Notice> noticeOf(Status status, boolean mayRead) {
+        String state = status.members().stream()
+                .filter(member -> member.id().equals(status.self()))
+                .map(Status.MemberStatus::state)
+                .filter(List.of("halted", "replaying")::contains)
+                .findAny()
+                .orElse("");
+        List<Alarm> alarms = status.alarms().stream()
+                .map(alarm ->
+                        mayRead ? alarm : new Alarm(alarm.kind(), alarm.members(), ALARM_WITHHELD, alarm.command()))
+                .toList();
+        return state.isEmpty() && alarms.isEmpty() ? Optional.empty() : Optional.of(new Request.Notice(state, alarms));
     }
 
     private Stream<ReplicaView> viewsAfter(String group, List<String> names, HostCaller caller) {

@@ -127,6 +127,7 @@ final class AdminServerTest {
     private Operate discardAsListed() {
         HostPacket.Replica listed = requests.call(host.address(), new Request.Inspect(List.of(), ""))
                 .join()
+                .page()
                 .replicas()
                 .get(0);
         return new Operate(

@@ -195,7 +195,8 @@ final class WayOut {
         String group = remedy.group();
         OperatedHost host = site.hostAt(remedy.host()).orElse(entry);
         switch (remedy.action()) {
-            case START_HOST, FREE_SPACE -> throw new IllegalArgumentException(remedy + " is not possible.");
+            case START_HOST, FREE_SPACE, REPLACE_STATE, DISMISS_ALARM ->
+                throw new IllegalArgumentException(remedy + " is not possible.");
             case STOP_HOST -> host.stop();
             case RESTART_HOST, BACKUP -> restart(host, host::stop);
 

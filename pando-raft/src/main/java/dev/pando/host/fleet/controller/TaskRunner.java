@@ -201,8 +201,8 @@ final class TaskRunner {
         }
         String founder = binding.founder();
         Request.Inspect inspect = new Request.Inspect(List.of(binding.name()), /* after= */ "");
-        mandate.hosts().call(founder, inspect).whenComplete((page, failure) -> {
-            if (failure == null && hasReplicaOf(binding.cluster(), page)) {
+        mandate.hosts().call(founder, inspect).whenComplete((inspection, failure) -> {
+            if (failure == null && hasReplicaOf(binding.cluster(), inspection.page())) {
                 watchFounder(binding, allJoined);
             } else {
                 allJoined.completeExceptionally(

@@ -1,5 +1,6 @@
 package dev.pando.host.fleet.protocol;
 
+import dev.pando.Alarm;
 import dev.pando.Fleet;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
@@ -49,7 +50,17 @@ public sealed interface Request<T> {
      * @param groups the groups of interest; empty for all
      * @param after the last name of the previous page; empty for the first page
      */
-    record Inspect(List<String> groups, String after) implements Query<HostPacket.ReplicaPage> {}
+    record Inspect(List<String> groups, String after) implements Query<Inspection> {}
+
+    /**
+     * A page of replicas. It is encoded as the page alone, followed by what older versions ignore.
+     *
+     * @param notices by member, for the running replicas that have any. Empty from a host before version 0.5
+     */
+    record Inspection(HostPacket.ReplicaPage page, @Trailing Optional<Map<MemberId, Notice>> notices) {}
+
+    /** @param memberState see {@link dev.pando.GroupListing.Replica#memberState} */
+    record Notice(String memberState, List<Alarm> alarms) {}
 
     /** Asks where a group is. */
     record Find(String group) implements Query<Location> {}

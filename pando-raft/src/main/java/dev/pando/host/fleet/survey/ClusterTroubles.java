@@ -38,7 +38,7 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
      * @param redundant the name's orphans that can be deleted without loss
      */
     List<Trouble> find(List<Remedy> replacements, List<GroupView> redundant) {
-        List<Trouble> troubles = new ArrayList<>();
+        List<Trouble> troubles = new ArrayList<>(survey.notices.troubles(group));
         if (!group.listed().canServe()) {
             troubles.add(groupDown(replacements));
         }

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Survey {
     private final Census census;
+    final Notices notices;
 
     /** The fleet as its metadata records it; null if the hosts have none. */
     private final @Nullable Fleet fleet;
@@ -68,8 +69,10 @@ public final class Survey {
             Request.@Nullable Directory directory,
             Map<String, List<HostPacket.Replica>> replicas,
             Map<String, List<TrashEntry>> trashByHost,
+            Notices notices,
             Predicate<String> isWanted) {
         this.census = census;
+        this.notices = notices;
         this.fleet = directory == null ? null : directory.fleet();
         this.ledger = Optional.ofNullable(directory).flatMap(Request.Directory::ledger);
         this.isCurrent = directory != null && directory.isCurrent();
@@ -361,7 +364,7 @@ public final class Survey {
         }
         List<GroupListing.Group> groups = byName.values().stream()
                 .flatMap(List::stream)
-                .map(GroupView::listed)
+                .map(notices::listed)
                 .sorted(Comparator.comparing(GroupListing.Group::name, GroupNames.ORDER))
                 .toList();
         List<GroupListing.HostLoad> loads = Stream.concat(addresses().stream(), named.stream())

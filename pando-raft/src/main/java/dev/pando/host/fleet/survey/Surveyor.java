@@ -40,6 +40,7 @@ public final class Surveyor {
 
     private final Map<String, List<HostPacket.Replica>> replicasByHost = new TreeMap<>();
     private final Map<String, List<TrashEntry>> trashByHost = new TreeMap<>();
+    private final Notices notices = new Notices();
 
     private Surveyor(Census census, Request.@Nullable Directory directory, Set<String> names) {
         this.census = census;
@@ -64,7 +65,7 @@ public final class Surveyor {
         List<String> requested = fitsInPage ? List.copyOf(new TreeSet<>(names)) : List.of();
         return Async.forAll(census.found(), host -> readHost(host, requested))
                 .thenCompose(done -> readTrashes())
-                .thenApply(done -> new Survey(census, directory, replicasByHost, trashByHost, this::isWanted));
+                .thenApply(done -> new Survey(census, directory, replicasByHost, trashByHost, notices, this::isWanted));
     }
 
     private boolean isWanted(String name) {
@@ -131,7 +132,9 @@ public final class Surveyor {
     private CompletableFuture<List<HostPacket.Replica>> readReplicas(
             HostInfo host, List<String> requested, List<HostPacket.Replica> received) {
         Request.Inspect request = new Request.Inspect(requested, lastName(received));
-        return census.call(host, request).thenCompose(page -> {
+        return census.call(host, request).thenCompose(inspection -> {
+            HostPacket.ReplicaPage page = inspection.page();
+            inspection.notices().ifPresent(notices::add);
             if (!isValid(page, received)) {
                 throw new NotDoneException(
                         "Host " + host.address() + " sent an invalid list of replicas. Check its version.");

@@ -115,6 +115,17 @@ final class FleetFormatTest {
     }
 
     @Test
+    void inspectionAndTheReleasedPageReadAsEachOther() {
+        RecordCodec<HostPacket.ReplicaPage> released = new RecordCodec<>(HostPacket.ReplicaPage.class);
+        RecordCodec<Request.Inspection> extended = new RecordCodec<>(Request.Inspection.class);
+        HostPacket.ReplicaPage page = new HostPacket.ReplicaPage("a:1", List.of("b:2"), List.of(), true);
+
+        assertThat(released.decode(extended.encode(new Request.Inspection(page, Optional.of(Map.of())))))
+                .isEqualTo(page);
+        assertThat(extended.decode(released.encode(page))).isEqualTo(new Request.Inspection(page, Optional.empty()));
+    }
+
+    @Test
     void trailingComponentTakesNoBytesIfEmptyAndIsAppendedOtherwise() {
         RecordCodec<Request.Location> codec = new RecordCodec<>(Request.Location.class);
         HostPacket.Located replica = new HostPacket.Located(ClusterId.UNKNOWN, true, List.of());

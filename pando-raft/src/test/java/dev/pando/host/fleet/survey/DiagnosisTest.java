@@ -2,10 +2,14 @@ package dev.pando.host.fleet.survey;
 
 import static dev.pando.host.fleet.survey.ScriptedFleet.NEW;
 import static dev.pando.host.fleet.survey.ScriptedFleet.OLD;
+import static dev.pando.host.fleet.survey.ScriptedFleet.idOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Alarm;
+import dev.pando.GroupListing;
 import dev.pando.Trouble;
 import dev.pando.host.fleet.metadata.Succession;
+import dev.pando.host.fleet.protocol.Request;
 import dev.pando.storage.host.HostFence;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -31,6 +35,30 @@ final class DiagnosisTest {
                 .flatExtracting(Trouble::remedies)
                 .extracting(Trouble.Remedy::action)
                 .containsExactly(Trouble.Action.REBALANCE, Trouble.Action.ADD_HOST);
+    }
+
+    @Test
+    void alarmsAreListedOnceWithCommandsThatGoToAHostThatReportsThem() {
+        fleet.run(OLD, "abc");
+        Alarm disputed = new Alarm(Alarm.Kind.DISPUTED, List.of(idOf("a"), idOf("b")), "They differ.", "");
+        Alarm outvoted = new Alarm(Alarm.Kind.OUTVOTED, List.of(idOf("c")), "It is wrong.", "");
+        fleet.notices.put("b", new Request.Notice("replaying", List.of(disputed)));
+        fleet.notices.put("c", new Request.Notice("halted", List.of(disputed, outvoted)));
+
+        GroupListing listing = fleet.list();
+
+        assertThat(listing.troubles())
+                .flatExtracting(Trouble::remedies)
+                .extracting(Trouble.Remedy::command)
+                .containsExactly(
+                        "pando dismiss-alarm --group g --via b",
+                        "pando replace-state a --yes --group g --via b",
+                        "pando replace-state b --yes --group g --via b",
+                        "pando replace-state c --yes --group g --via b");
+        assertThat(listing.groups().get(0).trouble()).isEqualTo("They differ. It is wrong.");
+        assertThat(listing.groups().get(0).replicas())
+                .extracting(GroupListing.Replica::memberState)
+                .containsExactly("", "replaying", "halted");
     }
 
     @Test

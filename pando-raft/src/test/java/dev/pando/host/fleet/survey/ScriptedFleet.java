@@ -64,6 +64,7 @@ final class ScriptedFleet implements Hosts {
     boolean hasQuorum = true;
 
     final Map<String, HostFence> fences = new HashMap<>();
+    final Map<String, Request.Notice> notices = new HashMap<>();
     final Map<String, ClusterId> trash = new HashMap<>();
     final Map<ClusterId, Succession> successions = new HashMap<>();
 
@@ -145,8 +146,10 @@ final class ScriptedFleet implements Hosts {
         if (request instanceof Request.ListTrash) {
             return new Request.TrashListing(List.of(new TrashEntry(1, "g", trash.get(host), "", 0, 0, 1)));
         }
-        return new HostPacket.ReplicaPage(
+        HostPacket.ReplicaPage page = new HostPacket.ReplicaPage(
                 host, List.of(), Stream.ofNullable(replicas.get(host)).toList(), true);
+        return new Request.Inspection(
+                page, Optional.ofNullable(notices.get(host)).map(notice -> Map.of(idOf(host), notice)));
     }
 
     private HostInfo describe(String host) {
@@ -189,7 +192,7 @@ final class ScriptedFleet implements Hosts {
                 .toList();
     }
 
-    private static MemberId idOf(String host) {
+    static MemberId idOf(String host) {
         return new MemberId(1, host.charAt(0));
     }
 
