@@ -238,7 +238,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: a, group: "0", severity: critical}
             exp_annotations:
-              summary: Command results differ between members of cluster a. Their logs have the details.
+              summary: Command results differ between members of cluster a. `pando status` shows the alarm. Remove the cause, and run `pando replace-state MEMBER`.
       - eval_time: 4m
         alertname: StateMachinesDiverged
         exp_alerts: []
@@ -452,7 +452,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: x, severity: critical}
             exp_annotations:
-              summary: Command results differ between replicas of job x. The hosts' logs name the groups.
+              summary: Command results differ between replicas of job x. `pando groups list` names the groups. Remove the cause, and run `pando replace-state MEMBER --group NAME`.
 
   - name: a fleet without a controller is reported, but not an election or standalone hosts
     interval: 1m

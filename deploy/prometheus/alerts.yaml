@@ -79,12 +79,12 @@ groups:
         annotations:
           summary: "A state machine has halted on member {{ $labels.member }}."
 
-      # The members on both sides report a mismatch, so the rule names none of them.
+      # Every member that knows of the alarm reports it, so the rule names none of them.
       - alert: StateMachinesDiverged
         expr: max by (cluster, group) (pando_machines_diverged) > 0
         labels: {severity: critical}
         annotations:
-          summary: "Command results differ between members of cluster {{ $labels.cluster }}. Their logs have the details."
+          summary: "Command results differ between members of cluster {{ $labels.cluster }}. `pando status` shows the alarm. Remove the cause, and run `pando replace-state MEMBER`."
 
   # These rules count groups. `pando groups list` names them. Give each set of hosts a scrape job of its own.
   - name: pando-hosts
@@ -188,7 +188,7 @@ groups:
         expr: sum by (job) (pando_host_replicas_diverged) > 0
         labels: {severity: critical}
         annotations:
-          summary: "Command results differ between replicas of job {{ $labels.job }}. The hosts' logs name the groups."
+          summary: "Command results differ between replicas of job {{ $labels.job }}. `pando groups list` names the groups. Remove the cause, and run `pando replace-state MEMBER --group NAME`."
 
   # Reads and writes do not need the controller, so none of these is critical. Standalone hosts report 0.
   - name: pando-fleet

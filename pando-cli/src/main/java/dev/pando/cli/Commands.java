@@ -26,11 +26,13 @@ import dev.pando.cli.recipes.UnlockCommand;
 import dev.pando.cli.remote.AppendCommand;
 import dev.pando.cli.remote.BackupCommand;
 import dev.pando.cli.remote.CompactCommand;
+import dev.pando.cli.remote.DismissAlarmCommand;
 import dev.pando.cli.remote.LeaveCommand;
 import dev.pando.cli.remote.MembersCommand;
 import dev.pando.cli.remote.PostponeDeadlineCommand;
 import dev.pando.cli.remote.ReconfigureCommand;
 import dev.pando.cli.remote.RemoveCommand;
+import dev.pando.cli.remote.ReplaceStateCommand;
 import dev.pando.cli.remote.RetireCommand;
 import dev.pando.cli.remote.SkipCommand;
 import dev.pando.cli.remote.StatusCommand;
@@ -61,7 +63,7 @@ final class Commands {
     private static final List<String> NAMES = List.of("""
         run start resume join host append tail get put delete list watch quota lock locks unlock elect queue
         counter status members leave remove transfer reconfigure skip postpone-deadline
-        retire groups replace recover backup
+        retire replace-state dismiss-alarm groups replace recover backup
         compact verify dump export repair certs access shell completion version help
         """.split("\\s"));
 
@@ -152,6 +154,8 @@ final class Commands {
             case "skip" -> new SkipCommand(environment);
             case "postpone-deadline" -> new PostponeDeadlineCommand(environment);
             case "retire" -> new RetireCommand(environment);
+            case "replace-state" -> new ReplaceStateCommand(environment);
+            case "dismiss-alarm" -> new DismissAlarmCommand(environment);
             case "groups" -> new GroupsCommand();
             case "replace" -> new MemberCommand.Replace(environment);
             case "recover" -> new RecoverCommand(environment);

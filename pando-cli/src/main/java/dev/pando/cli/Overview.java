@@ -53,6 +53,8 @@ final class Overview {
           skip         Skip the command that halted a state machine
           postpone-deadline  Postpone the deadline that halted a state machine
           retire       Retire a state machine permanently
+          replace-state  Replace the state of a member that has diverged
+          dismiss-alarm  Dismiss the alarm about a disputed result
           groups       List, create, delete, rebalance and drain the groups of hosts
           certs        Create a certificate authority and TLS certificates
           access       Test an access file, or create a token for it

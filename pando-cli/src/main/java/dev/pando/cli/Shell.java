@@ -12,10 +12,12 @@ import dev.pando.cli.map.WatchCommand;
 import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.remote.BackupCommand;
 import dev.pando.cli.remote.CompactCommand;
+import dev.pando.cli.remote.DismissAlarmCommand;
 import dev.pando.cli.remote.MembersCommand;
 import dev.pando.cli.remote.PostponeDeadlineCommand;
 import dev.pando.cli.remote.ReconfigureCommand;
 import dev.pando.cli.remote.RemoveCommand;
+import dev.pando.cli.remote.ReplaceStateCommand;
 import dev.pando.cli.remote.RetireCommand;
 import dev.pando.cli.remote.SkipCommand;
 import dev.pando.cli.remote.StatusCommand;
@@ -124,6 +126,8 @@ final class Shell implements AutoCloseable {
                 .addSubcommand(new SkipCommand(environment))
                 .addSubcommand(new PostponeDeadlineCommand(environment))
                 .addSubcommand(new RetireCommand(environment))
+                .addSubcommand(new ReplaceStateCommand(environment))
+                .addSubcommand(new DismissAlarmCommand(environment))
                 .addSubcommand(new BackupCommand(environment))
                 .addSubcommand(new CompactCommand(environment))
                 .addSubcommand(new HelpCommand())

@@ -83,6 +83,16 @@ final class FakeClient implements PandoClient {
     }
 
     @Override
+    public void replaceState(MemberId member) {
+        cluster.replaceState(member);
+    }
+
+    @Override
+    public void dismissAlarm() {
+        cluster.dismissAlarm();
+    }
+
+    @Override
     public void leave() {
         cluster.left++;
     }

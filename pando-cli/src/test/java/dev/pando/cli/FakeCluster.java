@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** An in-memory log that commits immediately, behind the library's interfaces. Any thread may use it. */
@@ -53,18 +54,22 @@ public final class FakeCluster implements PandoFacade {
     public boolean recoversWitness;
 
     /** If set, a backup throws this exception after writing its bytes. */
-    @Nullable IOException backupFailure;
+    @Nullable
+    IOException backupFailure;
 
     /** How many more backups lose their member. */
     int lostBackups;
 
     /** If set, membership changes and leadership transfers throw this exception. */
-    @Nullable RuntimeException failure;
+    @Nullable
+    RuntimeException failure;
 
     /** An optional third member. */
-    @Nullable MemberId third;
+    @Nullable
+    MemberId third;
 
-    @Nullable MachinesStatus machines;
+    @Nullable
+    MachinesStatus machines;
 
     /** The append count in the status. */
     long appends;
@@ -76,6 +81,14 @@ public final class FakeCluster implements PandoFacade {
     String otherState = "unreachable";
 
     long otherMatchIndex = -1;
+
+    /** Rewrites each status. */
+    UnaryOperator<Status> statusEditor = status -> status;
+
+    /** The members whose state a client has asked to replace, including the requests that failed. */
+    final List<MemberId> replaced = new ArrayList<>();
+
+    int dismissals;
 
     /** The highest protocol level that the leader knows. */
     int highestLevel = 1;
@@ -130,6 +143,16 @@ public final class FakeCluster implements PandoFacade {
         transferred.add(target);
     }
 
+    synchronized void replaceState(MemberId member) {
+        replaced.add(member);
+        fail();
+    }
+
+    synchronized void dismissAlarm() {
+        fail();
+        dismissals++;
+    }
+
     private void fail() {
         if (failure != null) {
             throw failure;
@@ -147,7 +170,7 @@ public final class FakeCluster implements PandoFacade {
         if (third != null) {
             members.add(new Status.MemberStatus(third, "host:10242", thirdRole, "catching-up", 1, 1, 2, 700, 1));
         }
-        return new Status(
+        return statusEditor.apply(new Status(
                 CLUSTER,
                 MEMBER,
                 TERM + transferred.size(),
@@ -163,7 +186,7 @@ public final class FakeCluster implements PandoFacade {
                 "",
                 vitals(),
                 List.of(new MemberEvent(
-                        1, 4_000, MemberEvent.Kind.LEADER, TERM, Optional.of(leader), "Leads in term " + TERM + ".")));
+                        1, 4_000, MemberEvent.Kind.LEADER, TERM, Optional.of(leader), "Leads in term " + TERM + "."))));
     }
 
     private Vitals vitals() {

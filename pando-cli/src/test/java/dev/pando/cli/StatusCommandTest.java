@@ -19,7 +19,7 @@ final class StatusCommandTest {
                         {"clusterId":"00000000000000c100000000000000c2","member":"1a2b3c4d000000000000000000000001",
                         "term":1,"leader":"1a2b3c4d000000000000000000000001","commitIndex":2,"appliedIndex":2,
                         "lastIndex":2,"canCommit":true,"obstacle":"","spareVoters":0,"protocolLevel":1,
-                        "access":{"mode":"off","hash":"","problem":"","denials":0},"members":[
+                        "access":{"mode":"off","hash":"","problem":"","denials":0},"alarms":[],"members":[
                         {"id":"1a2b3c4d000000000000000000000001","address":"127.0.0.1:10240","role":"leader","witness":false,
                         "state":"ok","matchIndex":2,"lag":0,"percent":100,"lastContactMs":0,"roundTripMicros":0,
                         "protocolLevel":1,"access":{"mode":"off","hash":"","problem":"","denials":0}},

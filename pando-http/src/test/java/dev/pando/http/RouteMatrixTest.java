@@ -54,7 +54,7 @@ class RouteMatrixTest {
             admin one PUT /quota
             admin one DELETE /quota
             admin all DELETE /members/{id}
-            admin all POST /reconfiguration /leadership /skip /postponement /compaction
+            admin all POST /reconfiguration /leadership /skip /postponement /compaction /replace-state /dismiss-alarm
             admin any POST /retirement
             """;
 

@@ -38,6 +38,8 @@ final class MainTest {
             "skip",
             "postpone-deadline",
             "retire",
+            "replace-state",
+            "dismiss-alarm",
             "compact",
             "verify",
             "dump",

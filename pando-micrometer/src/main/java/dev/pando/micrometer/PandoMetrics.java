@@ -121,8 +121,10 @@ public final class PandoMetrics implements MeterBinder {
                             status.machines().filter(m -> m.haltedIndex() != 0).isPresent() ? 1 : 0);
             gauge(
                     "pando.machines.diverged",
-                    "State machines whose results have differed from those of a current member.",
+                    "State machines that are under an alarm, because their results have differed.",
                     status -> status.vitals().divergedMachines());
+            gauge("pando.alarms", "Alarms that wait for an operator.", status -> status.alarms()
+                    .size());
             gauge(
                     "pando.machines.partly.compared",
                     "State machines whose results are compared only in part with another member's.",

@@ -97,8 +97,10 @@ final class StopBlockers {
                 || own.memberState().equals("halted")) {
             return false;
         }
-        boolean isOnlyVoter =
-                group.replicas().stream().filter(StopBlockers::isVoter).toList().equals(List.of(own));
+        boolean isOnlyVoter = group.replicas().stream()
+                .filter(replica -> Roles.isVoter(replica.role()))
+                .toList()
+                .equals(List.of(own));
         return alarms.stream().anyMatch(alarm -> alarm.kind() == Trouble.Kind.RESULTS_DISPUTED)
                 || (isOnlyVoter && own.problem().isEmpty());
     }

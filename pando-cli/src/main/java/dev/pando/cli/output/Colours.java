@@ -30,7 +30,7 @@ public enum Colours {
         return switch (state.replaceAll(" .*", "")) {
             case "ok" -> in(GREEN, state);
             case "unreachable", "disk-full", "stalled", "halted", "stuck" -> in(RED, state);
-            case "probing", "catching-up", "repairing" -> in(YELLOW, state);
+            case "probing", "catching-up", "repairing", "replaying" -> in(YELLOW, state);
             default -> state;
         };
     }

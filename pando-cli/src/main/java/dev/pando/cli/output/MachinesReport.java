@@ -6,7 +6,6 @@ import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MachinesStatus.Versions;
 import dev.pando.Status;
-import dev.pando.Status.MemberStatus;
 import dev.pando.cli.support.TerminalText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -80,18 +79,13 @@ final class MachinesReport {
             case "postpone-deadline" ->
                 "If the deadline fails on every member, gain time for a fix with `" + command(machine) + " --for 1h`.";
             case "restart" -> "Remove the cause, and restart the member.";
+            case "replace-state" -> "Remove the cause, and run the alarm's command.";
             default -> "The member resumes once it has copied a healthy leader's snapshot.";
         };
     }
 
     private String command(MachineStatus machine) {
-        String via = status.members().stream()
-                .filter(member -> member.id().equals(status.self()))
-                .map(MemberStatus::address)
-                .findAny()
-                .orElse("HOST:PORT");
-        return "pando " + machine.remedy() + " " + machine.haltedIndex() + (group == null ? "" : " --group " + group)
-                + " --via " + via;
+        return "pando " + machine.remedy() + " " + machine.haltedIndex() + StatusReport.flags(status, group);
     }
 
     private static void addVersions(ObjectNode machine, Versions versions) {

@@ -2,13 +2,17 @@ package dev.pando.cli.output;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Alarm;
 import dev.pando.MemberEvent;
 import dev.pando.Status;
 import dev.pando.Status.MemberStatus;
+import dev.pando.cli.support.TerminalText;
 import dev.pando.core.membership.MemberId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Renders a cluster status as text or JSON. */
@@ -31,6 +35,14 @@ public final class StatusReport {
         node.put("spareVoters", status.spareVoters());
         node.put("protocolLevel", status.protocolLevel());
         node.set("access", AccessReport.json(Optional.of(status.access())));
+        ArrayNode alarms = node.putArray("alarms");
+        for (Alarm alarm : status.alarms()) {
+            ObjectNode each = alarms.addObject();
+            each.put("kind", alarm.kind().name().toLowerCase(Locale.ROOT));
+            alarm.members().stream().map(MemberId::toString).forEach(each.putArray("members")::add);
+            each.put("message", alarm.message());
+            each.put("command", command(alarm, status, group));
+        }
         ArrayNode members = node.putArray("members");
         for (MemberStatus member : status.members()) {
             ObjectNode each = members.addObject();
@@ -87,7 +99,10 @@ public final class StatusReport {
                     known(member.lastContactMs(), " ms"),
                     VitalsReport.millis(member.roundTripMicros())));
         }
-        return divergenceWarning(status, colours)
+        return alarms(status, group)
+                        .lines()
+                        .map(line -> colours.error(line) + System.lineSeparator())
+                        .collect(Collectors.joining())
                 + summary(status, group)
                 + System.lineSeparator()
                 + table
@@ -97,16 +112,28 @@ public final class StatusReport {
                 + VitalsReport.text(status, before);
     }
 
-    /** Members that disagree without a majority keep running, so their states do not show the problem. */
-    private static String divergenceWarning(Status status, Colours colours) {
-        long count = status.vitals().divergedMachines();
-        if (count <= 0) {
-            return "";
-        }
-        String warning =
-                "DIVERGED    the members' results have differed in " + count + " of the state machines, even if"
-                        + " all are ok below. See the log of " + named(status, status.self());
-        return colours.error(warning) + System.lineSeparator();
+    /** Returns two lines for each alarm: its message, and the command that settles it. */
+    public static String alarms(Status status, @Nullable String group) {
+        return status.alarms().stream()
+                .map(alarm -> "ALARM       %s%n            To settle it: %s%n"
+                        .formatted(
+                                TerminalText.escape(alarm.message()),
+                                TerminalText.escape(command(alarm, status, group))))
+                .collect(Collectors.joining());
+    }
+
+    private static String command(Alarm alarm, Status status, @Nullable String group) {
+        return alarm.command() + (alarm.kind() == Alarm.Kind.DISPUTED ? " --yes" : "") + flags(status, group);
+    }
+
+    /** Returns the flags that send a command to the reporting member, after a space. */
+    static String flags(Status status, @Nullable String group) {
+        String via = status.members().stream()
+                .filter(member -> member.id().equals(status.self()))
+                .map(MemberStatus::address)
+                .findAny()
+                .orElse("HOST:PORT");
+        return (group == null ? "" : " --group " + group) + " --via " + via;
     }
 
     /** The status has the state machines of the reporting member only. */

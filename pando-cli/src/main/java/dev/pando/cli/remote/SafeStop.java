@@ -1,5 +1,6 @@
 package dev.pando.cli.remote;
 
+import dev.pando.Alarm;
 import dev.pando.Members;
 import dev.pando.PandoClient;
 import dev.pando.Status;
@@ -7,6 +8,7 @@ import dev.pando.Status.MemberStatus;
 import dev.pando.cli.options.FullDiskTimeout;
 import dev.pando.cli.options.MemberSelector;
 import dev.pando.cli.output.Roles;
+import dev.pando.cli.output.StatusReport;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.core.membership.MemberId;
@@ -17,8 +19,12 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Waits until a member can stop without becoming the second voter that is missing. Runs on the command's thread. */
+/**
+ * Waits until a member can stop without becoming the second voter that is missing, and without taking away what may be
+ * the only right state. Runs on the command's thread.
+ */
 final class SafeStop {
     private static final int POLL_MS = 1000;
     private static final Set<String> UNHEALTHY = Set.of("halted", "stuck", "disk-full");
@@ -32,7 +38,12 @@ final class SafeStop {
      * @param progress receives a line whenever the reason for waiting changes
      */
     static Status await(
-            PandoClient client, String name, Duration timeout, FullDiskTimeout fullDisk, PrintStream progress)
+            PandoClient client,
+            @Nullable String group,
+            String name,
+            Duration timeout,
+            FullDiskTimeout fullDisk,
+            PrintStream progress)
             throws InterruptedException {
         Status status = client.status();
         MemberId member = MemberSelector.find(name, Members.of(status)).id();
@@ -41,14 +52,17 @@ final class SafeStop {
         String reported = "";
         while (true) {
             String reason;
-            if (isLeadersView(status)) {
+            if (mayHoldOnlyRightState(status, member)) {
+                couldCommitNanos = System.nanoTime(); // a failure would let a preStop hook stop the member
+                reason = "an operator to settle the alarm: this member may hold the only right state";
+            } else if (isLeadersView(status)) {
                 couldCommitNanos = System.nanoTime();
                 List<MemberStatus> missing = missingVoters(status, member, earlierCommitIndex);
-                boolean isSafe = missing.isEmpty() && !leavesOnlyWitnesses(status, member);
+                boolean isSafe = missing.isEmpty() && !leavesNoFullVoter(status, member);
                 if (isSafe || !countsForQuorum(status, member)) {
                     return status;
                 }
-                reason = missing.isEmpty() ? "another full voter: only witnesses would remain" : describe(missing);
+                reason = missing.isEmpty() ? "another full voter: none would remain" : describe(missing);
                 fullDisk.check(missing.stream().anyMatch(each -> each.state().equals("disk-full")), reason);
             } else if (Duration.ofNanos(System.nanoTime() - couldCommitNanos).compareTo(timeout) >= 0) {
                 throw new CommandException(
@@ -58,9 +72,10 @@ final class SafeStop {
             } else {
                 reason = "a leader with a quorum";
             }
-            if (!reason.equals(reported)) {
-                progress.println("waiting for " + reason);
-                reported = reason;
+            String report = "waiting for %s%n%s".formatted(reason, StatusReport.alarms(status, group));
+            if (!report.equals(reported)) {
+                report.lines().forEach(progress::println);
+                reported = report;
             }
             earlierCommitIndex = status.commitIndex();
             boolean unused = new CountDownLatch(1).await(POLL_MS, TimeUnit.MILLISECONDS);
@@ -75,19 +90,39 @@ final class SafeStop {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Witnesses may keep the quorum, but cannot serve. An unhealthy member may still stop, to receive its fix. */
-    private static boolean leavesOnlyWitnesses(Status status, MemberId stopping) {
+    /** In a dispute, any full member may be the one that is right. A halted one may stop, to receive its fix. */
+    private static boolean mayHoldOnlyRightState(Status status, MemberId id) {
+        return status.alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.DISPUTED)
+                && !isOutvoted(status, id)
+                && status.members().stream()
+                        .anyMatch(member -> member.id().equals(id)
+                                && !member.isWitness()
+                                && !member.state().equals("halted"));
+    }
+
+    static boolean isOutvoted(Status status, MemberId id) {
+        return status.alarms().stream()
+                .anyMatch(alarm ->
+                        alarm.kind() == Alarm.Kind.OUTVOTED && alarm.members().contains(id));
+    }
+
+    /**
+     * Witnesses may keep the quorum, but cannot serve. An unhealthy member may still stop, to receive its fix. So may
+     * the only voter, unless its state is needed to settle an alarm.
+     */
+    private static boolean leavesNoFullVoter(Status status, MemberId stopping) {
         List<MemberStatus> remaining = status.members().stream()
                 .filter(member -> Roles.isVoter(member.role()) && !member.id().equals(stopping))
                 .toList();
         return isHealthy(status, stopping)
-                && !remaining.isEmpty()
+                && (!remaining.isEmpty() || !status.alarms().isEmpty())
                 && remaining.stream().allMatch(MemberStatus::isWitness);
     }
 
     private static boolean isHealthy(Status status, MemberId id) {
-        return status.members().stream()
-                .noneMatch(member -> member.id().equals(id) && UNHEALTHY.contains(member.state()));
+        return !isOutvoted(status, id)
+                && status.members().stream()
+                        .noneMatch(member -> member.id().equals(id) && UNHEALTHY.contains(member.state()));
     }
 
     /** Only the leader knows the state of every member. */
@@ -113,18 +148,21 @@ final class SafeStop {
                 .filter(member -> isHealthy || Roles.isVoter(member.role()))
                 .filter(member -> !Roles.isVoter(member.role())
                         || !keepsUp(member, earlierCommitIndex)
-                        || (isHealthy && UNHEALTHY.contains(member.state())))
+                        || (isHealthy && !isHealthy(status, member.id()))
+                        || (isHealthy && member.state().equals("replaying")))
                 .toList();
     }
 
     /**
      * Under load a healthy follower is often a few entries behind, so it only needs what was committed one poll ago. An
      * unhealthy member that stores entries suffices for restarting another one: otherwise no fix could be deployed.
+     * So does a replaying one, whose results the unhealthy member may be unable to confirm.
      */
     private static boolean keepsUp(MemberStatus member, long earlierCommitIndex) {
         return switch (member.state()) {
             case "ok" -> true;
-            case "catching-up", "halted", "stuck", "disk-full" -> member.matchIndex() >= earlierCommitIndex;
+            case "catching-up", "replaying", "halted", "stuck", "disk-full" ->
+                member.matchIndex() >= earlierCommitIndex;
             default -> false;
         };
     }

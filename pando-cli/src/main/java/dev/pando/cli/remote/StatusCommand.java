@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
                     + " that responds.",
             "With --json: one object with clusterId, member (the reporting member), term, leader,"
                     + " commitIndex, appliedIndex, lastIndex, canCommit, obstacle (why commits are blocked),"
-                    + " spareVoters (voter failures tolerated), protocolLevel, members, machines (state machines,"
+                    + " spareVoters (voter failures tolerated), protocolLevel, alarms (each with kind, members, message and command),"
+                    + " members, machines (state machines,"
                     + " if any, each under details), vitals (metrics) and events (recent elections, membership changes and faults)."
                     + " Each member has id, address, role, state, matchIndex, lag (entries behind the leader),"
                     + " percent (of the log replicated), lastContactMs, roundTripMicros and protocolLevel"
@@ -54,6 +55,7 @@ public final class StatusCommand extends RemoteCommand implements FollowingComma
             names = "--wait-to-stop",
             paramLabel = MemberSelector.LABEL,
             description = "First wait until this member can be stopped: every other voter is healthy and has caught up."
+                    + " While an alarm disputes a result, only a witness or a halted member can be stopped."
                     + " Exits with 4 if the cluster has no quorum for --timeout." + FullDiskTimeout.HELP
                     + " ID is " + MemberSelector.DESCRIPTION)
     private @Nullable String stopping;
@@ -74,6 +76,7 @@ public final class StatusCommand extends RemoteCommand implements FollowingComma
                     ? connected.status()
                     : SafeStop.await(
                             connected,
+                            client.group(),
                             stopping,
                             client.timeout(),
                             new FullDiskTimeout(spec, environment, stopping, client.timeout()),

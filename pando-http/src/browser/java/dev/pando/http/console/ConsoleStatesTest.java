@@ -168,6 +168,24 @@ final class ConsoleStatesTest {
     }
 
     @Test
+    void alarmIsShownAsTextWithItsCommand() {
+        FakeMember member =
+                FakeMember.of(member(1, "leader", "ok"), member(2, "voter", "replaying"), member(3, "voter", "ok"));
+        member.overrideStatus("""
+                {"alarms": [{"kind": "disputed", "members": [], "message": "The results of '<b>seats' differ.",
+                             "command": "pando replace-state MEMBER --yes --via :10001"}]}
+                """);
+
+        open(member);
+
+        assertThat(verdict()).hasText("Alarm: the members' results differ");
+        assertThat(page.locator("#verdict .detail")).hasText("The results of '<b>seats' differ.");
+        assertThat(page.locator("#verdict")).containsText("run: pando replace-state MEMBER --yes --via :10001");
+        assertThat(page.locator("#grove svg"))
+                .hasAttribute("aria-label", ":10001 leading; :10002 replaying; :10003 following");
+    }
+
+    @Test
     void lostQuorumTakesPrecedenceOverAHalt() {
         FakeMember member = FakeMember.of(
                 member(1, "leader", "ok"), member(2, "voter", "unreachable"), member(3, "voter", "unreachable"));

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
 /**
- * The endpoints that skip a command, postpone a deadline and retire a state machine. A name is sent in the body, because clients and proxies
- * rewrite some valid names in a path, such as {@code ..}.
+ * The endpoints that skip a command, postpone a deadline, retire a state machine and settle an alarm. A name is sent in
+ * the body, because clients and proxies rewrite some valid names in a path, such as {@code ..}.
  */
 final class MachineEndpoints {
     private static final long MAX_DELAY_MS = Duration.ofDays(365).toMillis();
@@ -32,7 +32,9 @@ final class MachineEndpoints {
         return List.of(
                 Route.guarded("POST", "/skip", this::skip),
                 Route.guarded("POST", "/postponement", this::postpone),
-                Route.guarded("POST", "/retirement", this::retire));
+                Route.guarded("POST", "/retirement", this::retire),
+                Route.guarded("POST", "/replace-state", this::replaceState),
+                Route.guarded("POST", "/dismiss-alarm", this::dismissAlarm));
     }
 
     private void skip(Exchange exchange) {
@@ -71,5 +73,17 @@ final class MachineEndpoints {
             return member.retireAsync(name.textValue());
         });
         exchange.then(retired, done -> exchange.respond(204));
+    }
+
+    private void replaceState(Exchange exchange) {
+        CompletableFuture<Void> replaced = exchange.jsonBody("member")
+                .thenCompose(body -> member.replaceStateAsync(
+                        MemberEndpoints.id(body.path("member").asText())));
+        exchange.then(replaced, done -> exchange.respond(204));
+    }
+
+    private void dismissAlarm(Exchange exchange) {
+        CompletableFuture<Void> dismissed = exchange.jsonBody().thenCompose(body -> member.dismissAlarmAsync());
+        exchange.then(dismissed, done -> exchange.respond(204));
     }
 }

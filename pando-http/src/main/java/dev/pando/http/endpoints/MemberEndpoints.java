@@ -160,7 +160,7 @@ final class MemberEndpoints {
         });
     }
 
-    private static MemberId id(String text) {
+    static MemberId id(String text) {
         try {
             return MemberId.parse(text);
         } catch (IllegalArgumentException e) {

@@ -25,7 +25,7 @@ public final class HostApi implements Api {
 
     /** The paths that a client of a single member might try. */
     private static final Pattern OF_GROUP_ONLY = Pattern.compile(
-            "/(log|map|keys|transaction|events|reconfiguration"
+            "/(log|map|keys|transaction|events|reconfiguration|replace-state|dismiss-alarm"
                     + "|leadership|skip|postponement|retirement|compaction|quota|(sessions|members|locks|elections|queues|counters)(/.*)?)");
 
     private final GroupApis groups;

@@ -41,7 +41,7 @@ public final class RouteRules {
         add(MONITOR, NAMED_GROUP, "GET", "/groups/{group}");
         add(ADMIN, WHOLE_GROUP, "DELETE", "/members/{id}");
         add(ADMIN, WHOLE_GROUP, "POST", "/reconfiguration", "/leadership", "/compaction");
-        add(ADMIN, WHOLE_GROUP, "POST", "/skip", "/postponement");
+        add(ADMIN, WHOLE_GROUP, "POST", "/skip", "/postponement", "/replace-state", "/dismiss-alarm");
         add(ADMIN, ANY_MACHINE, "POST", "/retirement"); // Admission checks the state machine that the body names
         add(READ, WHOLE_GROUP, "GET", "/log");
         add(WRITE, WHOLE_GROUP, "POST", "/log");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.AccessRole;
 import dev.pando.AccessStatus;
+import dev.pando.Alarm;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MachinesStatus.Versions;
 import dev.pando.Member;
@@ -18,6 +19,7 @@ import dev.pando.http.context.ServerContext;
 import dev.pando.http.json.Json;
 import dev.pando.http.streams.WatchedMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -46,6 +48,8 @@ public final class StatusJson {
         node.put("protocolLevel", status.protocolLevel());
         members(node, status);
         node.put("obstacle", status.obstacle());
+        ArrayNode alarms = node.putArray("alarms");
+        status.alarms().forEach(alarm -> alarms.add(alarm(status, member.group(), alarm, rights)));
         node.set("vitals", Json.known(status.vitals()));
         node.putNull("machines");
         status.machines().ifPresent(machines -> {
@@ -118,7 +122,9 @@ public final class StatusJson {
                 .put("remedy", machine.remedy())
                 .put(
                         "skipCommand",
-                        machine.remedy().equals("skip") ? skipCommand(status, group, machine.haltedIndex()) : null);
+                        machine.remedy().equals("skip")
+                                ? "pando skip " + machine.haltedIndex() + flags(status, group)
+                                : null);
         addVersions(node, machine.versions());
         return node;
     }
@@ -133,13 +139,23 @@ public final class StatusJson {
         }
     }
 
-    private static String skipCommand(Status status, Optional<String> group, long index) {
+    private static ObjectNode alarm(Status status, Optional<String> group, Alarm alarm, Rights rights) {
+        ObjectNode node = Json.object();
+        node.put("kind", alarm.kind().name().toLowerCase(Locale.ROOT));
+        alarm.members().stream().map(MemberId::toString).forEach(node.putArray("members")::add);
+        node.put("message", shown(alarm.message(), rights.hasOnWholeGroup(AccessRole.READ)));
+        String confirmation = alarm.kind() == Alarm.Kind.DISPUTED ? " --yes" : "";
+        return node.put("command", alarm.command() + confirmation + flags(status, group));
+    }
+
+    /** Returns the flags that send a CLI command to the reporting member, after a space. */
+    private static String flags(Status status, Optional<String> group) {
         String via = status.members().stream()
                 .filter(member -> member.id().equals(status.self()))
                 .map(MemberStatus::address)
                 .findAny()
                 .orElse("HOST:PORT");
-        return "pando skip " + index + group.map(name -> " --group " + name).orElse("") + " --via " + via;
+        return group.map(name -> " --group " + name).orElse("") + " --via " + via;
     }
 
     public static ObjectNode members(Status status) {

@@ -23,9 +23,9 @@ export function troubles(status, own, called, events) {
   return [
     ...noQuorum(status, called),
     ...leadingWitness(status, called),
+    ...alarms(status, own),
     ...halted(new Map([[status.leader ?? own.self, status.machines], [own.self, own.machines]]), called),
     ...haltedElsewhere(status, own, called),
-    ...diverged(own, events),
     ...silent(status, called),
     ...impaired(status, called),
     ...failed(events),
@@ -123,26 +123,23 @@ function haltRemedy(machine) {
   if (machine.remedy === "postpone-deadline") {
     return "Restart the member with an application version that can handle the deadline. If all members halt at this entry, pando postpone-deadline gains time for that.";
   }
+  if (machine.remedy === "replace-state") {
+    return "Remove the cause, and run the alarm's command.";
+  }
   if (machine.remedy?.startsWith("await-snapshot")) {
     return "The member resumes once it has copied a healthy leader's snapshot.";
   }
   return "Remove the cause, and restart the member.";
 }
 
-/** Reports results that have differed between the member that serves the page and another. */
-function diverged(own, events) {
-  if (!(own.vitals?.divergedMachines > 0)) {
-    return [];
-  }
-  const latest = events.findLast((event) => event.type === "diverged");
-  return [
-    {
-      level: "bad",
-      title: "Members have diverged",
-      detail: latest === undefined ? "A command's result has differed between members." : printable(latest.detail),
-      remedy: "A member that a majority contradicts repairs itself; fix the cause. Otherwise members may return different data until the diverged ones are replaced. Each member's log names them.",
-    },
-  ];
+/** A leader of an older version reports no alarms, so the member that serves the page adds its own. */
+function alarms(status, own) {
+  return (status.alarms?.length ? status.alarms : (own.alarms ?? [])).map((alarm) => ({
+    level: "bad",
+    title: `Alarm: ${alarm.kind === "outvoted" ? "a member has diverged" : "the members' results differ"}`,
+    detail: printable(alarm.message),
+    remedy: `${alarm.kind === "outvoted" ? "Remove the cause" : "Remove the cause, choose the member whose state is wrong"}, and run: ${printable(alarm.command)}`,
+  }));
 }
 
 /** Reports the members whose halt the leader knows of, but whose details only their own consoles have. */

@@ -39,7 +39,7 @@ export function condition(member, { leader }) {
   if (IMPAIRED.has(member.state)) {
     return IMPAIRED.get(member.state);
   }
-  if (member.state === "halted" || member.state === "stuck") {
+  if (["halted", "stuck", "replaying"].includes(member.state)) {
     return member.state;
   }
   if (member.role === "leader") {

@@ -1,0 +1,31 @@
+package dev.pando.cli.remote;
+
+import dev.pando.PandoClient;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CliContext;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "dismiss-alarm",
+        description = {
+            "Ends the alarm about a disputed result, and keeps every member's state. The next result that differs"
+                    + " raises the alarm again. Fails if a member is outvoted, which needs `pando replace-state`.",
+            "With --json: one object with dismissed (true)."
+        })
+public final class DismissAlarmCommand extends RemoteCommand {
+    @Option(names = "--json", description = "Print one JSON object.")
+    private boolean json;
+
+    public DismissAlarmCommand(CliContext environment) {
+        super(environment);
+    }
+
+    @Override
+    void run() {
+        try (PandoClient connected = connect()) {
+            runOnMachine(connected::dismissAlarm);
+        }
+        environment.println(json ? Json.line(Json.object().put("dismissed", true)) : "the alarm is dismissed");
+    }
+}

@@ -1,0 +1,92 @@
+package dev.pando.cli.remote;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Members;
+import dev.pando.OutcomeUnknownException;
+import dev.pando.PandoClient;
+import dev.pando.Status;
+import dev.pando.cli.options.MemberSelector;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandException;
+import dev.pando.core.membership.MemberId;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "replace-state",
+        description = {
+            "Discards the state of a member's state machines, and copies the leader's. This settles the alarms about"
+                    + " that member. Remove the cause of the divergence first. Waits until the copy is complete, however"
+                    + " long that takes. The member and the one at --via need release 0.5 or later.",
+            "With --json: one object with member (the id), address and replaced (true or false)."
+        })
+public final class ReplaceStateCommand extends RemoteCommand {
+    private static final int POLL_MS = 1000;
+
+    @Option(
+            names = "--yes",
+            description = "Replace the state even if no majority has outvoted the member. Without this option, such a"
+                    + " member is left unchanged.")
+    private boolean isConfirmed;
+
+    @Option(names = "--json", description = "Print one JSON object.")
+    private boolean json;
+
+    @Parameters(paramLabel = "MEMBER", description = "The member whose state is wrong: " + MemberSelector.DESCRIPTION)
+    private String name = "";
+
+    public ReplaceStateCommand(CliContext environment) {
+        super(environment);
+    }
+
+    @Override
+    void run() throws InterruptedException {
+        try (PandoClient connected = connect()) {
+            Status status = connected.status();
+            MemberSelector member = MemberSelector.find(name, Members.of(status));
+            boolean replaces = isConfirmed || SafeStop.isOutvoted(status, member.id());
+            if (replaces) {
+                replace(connected, member);
+            }
+            ObjectNode result = Json.object()
+                    .put("member", member.id().toString())
+                    .put("address", member.address())
+                    .put("replaced", replaces);
+            String text = replaces
+                    ? "the state of member " + member + " is replaced"
+                    : "nothing was changed, because no majority has outvoted member " + member
+                            + "; add --yes to discard its state permanently";
+            environment.println(json ? Json.line(result) : text);
+        }
+    }
+
+    /** A large copy outlasts the client's timeout. A retry could start a second copy, so this watches the first one. */
+    private void replace(PandoClient connected, MemberSelector member) throws InterruptedException {
+        try {
+            runOnMachine(() -> connected.replaceState(member.id()));
+        } catch (CommandException e) {
+            if (!(e.getCause() instanceof OutcomeUnknownException)
+                    || !isIn(connected.status(), member.id(), Set.of("repairing"))) {
+                throw e;
+            }
+            environment.err().println("waiting for member " + member + " to copy the leader's state");
+            Status status;
+            do {
+                boolean unused = new CountDownLatch(1).await(POLL_MS, TimeUnit.MILLISECONDS);
+                status = connected.status();
+            } while (isIn(status, member.id(), Set.of("repairing", "probing", "catching-up", "unknown")));
+            if (!isIn(status, member.id(), Set.of("ok", "replaying"))) {
+                throw e;
+            }
+        }
+    }
+
+    private static boolean isIn(Status status, MemberId id, Set<String> states) {
+        return status.members().stream().anyMatch(member -> member.id().equals(id) && states.contains(member.state()));
+    }
+}
