@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tests that your {@link StateMachine} is deterministic and that its snapshots are complete. Immutable: each setter
@@ -61,6 +62,9 @@ public final class MachineSimulation<C, R> {
     private final long firstSeed;
     private final int seeds;
 
+    /** Derives the new release from the one under test, or is null if there is none. */
+    private final @Nullable Function<Subject<C, R>, Subject<?, ?>> upgrade;
+
     private MachineSimulation(
             MachineType<C, R> type,
             Supplier<? extends StateMachine<C, R>> factory,
@@ -68,7 +72,8 @@ public final class MachineSimulation<C, R> {
             QuerySource<?, ?> queries,
             SimulationOptions options,
             long firstSeed,
-            int seeds) {
+            int seeds,
+            @Nullable Function<Subject<C, R>, Subject<?, ?>> upgrade) {
         this.type = type;
         this.factory = Objects.requireNonNull(factory, "factory");
         this.commands = Objects.requireNonNull(commands, "commands");
@@ -76,6 +81,7 @@ public final class MachineSimulation<C, R> {
         this.options = Objects.requireNonNull(options, "options");
         this.firstSeed = firstSeed;
         this.seeds = seeds;
+        this.upgrade = upgrade;
     }
 
     /**
@@ -91,7 +97,7 @@ public final class MachineSimulation<C, R> {
             Supplier<? extends StateMachine<C, R>> factory,
             Function<RandomGenerator, ? extends C> commands) {
         QuerySource<C, R> none = QuerySource.ofCommandType(Objects.requireNonNull(type, "type"), null);
-        return new MachineSimulation<>(type, factory, commands, none, DEFAULT_OPTIONS, 1, DEFAULT_SEEDS);
+        return new MachineSimulation<>(type, factory, commands, none, DEFAULT_OPTIONS, 1, DEFAULT_SEEDS, null);
     }
 
     /**
@@ -129,7 +135,42 @@ public final class MachineSimulation<C, R> {
     }
 
     private MachineSimulation<C, R> withQueries(QuerySource<?, ?> source) {
-        return new MachineSimulation<>(type, factory, commands, source, options, firstSeed, seeds);
+        return new MachineSimulation<>(type, factory, commands, source, options, firstSeed, seeds, upgrade);
+    }
+
+    /**
+     * Also tests a rolling upgrade from this state machine to its next release, which may have other classes, codecs
+     * and a higher version. The new release applies each seed's log, in which the old version is active. Each release
+     * also continues from the other's snapshots, unless the upgrade moves the state from the heap to a store.
+     *
+     * <p>{@link #run} then fails at the first command after which a result, a deadline or the result of a {@linkplain
+     * #queries query} differs. Results are compared as members compare them. Where members cannot, the decoded results
+     * must agree in the fields that both have.
+     *
+     * @throws IllegalArgumentException if the new type has another name or a lower version
+     * @since 0.5
+     */
+    public <D, S> MachineSimulation<C, R> upgradeTo(
+            MachineType<D, S> newType, Supplier<? extends StateMachine<D, S>> newFactory) {
+        Objects.requireNonNull(newType, "newType");
+        Objects.requireNonNull(newFactory, "newFactory");
+        if (!newType.name().equals(type.name()) || newType.version() < type.version()) {
+            throw new IllegalArgumentException("A new release must keep the name '" + type.name()
+                    + "' and have at least version " + type.version() + ", but has '" + newType.name()
+                    + "' and version " + newType.version() + ". Create the simulation with the old release.");
+        }
+        return new MachineSimulation<>(
+                type, factory, commands, queries, options, firstSeed, seeds, old -> old.release(newType, newFactory));
+    }
+
+    /**
+     * Like {@link #upgradeTo}, for the factory of {@link dev.pando.RaftOptions#machineInDirectory}.
+     *
+     * @since 0.5
+     */
+    public <D, S> MachineSimulation<C, R> upgradeToDirectory(
+            MachineType<D, S> newType, Function<MachineContext, ? extends StateMachine<D, S>> newFactory) {
+        return upgradeTo(newType, new DirectoryFactory<>(Objects.requireNonNull(newFactory, "newFactory")));
     }
 
     /**
@@ -141,12 +182,12 @@ public final class MachineSimulation<C, R> {
         if (count < 1) {
             throw new IllegalArgumentException("The number of seeds must be at least 1, but was " + count + ".");
         }
-        return new MachineSimulation<>(type, factory, commands, queries, options, 1, count);
+        return new MachineSimulation<>(type, factory, commands, queries, options, 1, count, upgrade);
     }
 
     /** Runs only this seed, for example to repeat a failure. */
     public MachineSimulation<C, R> seed(long seed) {
-        return new MachineSimulation<>(type, factory, commands, queries, options, seed, 1);
+        return new MachineSimulation<>(type, factory, commands, queries, options, seed, 1, upgrade);
     }
 
     /**
@@ -154,7 +195,7 @@ public final class MachineSimulation<C, R> {
      * {@link FaultKind#MISTAKES} have no effect.
      */
     public MachineSimulation<C, R> options(SimulationOptions newOptions) {
-        return new MachineSimulation<>(type, factory, commands, queries, newOptions, firstSeed, seeds);
+        return new MachineSimulation<>(type, factory, commands, queries, newOptions, firstSeed, seeds, upgrade);
     }
 
     /**
@@ -165,19 +206,21 @@ public final class MachineSimulation<C, R> {
      *     states, and the seed. {@link Violation#what} is {@code Divergence}, {@code IncompleteSnapshot},
      *     {@code MutableView}, {@code MutatingQuery}, {@code BatchDependence}, {@code UnpinnedRead},
      *     {@code SharedState}, {@code StateMachineThrew}, {@code SnapshotFailed}, {@code RestoreFailed},
-     *     {@code CodecFailed}, {@code FactoryFailed} or {@code GeneratorFailed}. Any other name is one of the
-     *     simulator's checks of Pando itself
+     *     {@code CodecFailed}, {@code FactoryFailed}, {@code GeneratorFailed} or {@code IncompatibleRelease}. Any
+     *     other name is one of the simulator's checks of Pando itself
      * @throws IllegalArgumentException if a {@link QueryType} was given, but the state machine is not {@link Queryable}
      */
     public List<SimulationResult> run() {
         Subject<C, R> subject = new Subject<>(type, factory, commands, queries);
         SimulationOptions withMachines = options.logUse(LogUse.MACHINES);
         List<SimulationResult> results = new ArrayList<>();
-        Trial<C, R> first = new Trial<>(subject, options.plan().operations());
+        Subject<?, ?> newRelease = upgrade == null ? null : upgrade.apply(subject);
+        Trial<C, R> first = new Trial<>(subject, newRelease, options.plan().operations());
         for (int i = 0; i < seeds; i++) {
             long seed = firstSeed + i;
-            Trial<C, R> trial =
-                    i == 0 ? first : new Trial<>(subject, options.plan().operations());
+            Trial<C, R> trial = i == 0
+                    ? first
+                    : new Trial<>(subject, newRelease, options.plan().operations());
             withSeed(
                     seed,
                     () -> results.add(trial.run(load -> new ClusterRun(withMachines, seed, Trace.NONE, load).run())));

@@ -38,6 +38,16 @@ enum Check {
     RESTORE("RestoreFailed", "Make restore() read exactly what snapshot() or view() writes."),
     CODEC("CodecFailed", "Make decode() return a value equal to the one given to encode()."),
     CHECKSUM("CodecFailed", "Override Codec.resultChecksum, so that equal results have equal checksums."),
+    CHANGED_BEHAVIOUR(
+            "IncompatibleRelease",
+            "Raise the version of the MachineType, and keep the old behaviour while context.version() is lower."
+                    + "\nThe new codec must also decode the old commands."),
+    OLD_SNAPSHOT(
+            "IncompatibleRelease",
+            "Let the new release read all of an old snapshot or checkpoint, and change no data when it opens a store."),
+    NEW_SNAPSHOT(
+            "IncompatibleRelease",
+            "An old member may receive a new member's snapshot. Write the old format until the new version is active."),
     GENERATOR("GeneratorFailed", "Fix the generator; the state machine is not at fault.");
 
     private final String what;
@@ -54,6 +64,11 @@ enum Check {
 
     Violation violation(String problem, @Nullable Throwable cause) {
         return new Violation(what, problem + "\n" + remedy, cause);
+    }
+
+    /** Returns the text of a check's violation without its remedy. */
+    static String problemOf(Violation violation) {
+        return violation.detail().substring(0, violation.detail().lastIndexOf('\n'));
     }
 
     /** Calls the application's code, and fails this check if the code throws or returns null. */

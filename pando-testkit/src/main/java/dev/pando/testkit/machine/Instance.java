@@ -35,6 +35,10 @@ final class Instance<C, R> {
         this.machine = machine;
     }
 
+    Subject<C, R> subject() {
+        return subject;
+    }
+
     StateMachine<C, R> machine() {
         return machine;
     }

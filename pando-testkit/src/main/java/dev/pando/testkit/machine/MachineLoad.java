@@ -76,7 +76,8 @@ final class MachineLoad<C, R> implements Load {
                         entry,
                         entry.kind() == EntryKind.DATA ? entry.payload() : null,
                         subject.queries().next(queries),
-                        catalogs))
+                        catalogs,
+                        catalogs.versionAt(entry.machine(), entry.index())))
                 .toList();
     }
 

@@ -61,6 +61,16 @@ public final class QuerySource<Q, A> {
         return results;
     }
 
+    /** Returns an instance's type, with the codec that encodes the results of its queries. */
+    MachineType<?, ?> typeOfResults(Instance<?, ?> instance) {
+        MachineType<?, ?> type = instance.subject().type();
+        if (!isTyped) {
+            return type;
+        }
+        QueryType<?, ?> own = typeOf((Queryable<?, ?>) instance.machine());
+        return new MachineType<>(type.name(), own.queries(), own.results(), type.kind(), type.version());
+    }
+
     /** Returns null if the application gave no generator. */
     byte @Nullable [] next(RandomGenerator random) {
         Function<RandomGenerator, ? extends Q> source = generator;

@@ -305,7 +305,7 @@ final class ReferenceReplay<C, R> {
         }
     }
 
-    private static String text(long deadlineMs) {
+    static String text(long deadlineMs) {
         return deadlineMs == StateMachine.NO_DEADLINE ? "none" : deadlineMs + " ms";
     }
 

@@ -11,14 +11,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param command the encoded command, or null for a timer entry
  * @param query the encoded query to run after the entry, or null for none
+ * @param version the version that is active at the entry
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record Step(LogEntry entry, byte @Nullable [] command, byte @Nullable [] query, CatalogHistory catalogs) {
+record Step(LogEntry entry, byte @Nullable [] command, byte @Nullable [] query, CatalogHistory catalogs, int version) {
+
+    Step withVersion(int active) {
+        return new Step(entry, command, query, catalogs, active);
+    }
 
     /** Returns a new context with the values that members provide for this entry. */
     CommandContext context() {
         RandomGenerator random = catalogs.randomAt(entry.machine(), entry.index(), entry.term());
-        int version = catalogs.versionAt(entry.machine(), entry.index());
         return new Context(entry.index(), entry.term(), entry.timeMs(), random, version);
     }
 

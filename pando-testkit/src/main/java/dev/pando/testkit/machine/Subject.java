@@ -27,7 +27,7 @@ public final class Subject<C, R> {
     private final QuerySource<?, ?> queries;
     private final CheckedCodec<C> commands;
     private final CheckedCodec<R> results;
-    private final Directories directories = new Directories();
+    private final Directories directories;
     /** The instances that are not closed, oldest first. */
     private final Set<Instance<C, R>> open = new LinkedHashSet<>();
 
@@ -41,12 +41,28 @@ public final class Subject<C, R> {
             Supplier<? extends StateMachine<C, R>> factory,
             Function<RandomGenerator, ? extends C> commandGenerator,
             QuerySource<?, ?> queries) {
+        this(type, factory, commandGenerator, queries, new Directories());
+    }
+
+    private Subject(
+            MachineType<C, R> type,
+            Supplier<? extends StateMachine<C, R>> factory,
+            Function<RandomGenerator, ? extends C> commandGenerator,
+            QuerySource<?, ?> queries,
+            Directories directories) {
+        this.directories = directories;
         this.type = type;
         this.factory = factory;
         this.commandGenerator = commandGenerator;
         this.queries = queries;
         this.commands = new CheckedCodec<>(type.commands(), "The command codec");
         this.results = new CheckedCodec<>(type.results(), "The result codec");
+    }
+
+    /** Returns another release of this state machine, which gets its commands, queries and checkpoints from this one. */
+    public <D, S> Subject<D, S> release(MachineType<D, S> other, Supplier<? extends StateMachine<D, S>> otherFactory) {
+        Function<RandomGenerator, D> decoded = random -> other.commands().decode(nextCommand(random));
+        return new Subject<>(other, otherFactory, decoded, queries, directories);
     }
 
     MachineType<C, R> type() {
@@ -112,7 +128,7 @@ public final class Subject<C, R> {
     }
 
     /** Does nothing if the instance is closed. */
-    void close(Instance<C, R> instance) {
+    void close(Instance<?, ?> instance) {
         if (open.remove(instance)) {
             instance.close();
         }
@@ -143,7 +159,15 @@ public final class Subject<C, R> {
 
     /** @param after names the last entry that the snapshot covers, for messages */
     Instance<C, R> restore(byte[] snapshot, Supplier<String> after) {
-        if (takesCheckpoints()) {
+        return restore(snapshot, takesCheckpoints(), after);
+    }
+
+    /** @param isCheckpoint whether the release that took the snapshot takes checkpoints */
+    Instance<C, R> restore(byte[] snapshot, boolean isCheckpoint, Supplier<String> after) {
+        if (isCheckpoint && !takesCheckpoints()) {
+            throw Check.RESTORE.violation("Only a FileStateMachine with a directory can open a checkpoint.");
+        }
+        if (isCheckpoint) {
             return create(
                     directories.restore(snapshot),
                     Check.INCOMPLETE_CHECKPOINT,

@@ -3,6 +3,7 @@ package dev.pando.testkit.machine;
 import dev.pando.testkit.SimulationResult;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.workload.Load;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -11,11 +12,14 @@ import org.jspecify.annotations.Nullable;
 /** Tests a state machine with one seed: runs the cluster, then audits its log. */
 public final class Trial<C, R> {
     private final Subject<C, R> subject;
+    private final @Nullable Subject<?, ?> newRelease;
     private final int maxCommands;
     private @Nullable MachineLoad<C, R> load;
     private @Nullable Audit<C, R> audit;
 
-    public Trial(Subject<C, R> subject, int maxCommands) {
+    /** @param newRelease the release to compare with the subject, or null for none */
+    public Trial(Subject<C, R> subject, @Nullable Subject<?, ?> newRelease, int maxCommands) {
+        this.newRelease = newRelease;
         this.subject = subject;
         this.maxCommands = maxCommands;
     }
@@ -46,12 +50,20 @@ public final class Trial<C, R> {
         });
         idleInstance.check();
         // The audit goes first: members may notice a defect late, and cannot tell its cause.
-        audit = new Audit<>(subject, Objects.requireNonNull(load).steps(), idleInstance.changes());
+        List<Step> steps = Objects.requireNonNull(load).steps();
+        audit = new Audit<>(subject, steps, idleInstance.changes());
         audit.check();
         Violation violation = result.violation();
         if (violation != null) {
             audit.checkLater();
             throw violation;
+        }
+        Subject<?, ?> newer = newRelease;
+        if (newer != null) {
+            newer.closing(() -> {
+                new ReleaseComparison(subject, newer).check(steps);
+                return true;
+            });
         }
         return result;
     }

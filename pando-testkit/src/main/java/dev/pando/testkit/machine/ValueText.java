@@ -191,7 +191,7 @@ final class ValueText {
         }
     }
 
-    private static boolean isOfJdk(Class<?> type) {
+    static boolean isOfJdk(Class<?> type) {
         return type.getName().startsWith("java.");
     }
 }
