@@ -31,6 +31,11 @@ final class NamesTest {
 
     /** Types from other projects that the documentation mentions. */
     private static final Set<String> EXTERNAL_TYPES = Set.of(
+            "BackupEngine",
+            "OptimisticTransactionDB",
+            "TimedPut",
+            "TransactionDB",
+            "TtlDB",
             "EventSource",
             "StatefulSet",
             "ConfigMap",
