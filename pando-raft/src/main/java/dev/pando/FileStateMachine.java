@@ -41,7 +41,8 @@ public interface FileStateMachine<C, R> extends StateMachine<C, R> {
      * that data, so all members continue from one member's checkpoint. Data that the factory creates alike on every
      * member, such as a schema, does not count.
      *
-     * @return empty (the default) if unknown. Pando then assumes that any file that the factory has written holds data
+     * @return empty (the default) to declare nothing. The store's files then cause no halt, and the factory must create
+     *     the same content on every member
      * @since 0.4
      */
     default Optional<Boolean> hasInitialState() {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,7 +49,7 @@ final class FleetImportTest {
     @Tag("slow")
     @Test
     void newGroupStartsFromTheFilesOfOneFactory() throws IOException {
-        RaftOptions importing = withImport(Raft.options());
+        RaftOptions importing = withImport(Raft.options(), Optional.empty());
         try (LoopbackHosts hosts = new LoopbackHosts(dir)) {
             List<Host> all = addThreeHosts(hosts, importing);
             PandoClient client = hosts.connect(all);
@@ -66,7 +67,7 @@ final class FleetImportTest {
     @Test
     void stateMachineAddedToAGroupStartsFromTheFilesOfOneFactory() {
         RaftOptions before = Raft.options().machine(WordCount.TYPE, WordCount::new);
-        RaftOptions after = withImport(before);
+        RaftOptions after = withImport(before, Optional.of(true));
         List<String> addresses;
         try (LoopbackHosts hosts = new LoopbackHosts(dir)) {
             List<Host> all = addThreeHosts(hosts, before);
@@ -99,10 +100,15 @@ final class FleetImportTest {
      * Adds a store whose factory writes a different sum into each empty directory: 1,000, then 2,000, and so on. The
      * replicas therefore agree only if they all start from the files of one of them.
      */
-    private static RaftOptions withImport(RaftOptions options) {
+    private static RaftOptions withImport(RaftOptions options, Optional<Boolean> declaration) {
         AtomicLong imported = new AtomicLong();
         return options.machineInDirectory(TYPE, context -> {
-            SumFile store = new SumFile(context);
+            SumFile store = new SumFile(context) {
+                @Override
+                public Optional<Boolean> hasInitialState() {
+                    return declaration;
+                }
+            };
             if (store.load() == 0) {
                 long initialSum = imported.addAndGet(1_000);
                 store.store(initialSum);

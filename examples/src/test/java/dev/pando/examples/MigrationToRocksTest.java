@@ -13,6 +13,7 @@ import dev.pando.RaftOptions;
 import dev.pando.rocksdb.RocksBatch;
 import dev.pando.rocksdb.RocksReader;
 import dev.pando.rocksdb.RocksStateMachine;
+import dev.pando.testkit.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -21,6 +22,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Moves {@link Seats} from the heap to RocksDB. The first start on RocksDB imports the old snapshot and then takes a
@@ -56,6 +59,45 @@ final class MigrationToRocksTest {
             }
         }
         assertThat(imports).hasValue(1);
+    }
+
+    /** Follows the guide's steps in a running cluster. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clusterMigratesOneMemberAtATime(boolean hasSnapshot) {
+        AtomicInteger imports = new AtomicInteger();
+        RaftOptions options = Raft.options().segmentBytes(64 << 10);
+        RaftOptions migrated = options.machineInDirectory(Seats.TYPE, context -> new RocksSeats(context, imports));
+        try (TestCluster cluster = TestCluster.start(options.machine(Seats.TYPE, Seats::new))) {
+            cluster.awaitLeader().machine(Seats.TYPE).submit("12A ann");
+            if (hasSnapshot) {
+                compactAll(cluster);
+            }
+            for (int i = 0; i < 3; i++) {
+                cluster.stop(cluster.member(i));
+                Member restarted = cluster.restart(cluster.member(i), migrated);
+                assertThat(restarted.machine(Seats.TYPE).submit(i + "B bob")).isEqualTo("bob");
+                assertThat(cluster.members())
+                        .map(member -> member.machine(Seats.TYPE).read("12A"))
+                        .containsOnly("ann");
+            }
+            compactAll(cluster);
+
+            cluster.stop(cluster.member(0));
+            cluster.restart(cluster.member(0), migrated);
+
+            assertThat(cluster.members())
+                    .map(member -> member.machine(Seats.TYPE).queries(HOLDER).read("2B"))
+                    .containsOnly("bob");
+            assertThat(imports).hasValue(hasSnapshot ? 3 : 0);
+        }
+    }
+
+    private static void compactAll(TestCluster cluster) {
+        for (Member member : cluster.members()) {
+            member.machine(Seats.TYPE).read("12A"); // waits until the member has applied all commands
+            member.compactAsync().join();
+        }
     }
 
     private static final class RocksSeats extends RocksStateMachine<String, String, String, String> {

@@ -10,8 +10,13 @@ import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.StateMachine;
 import dev.pando.testkit.TestCluster;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -93,6 +98,21 @@ final class SqliteStateMachineTest {
         }
     }
 
+    @Test
+    void clusterMigratesFromTheHeapAlthoughTheFactoryCreatesATable() {
+        try (TestCluster cluster =
+                TestCluster.start(Raft.options().segmentBytes(64 << 10).machine(TYPE, Count::new))) {
+            visit(cluster.awaitLeader(), 3);
+            for (int i = 0; i < 3; i++) {
+                cluster.stop(cluster.member(i));
+                Member restarted = cluster.restart(cluster.member(i), options);
+                visit(restarted, 1);
+            }
+
+            assertThat(cluster.members()).map(SqliteStateMachineTest::count).containsOnly(6L);
+        }
+    }
+
     private static void visit(Member member, int times) {
         IntStream.range(0, times)
                 .mapToObj(i -> member.machine(TYPE).submitAsync("/home?" + "x".repeat(500)))
@@ -102,6 +122,27 @@ final class SqliteStateMachineTest {
 
     private static long count(Member member) {
         return member.machine(TYPE).read("/home%");
+    }
+
+    /** The predecessor of {@link Visits}, on the heap. Its test takes no snapshot. */
+    private static final class Count implements StateMachine<String, Long> {
+        private long count;
+
+        @Override
+        public Long apply(CommandContext context, String page) {
+            count++;
+            return count;
+        }
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            new DataOutputStream(out).writeLong(count);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            count = new DataInputStream(in).readLong();
+        }
     }
 
     /** Inserts one row per command, in one transaction per batch. A query counts the rows that match a pattern. */

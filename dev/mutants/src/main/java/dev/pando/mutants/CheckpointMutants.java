@@ -47,6 +47,14 @@ final class CheckpointMutants {
                     "A state machine goes on reading a corrupt file after its repair.",
                     RAFT.edit("runtime/statemachine/HostedMachines", "discardIfFilesWereRepaired();", "")),
             Mutant.of(
+                    "checkpoint-of-undeclared-files-is-use",
+                    "The checkpoint of a store without commands keeps its state machine from being unregistered.",
+                    RAFT.edit("runtime/statemachine/CheckpointHeader", "in.read() == UNUSED", "false")),
+            Mutant.of(
+                    "checkpoint-with-commands-is-ignored",
+                    "A member that does not run a store ignores its checkpoint, which holds commands.",
+                    RAFT.edit("runtime/statemachine/SnapshotJob", "!machines.used().contains(machine.id())", "true")),
+            Mutant.of(
                     "checkpoint-misses-the-batch",
                     "Buffered commands are missing from reads and snapshots.",
                     RAFT.edit("runtime/statemachine/StateMachineRunner", "machines.endBatch();", "")),

@@ -14,7 +14,7 @@ final class MachineMutants {
                     "State machines skip restoring their snapshot.",
                     RAFT.edit(
                             "runtime/statemachine/MachineLoader",
-                            "machine.restore(content, reader.checkpoints().hasCheckpointOf(id));",
+                            "machine.restore(content, checkpoint);",
                             "content.skip(0);")),
             Mutant.of(
                     "shared-instance-gains-state",

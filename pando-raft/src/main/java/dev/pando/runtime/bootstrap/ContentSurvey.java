@@ -3,12 +3,16 @@ package dev.pando.runtime.bootstrap;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.catalog.StartupCheck;
 import dev.pando.runtime.snapshot.SnapshotCodec;
+import dev.pando.runtime.statemachine.CheckpointHeader;
 import dev.pando.storage.LogStore;
-import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.snapshot.FileSnapshotReader;
+import dev.pando.storage.snapshot.FileSnapshotStore;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -53,7 +57,7 @@ final class ContentSurvey {
     }
 
     private void readSnapshot() {
-        try (SnapshotStore.Reader reader = store.snapshots().open()) {
+        try (FileSnapshotReader reader = FileSnapshotStore.of(store).open()) {
             if (reader == null) {
                 return;
             }
@@ -65,8 +69,13 @@ final class ContentSurvey {
                 snapshotMachines = names;
                 in.results();
                 for (String name = in.machine(); name != null; name = in.machine()) {
-                    names.add(name);
-                    in.content().transferTo(OutputStream.nullOutputStream());
+                    InputStream content = in.content();
+                    boolean isCheckpoint = reader.checkpoints().hasCheckpointOf(MachineIds.of(name));
+                    CheckpointHeader checkpoint = isCheckpoint ? CheckpointHeader.readFrom(content) : null;
+                    if (checkpoint == null || !checkpoint.isUnused()) {
+                        names.add(name);
+                    }
+                    content.transferTo(OutputStream.nullOutputStream());
                 }
             }
         } catch (IOException e) {

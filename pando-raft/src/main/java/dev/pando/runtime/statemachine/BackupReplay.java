@@ -219,12 +219,14 @@ public final class BackupReplay {
         for (String name = in.machine(); name != null; name = in.machine()) {
             int id = MachineIds.of(name);
             InputStream content = in.content();
+            CheckpointHeader checkpoint = archive.hasCheckpointOf(id) ? CheckpointHeader.readFrom(content) : null;
+            boolean isIgnored = checkpoint != null && checkpoint.isUnused() && !contexts.containsKey(id);
             if (id == OperatorEntries.MACHINE) {
                 skips.restore(content);
-            } else if (!isRetired(id)) {
+            } else if (!isRetired(id) && !isIgnored) {
                 HostedMachine<?, ?> machine = create(id, "'" + name + "'");
                 try {
-                    machine.restore(content, archive.hasCheckpointOf(id));
+                    machine.restore(content, checkpoint);
                 } catch (Exception | Error e) {
                     throw machineFailed(machine, "restore the snapshot up to index " + index, e);
                 }

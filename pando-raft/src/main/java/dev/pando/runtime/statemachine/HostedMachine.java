@@ -61,9 +61,9 @@ final class HostedMachine<C, R> {
     /** Whether the state may differ from that of a new instance. Only then is it written to snapshots. */
     private boolean hasState;
 
-    private boolean isRestored;
+    /** Read by any thread, like {@link #origin}. */
+    private volatile boolean isRestored;
 
-    /** Read by any thread. */
     private volatile Origin origin = Origin.UNKNOWN;
 
     /** The number of calls that may have changed the state. */
@@ -154,8 +154,7 @@ final class HostedMachine<C, R> {
     }
 
     /** Returns the corruption that the store has found, or null. Called by any thread, like the next two methods. */
-    @Nullable
-    CorruptStoreException corruption() {
+    @Nullable CorruptStoreException corruption() {
         return store == null ? null : store.corruption();
     }
 
@@ -223,8 +222,7 @@ final class HostedMachine<C, R> {
         return needsReset;
     }
 
-    @Nullable
-    Path directory() {
+    @Nullable Path directory() {
         return store == null ? null : store.directory();
     }
 
@@ -254,8 +252,7 @@ final class HostedMachine<C, R> {
     }
 
     /** Ends the batch if it has changed anything. Returns what the state machine threw, now or at an earlier call. */
-    @Nullable
-    Throwable endBatch() {
+    @Nullable Throwable endBatch() {
         if (batchedChanges != changes && batchFailure == null) {
             batchedChanges = changes;
             try {
@@ -387,8 +384,8 @@ final class HostedMachine<C, R> {
         }
     }
 
-    /** @param isCheckpoint whether the state is in files, which the factory has already opened, and not in the stream */
-    void restore(InputStream in, boolean isCheckpoint) throws IOException {
+    /** @param checkpoint null if the state is in the stream, and not in files that the factory has already opened */
+    void restore(InputStream in, @Nullable CheckpointHeader checkpoint) throws IOException {
         if (needsReset && store != null) {
             return; // the instance was closed, and its files are gone
         }
@@ -396,8 +393,8 @@ final class HostedMachine<C, R> {
         needsReset = false;
         isRestored = true;
         hasState = true;
-        origin = isCheckpoint ? Origin.readFrom(in) : Origin.UNKNOWN;
-        if (!isCheckpoint) {
+        origin = checkpoint == null ? Origin.UNKNOWN : checkpoint.origin;
+        if (checkpoint == null) {
             run(MachineCall.RESTORE, () -> machine.restore(in));
             changes++;
         } else if (store == null) {

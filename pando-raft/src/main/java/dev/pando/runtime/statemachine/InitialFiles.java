@@ -7,6 +7,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.MachineCall;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.storage.snapshot.LocalFiles;
 import java.io.IOException;
@@ -16,8 +17,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Tracks <em>initial files</em>: the files that a state machine's factory writes into its empty directory. They may be
- * only a store's bookkeeping, or they may hold data. Such data is not in the log, so other members may lack it.
+ * Tracks <em>initial files</em>: data that a state machine's factory puts into its empty directory, and that the store
+ * declares with {@link FileStateMachine#hasInitialState}. Such data is not in the log, so other members may lack it.
+ * The files of a store that declares nothing cause no halt, and do not count as a use of the state machine.
  *
  * <p>An instance with initial files gets a new {@link Origin}, and is <em>pending</em> at first. Then one of these
  * happens:
@@ -41,11 +43,8 @@ final class InitialFiles {
 
     private final NodeResources resources;
 
-    /** The instances whose files may hold data, and are not part of snapshots yet. */
+    /** The instances whose initial files are not part of snapshots yet. */
     private final List<HostedMachine<?, ?>> pending = new ArrayList<>();
-
-    /** The instances that have returned true from {@link FileStateMachine#hasInitialState}. */
-    private final List<HostedMachine<?, ?>> declared = new ArrayList<>();
 
     /** The cluster's first configuration, if this member has applied it. */
     private Configuration firstConfiguration = Configuration.EMPTY;
@@ -65,34 +64,30 @@ final class InitialFiles {
     }
 
     /** Sets the origin of an instance whose factory received an empty directory. Closes the instance if that fails. */
-    void check(HostedMachine<?, ?> machine) throws IOException {
+    void check(HostedMachine<?, ?> machine) {
         if (machine.needsReset()) {
             return; // the factory has returned a used instance, which HostedMachines halts for that reason
         }
         try {
             assignOrigin(machine);
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (RuntimeException | Error e) {
             machine.closeAfter(e);
             throw e;
         }
     }
 
-    private void assignOrigin(HostedMachine<?, ?> machine) throws IOException {
-        Optional<Boolean> declaresData = hasData(machine);
-        if (declaresData.orElse(false)) {
-            if (resources.config().highestLevel() < FeatureLevel.CHECKPOINTS) {
-                throw rejection(machine);
-            }
-            declared.add(machine);
+    private void assignOrigin(HostedMachine<?, ?> machine) {
+        Optional<Boolean> declaration = hasData(machine);
+        if (!declaration.orElse(false)) {
+            machine.setOrigin(declaration.isPresent() ? Origin.EMPTY : Origin.UNDECLARED);
+            return;
         }
-        boolean mayHaveData = declaresData.isPresent() ? declaresData.get() : hasFiles(machine);
-        if (mayHaveData) {
-            long randomId = resources.environment().random();
-            machine.setOrigin(Origin.ofFiles(randomId));
-            pending.add(machine);
-        } else {
-            machine.setOrigin(Origin.EMPTY);
+        if (resources.config().highestLevel() < FeatureLevel.CHECKPOINTS) {
+            throw rejection(machine);
         }
+        long randomId = resources.environment().random();
+        machine.setOrigin(Origin.ofFiles(randomId));
+        pending.add(machine);
     }
 
     static InvalidDataException rejection(HostedMachine<?, ?> machine) {
@@ -100,14 +95,31 @@ final class InitialFiles {
                 + " has put data into its empty directory. Other members and backups would lack that data." + REMEDY);
     }
 
-    private static boolean hasFiles(HostedMachine<?, ?> machine) throws IOException {
-        return LocalFiles.totalBytes(Objects.requireNonNull(machine.directory())) > 0;
-    }
-
-    /** Makes this member's files the cluster's start state. Returns whether there are any. */
+    /**
+     * Makes this member's files the cluster's start state. Returns whether there are any. Undeclared files are included,
+     * because a member of 0.4 halts if it has such files and finds that the cluster has started without a checkpoint.
+     */
     boolean keepAll(HostedMachines machines) {
         List.copyOf(pending).forEach(machine -> keep(machine, machines));
-        return machines.all().stream().anyMatch(machine -> machine.origin().hasFiles());
+        List<HostedMachine<?, ?>> undeclared =
+                machines.all().stream().filter(InitialFiles::hasUndeclaredFiles).toList();
+        for (HostedMachine<?, ?> machine : undeclared) {
+            machines.used().add(OperatorEntries.MACHINE); // permits a snapshot, although no store counts as used
+            if (machine.takesCheckpointsAt(resources.config().highestLevel())) {
+                machine.keepInitialState();
+            }
+        }
+        return !undeclared.isEmpty()
+                || machines.all().stream().anyMatch(machine -> machine.origin().hasFiles());
+    }
+
+    private static boolean hasUndeclaredFiles(HostedMachine<?, ?> machine) {
+        try {
+            return machine.origin().equals(Origin.UNDECLARED)
+                    && LocalFiles.totalBytes(Objects.requireNonNull(machine.directory())) > 0;
+        } catch (IOException e) {
+            return true; // the checkpoint reports a failure that persists
+        }
     }
 
     private void keep(HostedMachine<?, ?> machine, HostedMachines machines) {
@@ -118,7 +130,7 @@ final class InitialFiles {
 
     /** Makes snapshots include a leader's files, so that its followers can copy them. */
     void offer(HostedMachine<?, ?> machine, HostedMachines machines) {
-        if (pending.contains(machine) && machine.origin().hasFiles()) {
+        if (machines.all().contains(machine)) {
             keep(machine, machines);
         }
     }
@@ -203,8 +215,8 @@ final class InitialFiles {
     }
 
     private void warnOfUnsharedFiles(HostedMachine<?, ?> machine) {
-        String message = "The factory of state {} has written files to its empty directory. If they hold data, other"
-                + " members and backups lack it.{}";
+        String message =
+                "The factory of state {} has put data into its empty directory. Other members and backups lack it.{}";
         resources.log().warn(message, machine.type(), REMEDY);
     }
 
@@ -233,12 +245,7 @@ final class InitialFiles {
         machines.drop(machine.id());
     }
 
-    boolean hasDeclaredData(HostedMachine<?, ?> machine) {
-        return declared.contains(machine);
-    }
-
     void forget(HostedMachine<?, ?> machine) {
-        declared.remove(machine);
         pending.remove(machine);
     }
 }

@@ -16,17 +16,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes all members continue from the same {@link InitialFiles}, the files that a state machine's factory writes into
- * its empty directory.
+ * Makes all members continue from the same {@link InitialFiles}, the declared data that a state machine's factory puts
+ * into its empty directory.
  *
  * <p>Stores write random ids and timestamps even into an empty database, so the files cannot be compared. Members
  * instead report an id of the files, the {@link Origin}, in their status. Each follower compares its origins with the
  * leader's:
  *
  * <ul>
- *   <li>If both factories have written files, the follower replaces its state with the leader's checkpoint, and so
+ *   <li>If only the follower has initial files, or it has declared that it has none and the leader has some, the
+ *       factories differ. The follower halts that state machine.
+ *   <li>If the leader has initial files otherwise, the follower replaces its state with the leader's checkpoint, and so
  *       takes on the leader's origin.
- *   <li>If only one has, the factories differ, and the follower halts that state machine.
  * </ul>
  *
  * <p>From protocol level 3 on, the leader adds a new state machine to the catalog (the configuration's list of state
@@ -52,9 +53,6 @@ public final class InitialFilesComparison {
     private volatile OriginReport leaderReport = OriginReport.AWAITED;
 
     private volatile boolean hasLeader;
-
-    /** The log's protocol level at the start or the last leader change. The applied level may be lower. */
-    private volatile int latestLevel;
 
     /** Whether this member has files that its snapshot lacks. */
     private boolean isCheckpointDue;
@@ -102,6 +100,9 @@ public final class InitialFilesComparison {
         if (!node.isLeader()) {
             return isBeingAdded(machine);
         }
+        if (machine.origin().equals(Origin.UNDECLARED)) {
+            return runner.hasUsed(machine.id()); // a follower of 0.4 then asks for a snapshot that includes the store
+        }
         return machine.directory() != null && !isWithheld(machine);
     }
 
@@ -135,17 +136,24 @@ public final class InitialFilesComparison {
         if (machine == null || runner.isRestoring()) {
             return false;
         }
-        loop.execute(() -> machines.lifecycle().initialFiles().offer(machine, machines));
-        return node.configuration().fullMembers().stream()
+        List<OriginReport> reports = node.configuration().fullMembers().stream()
                 .filter(server -> !server.id().equals(node.self()))
-                .allMatch(server -> hasSameOrigin(machine, statuses.apply(server.id())));
+                .map(server -> originsIn(statuses.apply(server.id())))
+                .toList();
+        boolean isCopyNeeded = machine.origin().equals(Origin.UNDECLARED)
+                ? reports.stream().anyMatch(report -> report.conflictsWith(machine))
+                : machine.origin().hasFiles();
+        if (isCopyNeeded) {
+            loop.execute(() -> machines.lifecycle().initialFiles().offer(machine, machines));
+        }
+        return reports.stream().allMatch(report -> hasSameOrigin(machine, report));
     }
 
-    private boolean hasSameOrigin(HostedMachine<?, ?> machine, @Nullable PeerReport follower) {
-        if (follower == null) {
-            return false;
-        }
-        OriginReport report = OriginReport.from(follower);
+    private static OriginReport originsIn(@Nullable PeerReport report) {
+        return report == null ? OriginReport.AWAITED : OriginReport.from(report);
+    }
+
+    private boolean hasSameOrigin(HostedMachine<?, ?> machine, OriginReport report) {
         Origin origin = report.originOf(machine);
         if (origin == null) { // a member of 0.3 cannot take part
             return !report.isSent() && node.configuration().level() < FeatureLevel.MACHINE_VERSIONS;
@@ -155,7 +163,6 @@ public final class InitialFilesComparison {
 
     /** Notes which member leads. Called on the node's loop. */
     public void updateLeader() {
-        latestLevel = node.configuration().level();
         hasLeader = node.core().leader() != null;
         if (node.isLeader()) {
             leaderReport = OriginReport.NONE;
@@ -170,7 +177,7 @@ public final class InitialFilesComparison {
         }
         OriginReport report = OriginReport.from(fromLeader);
         leaderReport = report;
-        if (neededIndex != 0 || machines.all().stream().anyMatch(report::conflictsWith)) {
+        if (neededIndex != 0 || machines.all().stream().anyMatch(machine -> conflicts(machine, report))) {
             loop.execute(() -> compare(report));
         }
     }
@@ -188,7 +195,7 @@ public final class InitialFilesComparison {
         Origin leaderOrigin = report.originOf(machine);
         if (leaderOrigin != null) {
             // Reads wait only for a conflict that will end, with a copy of the leader's checkpoint or with a halt.
-            return report.conflictsWith(machine) && (canShare() || isEitherEmpty(machine, leaderOrigin));
+            return conflicts(machine, report) && (canShare() || mustHalt(machine, leaderOrigin));
         }
         return !report.isComplete() && mustAwaitLeaderOrigin(machine);
     }
@@ -196,16 +203,10 @@ public final class InitialFilesComparison {
     /** Returns whether an instance's reads must wait for an origin that the leader has yet to report. */
     private boolean mustAwaitLeaderOrigin(HostedMachine<?, ?> machine) {
         InitialFiles files = machines.lifecycle().initialFiles();
-        if (machine.isRestored() || files.hasStartedEmpty(machine)) {
+        if (machine.isRestored() || machine.origin().equals(Origin.UNDECLARED) || files.hasStartedEmpty(machine)) {
             return false;
         }
-        if (hasLeader) {
-            return true; // its report will arrive soon
-        }
-        // Without a leader, reads wait only if the files are suspect. From level 4 on, agreed files would have come
-        // from a checkpoint. Below that, a store whose files are only bookkeeping may never have had one.
-        boolean lacksCheckpoint = machine.origin().hasFiles() && latestLevel >= FeatureLevel.MACHINE_VERSIONS;
-        return lacksCheckpoint || files.hasDeclaredData(machine);
+        return hasLeader || machine.origin().hasFiles(); // a leader's report arrives soon
     }
 
     /** Returns whether the cluster's protocol level has checkpoints. Called by any thread. */
@@ -213,7 +214,21 @@ public final class InitialFilesComparison {
         return machines.configuration().level() >= FeatureLevel.CHECKPOINTS;
     }
 
-    private static boolean isEitherEmpty(HostedMachine<?, ?> machine, Origin leaderOrigin) {
+    /**
+     * Returns whether an instance must be replaced or halted. A leader that declares nothing gives no reason to discard
+     * a checkpoint that the cluster already uses.
+     */
+    private boolean conflicts(HostedMachine<?, ?> machine, OriginReport leader) {
+        boolean isEstablished = machine.isRestored() && !isBeingAdded(machine);
+        boolean isLeaderUndeclared = Origin.UNDECLARED.equals(leader.originOf(machine));
+        return leader.conflictsWith(machine) && !(isEstablished && isLeaderUndeclared);
+    }
+
+    /** Returns whether a conflict shows that the factories differ. */
+    private static boolean mustHalt(HostedMachine<?, ?> machine, Origin leaderOrigin) {
+        if (leaderOrigin.equals(Origin.UNDECLARED)) {
+            return !machine.isRestored();
+        }
         return machine.origin().equals(Origin.EMPTY) || leaderOrigin.equals(Origin.EMPTY);
     }
 
@@ -222,8 +237,7 @@ public final class InitialFilesComparison {
             return; // a joining member may yet receive a checkpoint
         }
         List<HostedMachine<?, ?>> differing = machines.all().stream()
-                .filter(machine ->
-                        report.conflictsWith(machine) && runner.halts().of(machine.id()) == null)
+                .filter(machine -> conflicts(machine, report) && runner.halts().of(machine.id()) == null)
                 .toList();
         outdated.retainAll(differing);
         differing.forEach(machine -> resolve(machine, Objects.requireNonNull(report.originOf(machine))));
@@ -237,7 +251,7 @@ public final class InitialFilesComparison {
 
     /** Halts an instance whose origin conflicts with the leader's, or marks it for replacement. */
     private void resolve(HostedMachine<?, ?> machine, Origin leaderOrigin) {
-        if (isEitherEmpty(machine, leaderOrigin)) {
+        if (mustHalt(machine, leaderOrigin)) {
             String where = leaderOrigin.hasFiles() ? "there" : "here";
             String problem = "has started from other files than on the leader. Its factory has filled the empty"
                     + " directory only " + where + ".";
@@ -249,7 +263,7 @@ public final class InitialFilesComparison {
         if (canCopy && !outdated.contains(machine)) {
             outdated.add(machine);
             neededIndex = runner.appliedIndex();
-            String message = "State {} has started from files that a factory wrote, which may differ from the leader's."
+            String message = "State {} may have started from other files than on the leader."
                     + " This member replaces them with the leader's checkpoint.{}";
             node.log().warn(message, machine.type(), InitialFiles.REMEDY);
         }

@@ -162,19 +162,30 @@ final class MachineLoader {
         for (String name = in.machine(); name != null; name = in.machine()) {
             int id = MachineIds.of(name);
             InputStream content = in.content(resources.loops()::checkNotStopped);
-            machines.used().add(id);
+            CheckpointHeader checkpoint =
+                    reader.checkpoints().hasCheckpointOf(id) ? CheckpointHeader.readFrom(content) : null;
+            boolean isUsed = checkpoint == null || !checkpoint.isUnused();
+            if (isUsed) {
+                machines.used().add(id);
+            }
             if (id == OperatorEntries.MACHINE) {
                 machines.skips().restore(content);
-            } else if (isSelected.test(id)) {
-                restoreMachine(id, name, content, reader);
+            } else if (isSelected.test(id) && (isUsed || runsInDirectory(id))) {
+                restoreMachine(
+                        id, name, content, checkpoint, reader.snapshot().point().index());
             }
             content.transferTo(OutputStream.nullOutputStream()); // restore() may not have read to the end
         }
     }
 
-    private void restoreMachine(int id, String name, InputStream content, FileSnapshotReader reader)
+    private boolean runsInDirectory(int id) {
+        HostedMachine<?, ?> machine = machines.get(id);
+        return machine != null && machine.directory() != null;
+    }
+
+    private void restoreMachine(
+            int id, String name, InputStream content, @Nullable CheckpointHeader checkpoint, long index)
             throws IOException {
-        long index = reader.snapshot().point().index();
         HostedMachine<?, ?> machine = machines.get(id);
         if (machine == null && halts.of(id) != null) {
             return; // the halt says why there is no instance
@@ -188,7 +199,7 @@ final class MachineLoader {
             return; // the state machine is halted as diverged
         }
         try {
-            machine.restore(content, reader.checkpoints().hasCheckpointOf(id));
+            machine.restore(content, checkpoint);
         } catch (Exception | Error e) {
             HostedMachine.rethrowFatal(e);
             rethrowStorageFailure(e);

@@ -47,7 +47,7 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
     private final List<ResultCache.Result> results;
     private final StateMachine.View skips;
 
-    /** Only the used state machines, so that a member that lacks an unused one can still restore the snapshot. */
+    /** Only the state machines with state, so that a member that lacks another one can still restore the snapshot. */
     private final List<HostedMachine<?, ?>> included;
 
     /** The included state machines that contribute a checkpoint. */
@@ -123,8 +123,8 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
 
     private Optional<StateMachine.View> takeView(HostedMachine<?, ?> machine) {
         if (withFiles.contains(machine)) {
-            // The state is in the checkpoint's files, so the snapshot's stream holds only the Origin of those files.
-            return Optional.of(machine.origin()::writeTo);
+            boolean isUnused = !machines.used().contains(machine.id());
+            return Optional.of(new CheckpointHeader(machine.origin(), isUnused)::writeTo);
         }
         return machine.call(MachineCall.VIEW, () -> Failures.callApplication(machine.machine()::view));
     }

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,9 @@ final class StoredStateTest {
     /** A second state machine, which most tests add to a running cluster. */
     private static final MachineType<Long, Long> LATER = new MachineType<>("later", Codec.longs(), Codec.longs());
 
+    private static final UnaryOperator<RaftOptions> WITHOUT_IMPORT = options ->
+            options.machineInDirectory(LATER, context -> new Sum(context, /* isFixed= */ false, /* initialBytes= */ 0));
+
     private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
     private final List<SimulatedMachine> all = cluster.grow(3, /* level= */ 4, build(/* isFixed= */ false));
     private final SimulatedMachine first = all.get(0);
@@ -52,14 +56,15 @@ final class StoredStateTest {
     /** The context of the latest store that was opened with the fix. */
     private MachineContext fixedStoreContext;
 
-    /** Adds numbers. A negative number needs the fix. */
+    /** Adds numbers. A negative number needs the fix. The store declares any initial bytes as data. */
     private static final class Sum implements FileStateMachine<Long, Long> {
         private final boolean isFixed;
         private long sum;
-        private boolean declaresInitialState;
+        private Optional<Boolean> declaration;
 
         Sum(MachineContext context, boolean isFixed, int initialBytes) {
             this.isFixed = isFixed;
+            this.declaration = Optional.of(initialBytes > 0);
             Path file = context.directory().resolve("sum");
             try {
                 sum = Files.exists(file) ? Long.parseLong(Files.readString(file)) : 0;
@@ -80,7 +85,7 @@ final class StoredStateTest {
 
         @Override
         public Optional<Boolean> hasInitialState() {
-            return declaresInitialState ? Optional.of(true) : Optional.empty();
+            return declaration;
         }
 
         @Override
@@ -147,7 +152,7 @@ final class StoredStateTest {
     }
 
     @Test
-    void joinerWhoseFactoryAloneWritesFilesHalts() {
+    void joinerWhoseStoreAloneDeclaresDataHalts() {
         SimulatedMachine joiner = cluster.machine();
         joiner.tune(options -> options.machineInDirectory(
                 TYPE, context -> new Sum(context, /* isFixed= */ false, /* initialBytes= */ 1)));
@@ -161,7 +166,7 @@ final class StoredStateTest {
     /** A member halts if its factory writes data and the leader's writes none, or the reverse. Sizes may differ. */
     @ParameterizedTest
     @CsvSource({"0, 1, true", "1, 0, true", "8192, 2000000, false", "8192, 8192, false", "8192, 65536, false"})
-    void addedStateMachineHaltsIfOnlyOneFactoryWritesFiles(int usualBytes, int thirdBytes, boolean halts) {
+    void addedStateMachineHaltsIfOnlyOneStoreDeclaresData(int usualBytes, int thirdBytes, boolean halts) {
         for (SimulatedMachine host : all) {
             int bytes = host == third ? thirdBytes : usualBytes;
             cluster.restart(host, options -> build(/* isFixed= */ false)
@@ -293,10 +298,9 @@ final class StoredStateTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, false, LINEARIZABLE", "3, true, LOCAL", "4, false, LOCAL"})
-    void followerWithOtherFilesReadsOnlyFromTheLeadersCheckpoint(
-            int level, boolean declaresInitialState, Consistency consistency) {
-        List<SimulatedMachine> members = older.grow(3, /* level= */ 2, withImport(0));
+    @CsvSource({"3, LINEARIZABLE", "3, LOCAL", "4, LOCAL"})
+    void followerWithOtherFilesReadsOnlyFromTheLeadersCheckpoint(int level, Consistency consistency) {
+        List<SimulatedMachine> members = older.grow(3, /* level= */ 2, WITHOUT_IMPORT);
         for (SimulatedMachine host : members) {
             host.setHighestLevel(level);
             older.restart(host, withImport(sumImportedBy(host)));
@@ -305,13 +309,7 @@ final class StoredStateTest {
         older.runUntil(() -> older.configuration(members.get(0)).level() == level, 15_000, "the level");
         older.runFor(1_000);
         List<SimulatedMachine> followers = older.othersThan(older.leader());
-        older.restart(
-                followers.get(0),
-                options -> options.machineInDirectory(LATER, context -> {
-                    Sum store = importing(context, /* imported= */ 7);
-                    store.declaresInitialState = declaresInitialState;
-                    return store;
-                }));
+        older.restart(followers.get(0), withImport(7));
 
         List<CompletableFuture<Long>> results = followers.stream()
                 .map(host -> member(host).machine(LATER).readAsync(0L, consistency))
@@ -322,7 +320,7 @@ final class StoredStateTest {
 
     @Test
     void memberWithoutTheClustersFilesFailsItsFirstRead() {
-        List<SimulatedMachine> members = older.grow(3, /* level= */ 2, withImport(100));
+        List<SimulatedMachine> members = older.grow(3, /* level= */ 2, WITHOUT_IMPORT);
         for (SimulatedMachine host : members) {
             host.setHighestLevel(4);
             older.restart(host, withImport(100));
@@ -340,17 +338,37 @@ final class StoredStateTest {
                 .hasMessageContaining("importDatabases");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3, 4})
-    void storeWithBookkeepingFilesServesLocalReadsAfterARestartWithoutALeader(int level) {
-        List<SimulatedMachine> members = older.grow(3, level, withImport(0));
-        older.runFor(2_000);
-        members.forEach(SimulatedMachine::kill);
+    /** Registers a store that declares an import on some hosts, and declares nothing on the others. */
+    private void addStoreThatImportsOnlyOn(Predicate<SimulatedMachine> imports) {
+        for (SimulatedMachine host : all) {
+            if (host == third) { // so that the third host follows when the store is added
+                cluster.await(member(first)
+                        .transferLeadershipAsync(member(first).self().id()));
+            }
+            cluster.restart(
+                    host, options -> build(/* isFixed= */ false).apply(options).machineInDirectory(LATER, context -> {
+                        Sum store = importing(context, imports.test(host) ? 100 : 0);
+                        store.declaration = imports.test(host) ? Optional.of(true) : Optional.empty();
+                        return store;
+                    }));
+            cluster.runFor(5_000);
+        }
+    }
 
-        members.get(2).start(MemberBootstrap.Intent.RESUME, List.of());
-        older.runFor(500);
+    @Test
+    void followerThatDeclaresNothingCopiesTheLeadersData() {
+        addStoreThatImportsOnlyOn(host -> host != third);
 
-        assertThat(older.millisUntil(read(members.get(2), LATER))).isLessThan(10);
+        assertThat(all).extracting(host -> cluster.await(read(host, LATER))).containsOnly(100L);
+    }
+
+    @Test
+    void followerWithDataHaltsIfTheLeaderDeclaresNothing() {
+        addStoreThatImportsOnlyOn(host -> host == third);
+
+        assertThat(all)
+                .filteredOn(host -> status(host).trouble().contains("importDatabases"))
+                .containsExactly(third);
     }
 
     @Test
