@@ -113,8 +113,11 @@ public final class PeerReport {
 
     // Initial files
 
+    /** The most origins that one report holds. */
+    public static final int MAX_ORIGINS = 64;
+
     /** Since 0.4. The id of the files from which each state machine has started. Absent: nothing to compare. */
-    public static final ReportField<Map<Integer, Long>> ORIGINS = declare(byMachine("health.origin.", 64));
+    public static final ReportField<Map<Integer, Long>> ORIGINS = declare(byMachine("health.origin.", MAX_ORIGINS));
 
     /** Since 0.4. False while the sender has origins that it will report later. Absent: it reports none at all. */
     public static final ReportField<Boolean> ORIGINS_COMPLETE = declare(explicitFlag("health.origin.complete"));

@@ -7,11 +7,12 @@ import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.status.PeerReport;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,9 @@ public final class InitialFilesComparison {
     private final SnapshotCopier snapshotCopier;
     private final Runnable publishHalts;
 
+    /** Not a counter, because followers that poll in turn could each miss the same origins. Used on the node's loop. */
+    private final SplittableRandom rotations = new SplittableRandom(0);
+
     /** The instances that the leader's checkpoint will replace. */
     private final List<HostedMachine<?, ?>> outdated = new ArrayList<>();
 
@@ -53,6 +57,9 @@ public final class InitialFilesComparison {
     private volatile OriginReport leaderReport = OriginReport.AWAITED;
 
     private volatile boolean hasLeader;
+
+    /** The member that has sent {@link #leaderReport}. Used on the node's loop. */
+    private @Nullable MemberId reportingLeader;
 
     /** Whether this member has files that its snapshot lacks. */
     private boolean isCheckpointDue;
@@ -78,19 +85,24 @@ public final class InitialFilesComparison {
         if (!DirectoryFactory.isUsedBy(node.config().options())) {
             return;
         }
-        boolean isRestoring = runner.isRestoring();
-        boolean isComplete = !isRestoring && machines.all().stream().noneMatch(this::isWithheld);
-        report.set(PeerReport.ORIGINS_COMPLETE, isComplete);
-        if (isRestoring) {
-            return; // an instance may not have read its origin yet
+        if (runner.isRestoring()) { // an instance may not have read its origin yet
+            report.set(PeerReport.ORIGINS_COMPLETE, false);
+            return;
         }
-        Comparator<HostedMachine<?, ?>> beingAddedFirst = Comparator.comparing(machine -> !isBeingAdded(machine));
+        List<HostedMachine<?, ?>> reported = new ArrayList<>(machines.all());
+        reported.removeIf(machine -> !isReported(machine));
+        boolean fits = reported.size() <= PeerReport.MAX_ORIGINS;
+        if (!fits) { // each report starts elsewhere, so that a follower collects all origins over several polls
+            Collections.rotate(reported, rotations.nextInt(reported.size()));
+        }
         Map<Integer, Long> origins = new LinkedHashMap<>();
         machines.all().stream()
-                .filter(this::isReported)
-                .sorted(beingAddedFirst) // the report has a limit
+                .filter(machine -> isBeingAdded(machine) && isReported(machine)) // in the same order on all members
                 .forEach(machine -> origins.put(machine.id(), machine.origin().id()));
+        reported.forEach(
+                machine -> origins.putIfAbsent(machine.id(), machine.origin().id()));
         report.set(PeerReport.ORIGINS, origins);
+        report.set(PeerReport.ORIGINS_COMPLETE, fits && machines.all().stream().noneMatch(this::isWithheld));
     }
 
     /**
@@ -175,7 +187,9 @@ public final class InitialFilesComparison {
         if (leader != null && node.configuration().isWitness(leader)) {
             return; // a witness has no origins, which does not show that the files agree
         }
-        OriginReport report = OriginReport.from(fromLeader);
+        OriginReport earlier = Objects.equals(leader, reportingLeader) ? leaderReport : OriginReport.NONE;
+        OriginReport report = OriginReport.from(fromLeader).after(earlier);
+        reportingLeader = leader;
         leaderReport = report;
         if (neededIndex != 0 || machines.all().stream().anyMatch(machine -> conflicts(machine, report))) {
             loop.execute(() -> compare(report));

@@ -1,6 +1,7 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.status.PeerReport;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,16 @@ record OriginReport(boolean isSent, boolean isComplete, Map<Integer, Long> ids) 
     @Nullable Origin originOf(HostedMachine<?, ?> machine) {
         Long id = ids.get(machine.id());
         return id == null ? null : new Origin(id);
+    }
+
+    /** Adds the origins of the sender's earlier reports, if this report had no capacity for all of them. */
+    OriginReport after(OriginReport earlier) {
+        if (isComplete || ids.size() < PeerReport.MAX_ORIGINS) {
+            return this;
+        }
+        Map<Integer, Long> all = new HashMap<>(earlier.ids);
+        all.putAll(ids);
+        return new OriginReport(isSent, isComplete, all);
     }
 
     /** Returns whether a follower's instance may have another state than the leader that sent this report. */

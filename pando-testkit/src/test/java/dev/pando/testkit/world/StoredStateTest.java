@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,7 +26,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -274,6 +277,48 @@ final class StoredStateTest {
         cluster.up(joiner, MemberBootstrap.Intent.JOIN, first);
 
         assertThat(cluster.await(member(joiner).machine(LATER).submitAsync(0L))).isEqualTo(agreed);
+    }
+
+    /** Registers stores that declare no data, and one that imports a sum unless it is 0. */
+    private UnaryOperator<RaftOptions> withStores(List<MachineType<Long, Long>> types, long importedByLast) {
+        return options -> {
+            RaftOptions result = build(/* isFixed= */ false).apply(options);
+            for (MachineType<Long, Long> type : types) {
+                boolean imports = importedByLast != 0 && type.equals(types.get(types.size() - 1));
+                result = result.machineInDirectory(
+                        type,
+                        context -> imports
+                                ? importing(context, importedByLast)
+                                : new Sum(context, /* isFixed= */ false, /* initialBytes= */ 0));
+            }
+            return result;
+        };
+    }
+
+    /** A status has capacity for 64 origins, and the store with data has the highest id. */
+    @Tag("slow")
+    @Test
+    void joinerComparesMoreStoresThanOneStatusHolds() {
+        List<MachineType<Long, Long>> types = IntStream.range(0, 70)
+                .mapToObj(i -> new MachineType<>("store-" + i, Codec.longs(), Codec.longs()))
+                .sorted(Comparator.comparingInt(MachineType::id))
+                .toList();
+        for (SimulatedMachine host : all) {
+            cluster.restart(host, withStores(types, /* importedByLast= */ 100));
+            cluster.runFor(5_000);
+        }
+        MachineType<Long, Long> last = types.get(69);
+        assertThat(cluster.await(read(first, last))).isEqualTo(100);
+        SimulatedMachine joiner = cluster.machine();
+        joiner.tune(withStores(types, /* importedByLast= */ 0));
+
+        joiner.start(MemberBootstrap.Intent.JOIN, List.of(first.address()));
+        cluster.runFor(1_000);
+
+        assertThat(cluster.failureOf(read(joiner, last))).hasMessageContaining("importDatabases");
+        assertThat(types.subList(0, 69))
+                .extracting(type -> cluster.await(read(joiner, type)))
+                .containsOnly(0L);
     }
 
     private static UnaryOperator<RaftOptions> withImport(long imported) {
