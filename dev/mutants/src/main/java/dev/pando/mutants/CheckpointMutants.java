@@ -55,6 +55,13 @@ final class CheckpointMutants {
                     "A member that does not run a store ignores its checkpoint, which holds commands.",
                     RAFT.edit("runtime/statemachine/SnapshotJob", "!machines.used().contains(machine.id())", "true")),
             Mutant.of(
+                    "checkpoint-origins-beyond-a-report-are-unchecked",
+                    "A follower serves the stores whose origins did not fit into the leader's report.",
+                    RAFT.edit(
+                            "runtime/statemachine/InitialFilesComparison",
+                            "reported.size() <= PeerReport.MAX_ORIGINS",
+                            "true")),
+            Mutant.of(
                     "checkpoint-misses-the-batch",
                     "Buffered commands are missing from reads and snapshots.",
                     RAFT.edit("runtime/statemachine/StateMachineRunner", "machines.endBatch();", "")),

@@ -47,9 +47,6 @@ final class StoredStateTest {
     /** A second state machine, which most tests add to a running cluster. */
     private static final MachineType<Long, Long> LATER = new MachineType<>("later", Codec.longs(), Codec.longs());
 
-    private static final UnaryOperator<RaftOptions> WITHOUT_IMPORT = options ->
-            options.machineInDirectory(LATER, context -> new Sum(context, /* isFixed= */ false, /* initialBytes= */ 0));
-
     private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
     private final List<SimulatedMachine> all = cluster.grow(3, /* level= */ 4, build(/* isFixed= */ false));
     private final SimulatedMachine first = all.get(0);
@@ -321,6 +318,11 @@ final class StoredStateTest {
                 .containsOnly(0L);
     }
 
+    private static RaftOptions withoutImport(RaftOptions options) {
+        return options.machineInDirectory(
+                LATER, context -> new Sum(context, /* isFixed= */ false, /* initialBytes= */ 0));
+    }
+
     private static UnaryOperator<RaftOptions> withImport(long imported) {
         return options -> options.machineInDirectory(LATER, context -> importing(context, imported));
     }
@@ -345,7 +347,7 @@ final class StoredStateTest {
     @ParameterizedTest
     @CsvSource({"3, LINEARIZABLE", "3, LOCAL", "4, LOCAL"})
     void followerWithOtherFilesReadsOnlyFromTheLeadersCheckpoint(int level, Consistency consistency) {
-        List<SimulatedMachine> members = older.grow(3, /* level= */ 2, WITHOUT_IMPORT);
+        List<SimulatedMachine> members = older.grow(3, /* level= */ 2, StoredStateTest::withoutImport);
         for (SimulatedMachine host : members) {
             host.setHighestLevel(level);
             older.restart(host, withImport(sumImportedBy(host)));
@@ -365,7 +367,7 @@ final class StoredStateTest {
 
     @Test
     void memberWithoutTheClustersFilesFailsItsFirstRead() {
-        List<SimulatedMachine> members = older.grow(3, /* level= */ 2, WITHOUT_IMPORT);
+        List<SimulatedMachine> members = older.grow(3, /* level= */ 2, StoredStateTest::withoutImport);
         for (SimulatedMachine host : members) {
             host.setHighestLevel(4);
             older.restart(host, withImport(100));

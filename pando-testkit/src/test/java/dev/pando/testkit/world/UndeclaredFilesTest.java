@@ -40,11 +40,9 @@ final class UndeclaredFilesTest {
     private static final MachineType<Long, Long> OTHER = new MachineType<>("other", Codec.longs(), Codec.longs());
     private static final MachineType<Long, Long> SUM = new MachineType<>("sum", Codec.longs(), Codec.longs());
 
-    private static final UnaryOperator<RaftOptions> WITHOUT_SUM = options -> options.machine(OTHER, OnHeap::new);
-    private static final UnaryOperator<RaftOptions> ON_HEAP =
-            options -> WITHOUT_SUM.apply(options).machine(SUM, OnHeap::new);
-    private static final UnaryOperator<RaftOptions> IN_STORE =
-            options -> WITHOUT_SUM.apply(options).machineInDirectory(SUM, InStore::new);
+    private static final UnaryOperator<RaftOptions> WITHOUT_SUM = UndeclaredFilesTest::withoutSum;
+    private static final UnaryOperator<RaftOptions> ON_HEAP = UndeclaredFilesTest::onHeap;
+    private static final UnaryOperator<RaftOptions> IN_STORE = UndeclaredFilesTest::inStore;
 
     private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
 
@@ -92,6 +90,18 @@ final class UndeclaredFilesTest {
             Files.writeString(empty.resolve("table"), Long.toString(sum));
             return Set::of;
         }
+    }
+
+    private static RaftOptions withoutSum(RaftOptions options) {
+        return options.machine(OTHER, OnHeap::new);
+    }
+
+    private static RaftOptions onHeap(RaftOptions options) {
+        return withoutSum(options).machine(SUM, OnHeap::new);
+    }
+
+    private static RaftOptions inStore(RaftOptions options) {
+        return withoutSum(options).machineInDirectory(SUM, InStore::new);
     }
 
     @AfterEach
