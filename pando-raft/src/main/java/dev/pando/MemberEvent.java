@@ -53,7 +53,8 @@ public record MemberEvent(long number, long atMs, Kind kind, long term, Optional
         /**
          * A state machine's command results differ between this member and another. {@link MemberEvent#about} is the
          * odd one out if a third member shows which that is, and otherwise the other member.
-         * The state machine halts on a member whose results differ from those of a majority.
+         * The state machine halts on a member whose results differ from those of a majority. An
+         * {@link Alarm} stands until an operator settles it.
          */
         DIVERGED
     }

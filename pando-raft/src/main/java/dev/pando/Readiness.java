@@ -38,7 +38,10 @@ public record Readiness(State state, String reason) {
         NO_QUORUM,
         /** The state machines are being restored from a snapshot, or rebuilt after a failure. */
         RESTORING,
-        /** The member has yet to apply committed entries. A backlog that the other members share does not count. */
+        /**
+         * The member has yet to apply committed entries. A backlog that the other members share does not count. After a
+         * restart, the member also has this state until another voter has confirmed the results that it has replayed.
+         */
         CATCHING_UP,
         /**
          * A call into a state machine does not return, or its store stalls its writes. This state takes precedence over

@@ -12,7 +12,7 @@ package dev.pando;
  * @param network metrics of the connections to members and clients
  * @param waiting the amount of pending work
  * @param divergedMachines the number of state machines whose results have {@linkplain MemberEvent.Kind#DIVERGED
- *     differed}, since this member started, from those of a member that is still in the cluster
+ *     differed} between members, and whose {@linkplain Status#alarms alarm} no operator has settled
  * @param partlyComparedMachines the number of state machines whose results cannot be compared in full with another
  *     member's, as during an upgrade that adds a JSON field. A divergence may go undetected meanwhile. Since 0.4
  * @apiNote Application API.

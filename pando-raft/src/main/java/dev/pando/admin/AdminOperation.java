@@ -96,6 +96,16 @@ public record AdminOperation(
                 id -> new Packet.Retire(id, name, false));
     }
 
+    public static AdminOperation stateReplacement(MemberId member) {
+        String failure = "The state of member " + member.brief() + " was not replaced";
+        return new AdminOperation(failure, true, false, false, id -> new Packet.SettleAlarm(id, member, false));
+    }
+
+    public static AdminOperation alarmDismissal() {
+        return new AdminOperation(
+                "The alarm was not dismissed", true, false, false, id -> new Packet.SettleAlarm(id, null, false));
+    }
+
     /** Returns the protocol level that a connection needs for a request. */
     public static int levelOf(Packet request) {
         if (request instanceof Packet.ForceSkip) {

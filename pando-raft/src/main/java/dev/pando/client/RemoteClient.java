@@ -339,6 +339,26 @@ public final class RemoteClient implements PandoClient {
     }
 
     @Override
+    public void replaceState(MemberId member) {
+        awaitAdminOperation(AdminOperation.stateReplacement(Objects.requireNonNull(member, "member")));
+    }
+
+    @Override
+    public CompletableFuture<Void> replaceStateAsync(MemberId member) {
+        return runAdmin(AdminOperation.stateReplacement(Objects.requireNonNull(member, "member")));
+    }
+
+    @Override
+    public void dismissAlarm() {
+        awaitAdminOperation(AdminOperation.alarmDismissal());
+    }
+
+    @Override
+    public CompletableFuture<Void> dismissAlarmAsync() {
+        return runAdmin(AdminOperation.alarmDismissal());
+    }
+
+    @Override
     public void retire(String machine) {
         guards.machineCalls.check();
         awaitAdminOperation(AdminOperation.retirement(machine));

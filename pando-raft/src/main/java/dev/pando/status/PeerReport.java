@@ -88,14 +88,30 @@ public final class PeerReport {
     /** Since 0.4. The sender knows that its state is wrong. Absent: its state may be right. */
     public static final ReportField<Boolean> WRONG_STATE = declare(flag("health.wrongState"));
 
-    /** Since 0.4. The sender has diverged since it started. Absent: its priority to lead counts. */
-    public static final ReportField<Boolean> OUTVOTED = declare(flag("health.outvoted"));
-
     /** Since 0.4. The sender is a leader that a voter contradicts. Absent: its snapshots may be copied. */
     public static final ReportField<Boolean> DISPUTED = declare(flag("health.disputed"));
 
     /** Since 0.4. The end of the log at the sender's last dispute. Absent: it distrusts no snapshot of a witness. */
     public static final ReportField<Long> SUSPECT_INDEX = declare(number("health.suspectIndex", 0));
+
+    // The alarm about a divergence
+
+    /** Since 0.5. The sender's disputes; from a leader, also those of its followers. Absent: it knows of none. */
+    public static final ReportField<List<Dispute>> DISPUTES = declare(list(
+            "alarm.dispute.",
+            64,
+            each -> Map.entry(each.machine() + "." + each.holder() + "." + each.peer(), each.index()),
+            (key, index) ->
+                    new Dispute(Integer.parseInt(key[0]), MemberId.parse(key[1]), MemberId.parse(key[2]), index)));
+
+    /**
+     * Since 0.5. The index up to which an operator has had the sender's state replaced; 0 if none has. Absent: the
+     * sender is older, and must not be sent {@link Packet.SettleAlarm}.
+     */
+    public static final ReportField<Long> REPLACED_INDEX = declare(explicitNumber("alarm.replacedIndex"));
+
+    /** Since 0.5. No voter has confirmed the results that the sender has replayed. Absent: nothing waits for that. */
+    public static final ReportField<Boolean> REPLAYING = declare(flag("health.replaying"));
 
     // A leader's offer of a snapshot to its witnesses
 

@@ -170,7 +170,8 @@ public final class StatusPackets {
                 s.events(),
                 spareVoters(report),
                 AccessReports.ofSender(reply),
-                AccessReports.ofPeers(reply));
+                AccessReports.ofPeers(reply),
+                Alarms.of(report.get(PeerReport.DISPUTES), s.machines()));
     }
 
     /** Converts a packet, estimating the spare voters from its members. */

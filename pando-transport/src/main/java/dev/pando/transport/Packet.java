@@ -389,6 +389,16 @@ public sealed interface Packet {
     /** Retires a state machine. Safe to retry. Answered by {@link Done} or {@link Refused}. Needs protocol level 2. */
     record Retire(long requestId, String machine, boolean forwarded) implements Packet {}
 
+    /**
+     * Replaces a member's state by the leader's, or dismisses the alarm about a divergence. Safe to retry. Answered by
+     * {@link Done} or {@link Refused}. It needs no protocol level, because an alarm must also be settled in a cluster
+     * that is held at an old one. The sender first checks in the receiver's status that it supports the request.
+     *
+     * @param replaced the member whose state is wrong; null to dismiss the alarm
+     * @since 0.5
+     */
+    record SettleAlarm(long requestId, @Nullable MemberId replaced, boolean forwarded) implements Packet {}
+
     /** Confirms that a request has taken effect. Needs protocol level 2. */
     record Done(long requestId) implements Packet {}
 

@@ -49,11 +49,7 @@ final class FaultyAppMutants {
                     RAFT.edit(
                             "runtime/statemachine/StuckMonitor",
                             "= machine.writeStall();",
-                            "= machine.writeStall().filter(any -> false);")),
-            mutant(
-                    "faulty-joiner-is-never-repaired",
-                    "A join fails at every start, before the repair of its divergence ends.",
-                    RAFT.edit("runtime/membership/MembershipLifecycle", "!health.isRepairing()", "true")));
+                            "= machine.writeStall().filter(any -> false);")));
 
     private static Mutant mutant(String name, String breaks, Edit edit) {
         return Mutant.of(name, breaks, edit).simulatedIn(SimulationMode.FAULTY_APPS);

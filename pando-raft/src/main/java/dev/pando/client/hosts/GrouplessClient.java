@@ -152,6 +152,26 @@ abstract class GrouplessClient implements PandoClient {
     }
 
     @Override
+    public final void replaceState(MemberId member) {
+        throw noGroup();
+    }
+
+    @Override
+    public final CompletableFuture<Void> replaceStateAsync(MemberId member) {
+        return CompletableFuture.failedFuture(noGroup());
+    }
+
+    @Override
+    public final void dismissAlarm() {
+        throw noGroup();
+    }
+
+    @Override
+    public final CompletableFuture<Void> dismissAlarmAsync() {
+        return CompletableFuture.failedFuture(noGroup());
+    }
+
+    @Override
     public final void retire(String machine) {
         throw noGroup();
     }

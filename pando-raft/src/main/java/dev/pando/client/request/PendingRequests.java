@@ -210,7 +210,8 @@ public final class PendingRequests {
         }
 
         @Override
-        @Nullable RaftException rejectionError(Refusal rejection) {
+        @Nullable
+        RaftException rejectionError(Refusal rejection) {
             return rejection.code() == Refusal.Code.INVALID
                     ? new NoLeaderException("The member rejected the request: " + rejection.detail())
                     : null;
@@ -228,16 +229,27 @@ public final class PendingRequests {
         private final AdminRetryState state;
         private final CompletableFuture<@Nullable Void> result;
 
+        /** Whether an older member would close the connection on this request, so that its status must come first. */
+        private final boolean needsAlarmSupport;
+
+        /** Whether the status on the current connection has shown that support. */
+        private boolean hasAlarmSupport;
+
         AdminRequest(AdminOperation operation, CompletableFuture<@Nullable Void> result) {
             super(context, result::completeExceptionally);
             this.state = new AdminRetryState(operation);
             this.result = result;
+            this.needsAlarmSupport = operation.request().apply(id) instanceof Packet.SettleAlarm;
         }
 
         @Override
         void send() {
             if (state.isAwaitingResponse()) {
                 return; // already sent on a connection that opened in the meantime
+            }
+            if (needsAlarmSupport && !hasAlarmSupport) {
+                boolean unused = connection.send(new Packet.Status(id, /* forwarded= */ true));
+                return; // the response, or the next connection, continues the request
             }
             Packet request = state.nextAttempt(id);
             FailoverConnection.Peer peer = connection.peer();
@@ -255,7 +267,9 @@ public final class PendingRequests {
 
         @Override
         void onResponse(Packet response) {
-            if (response instanceof Packet.Transferred transferred && transferred.leader() == null) {
+            if (response instanceof Packet.StatusReply status) {
+                onStatus(status);
+            } else if (response instanceof Packet.Transferred transferred && transferred.leader() == null) {
                 retryOrFail(state.onResponseLost("The member could not determine the outcome."));
             } else if (response instanceof Packet.Transferred
                     || response instanceof Packet.Reconfigured
@@ -265,8 +279,20 @@ public final class PendingRequests {
             }
         }
 
+        private void onStatus(Packet.StatusReply status) {
+            hasAlarmSupport = PeerReport.of(status).has(PeerReport.REPLACED_INDEX);
+            if (hasAlarmSupport) {
+                send();
+            } else {
+                String why = "Member " + status.self().brief()
+                        + " runs a release before 0.5. Connect to an upgraded member.";
+                onRejection(new Refusal(Refusal.Code.INVALID, null, why));
+            }
+        }
+
         @Override
         void onDisconnected() {
+            hasAlarmSupport = false;
             RaftException failure = state.onResponseLost("The connection was lost before the response arrived.");
             if (failure != null) {
                 fail(failure);
@@ -274,7 +300,8 @@ public final class PendingRequests {
         }
 
         @Override
-        @Nullable RaftException rejectionError(Refusal rejection) {
+        @Nullable
+        RaftException rejectionError(Refusal rejection) {
             return state.onRejection(rejection, true);
         }
 

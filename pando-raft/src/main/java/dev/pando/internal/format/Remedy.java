@@ -16,11 +16,14 @@ public enum Remedy {
     /** No admin operation helps. An operator must fix the cause and restart the member. */
     RESTART(2, "restart"),
 
-    /** The state has diverged or is corrupt. The member rebuilds it from a snapshot. */
+    /** The state is corrupt, or is being replaced. The member rebuilds it from a snapshot. */
     AWAIT_SNAPSHOT(3, "await-snapshot"),
 
     /** The member's snapshot includes a skipped command. An operator skips only if all members halt there. */
-    AWAIT_SNAPSHOT_OR_SKIP(4, "await-snapshot-or-skip");
+    AWAIT_SNAPSHOT_OR_SKIP(4, "await-snapshot-or-skip"),
+
+    /** The state has diverged. An operator must remove the cause, and have the state replaced. */
+    REPLACE_STATE(5, "replace-state");
 
     private final int code;
     private final String text;

@@ -366,6 +366,7 @@ public final class LocalRecovery implements Recovery {
                 .withState(Identity.State.ESTABLISHED)
                 .withAdmission(Admission.NONE)
                 .withWrongSnapshots(Map.of())
+                .withAlarms(List.of())
                 .withAncestry(identity.ancestry().afterRecoveryOf(identity.cluster(), recovered, lostAddresses));
     }
 

@@ -4,12 +4,14 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.health.ClusterHealth;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * During an upgrade, each member's new code <em>declares</em> a higher version of a state machine. Once the leader has
  * <em>activated</em> that version, no member can return to its old code. But new code may fail while it replays the
  * log, and must then be rolled back. {@link MachineVersions} therefore asks this class whether all members have
- * replayed the log without a halt.
+ * replayed the log without a halt or an alarm.
  *
  * <p>A command that needs the new version waits for the activation. This class also limits that wait. Runs on the
  * node's event loop.
@@ -23,6 +25,10 @@ public final class ActivationCheck {
     private final NodeContext node;
     private final LogUsage usage;
     private final ClusterHealth health;
+    private final BooleanSupplier hasAlarm;
+
+    /** Tests whether a member still waits for another to confirm the results of its replay. */
+    private final Predicate<MemberId> isUnconfirmed;
 
     /**
      * How far all members must replay: the commit index at the first check since any member's code may have changed.
@@ -35,7 +41,14 @@ public final class ActivationCheck {
     /** The time from which the waiting command's timeout counts. */
     private long waitStartNanos;
 
-    public ActivationCheck(NodeContext node, LogUsage usage, ClusterHealth health) {
+    public ActivationCheck(
+            NodeContext node,
+            LogUsage usage,
+            ClusterHealth health,
+            BooleanSupplier hasAlarm,
+            Predicate<MemberId> isUnconfirmed) {
+        this.hasAlarm = hasAlarm;
+        this.isUnconfirmed = isUnconfirmed;
         this.node = node;
         this.usage = usage;
         this.health = health;
@@ -65,6 +78,9 @@ public final class ActivationCheck {
 
     /** Returns whether all members have replayed a state machine's commands, if it has any. Called on the leader. */
     boolean haveAllReplayed(String name) {
+        if (hasAlarm.getAsBoolean()) {
+            return false;
+        }
         boolean hasNoCommands = usage.coversSnapshot() && !usage.isUsed(MachineIds.of(name));
         if (hasNoCommands) {
             return true;
@@ -76,6 +92,6 @@ public final class ActivationCheck {
             replayIndex = node.commitIndex();
         }
         return node.configuration().fullMembers().stream()
-                .allMatch(server -> health.hasRunTo(server.id(), replayIndex));
+                .allMatch(server -> health.hasRunTo(server.id(), replayIndex) && !isUnconfirmed.test(server.id()));
     }
 }

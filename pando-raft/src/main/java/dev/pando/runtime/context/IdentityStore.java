@@ -6,11 +6,13 @@ import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
+import dev.pando.status.Dispute;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.ancestry.Ancestry;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.event.Level;
@@ -37,6 +39,11 @@ public final class IdentityStore {
 
     public MemberId member() {
         return identity.member();
+    }
+
+    /** Returns whether the member has belonged to its cluster, as opposed to creating or joining it. */
+    public boolean hasHistory() {
+        return identity.hasHistory();
     }
 
     /** The address at which other members reach this one. */
@@ -134,6 +141,26 @@ public final class IdentityStore {
                     "The disk is too full to record a divergence in {}. Free some space before you restart this"
                             + " member, or replace it.",
                     directory.path());
+            saveLater();
+            then.run();
+        });
+    }
+
+    /** Returns the lines in which this member has stored its alarms. */
+    public List<String> alarms() {
+        return identity.alarms();
+    }
+
+    /** Returns whether the voters have outvoted a state machine of this member, and no operator has settled that. */
+    public boolean isOutvoted(int machine) {
+        return alarms().stream()
+                .map(Dispute::parse)
+                .anyMatch(each -> each != null && each.machine() == machine && each.outvotes(member()));
+    }
+
+    /** Saves the alarms, and then runs a task on the node's loop. On a full disk, it runs the task, and retries. */
+    public void setAlarms(List<String> lines, Runnable then) {
+        save(identity.withAlarms(lines), then, full -> {
             saveLater();
             then.run();
         });

@@ -35,17 +35,15 @@ record Divergence(String machine, Mismatch mismatch, List<MemberId> agreeing, Li
         String results = mismatch.describe();
         MemberId odd = oddOneOut();
         String remedy = odd == null
-                ? "Unless a majority of the voters agrees, replace the members whose state is wrong."
-                : "The odd one out is member " + odd.brief()
-                        + ". It halts and repairs itself if a majority of the voters contradicts it.";
+                ? "The alarm in `pando status` says what to do."
+                : "The odd one out is member " + odd.brief() + ". It halts if a majority of the voters contradicts it.";
         return "State machine " + machine + " has diverged: " + results + " differs between " + names(agreeing)
                 + " and " + names(differing) + ". " + remedy + " " + ADVICE;
     }
 
-    /** Returns the reason for halting this member's state machine. */
-    static String describeOwn(String machine, Mismatch mismatch) {
-        return "State machine " + machine + " has diverged, and is halted on this member: " + mismatch.describe()
-                + " differs from that of the other voters. " + ADVICE;
+    /** Returns why this member's state machine halts. */
+    static String describeOwn(Mismatch mismatch) {
+        return "It differs from the other voters in " + mismatch.describe() + ".";
     }
 
     private static String names(List<MemberId> members) {

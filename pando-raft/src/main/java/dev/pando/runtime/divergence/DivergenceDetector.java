@@ -6,12 +6,14 @@ import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.peer.PeerConnections;
+import dev.pando.status.Dispute;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,13 +46,19 @@ public final class DivergenceDetector {
     private final EventLoop machineLoop;
     private final Machines instances;
     private final CatchUp catchUp;
+    private final DivergenceAlarm alarm;
 
     // Used on the node's loop.
     private final List<Addressed> received = new ArrayList<>();
     private final Set<MemberId> reconnected = new TreeSet<>();
     private long roundStartNanos;
     private boolean isRoundRunning;
-    private Set<MemberId> contradicting = Set.of();
+
+    /** Whether the member has started with a log, and is not ready yet. See {@link #isReplaying}. Read by any thread. */
+    private volatile boolean isReplaying;
+
+    /** Whether a peer's results have differed since this member started. */
+    private boolean wasContradicted;
 
     /** Whether a voter has confirmed the results of this member's catch-up, or none could in time. */
     private boolean isConfirmed;
@@ -71,9 +79,6 @@ public final class DivergenceDetector {
     // Used on the state machine loop.
     private final Map<String, MachineComparison> machines = new TreeMap<>();
 
-    /** Read on the node's loop. */
-    private volatile boolean wasOutvoted;
-
     /** Counts up from the process's random id, so that no two instances on a member share an id. */
     private long lastInstance;
 
@@ -83,7 +88,10 @@ public final class DivergenceDetector {
         List<ResultChecksums> checksums();
 
         /** Halts an instance whose results are wrong. May be called again in each round. */
-        void diverged(ResultChecksums instance, String message);
+        void diverged(ResultChecksums instance, String finding);
+
+        /** Returns the index of each halt that a divergence has caused, by state machine id. Called by any thread. */
+        Map<Integer, Long> divergences();
     }
 
     /** A packet with its sender or recipient. */
@@ -99,11 +107,11 @@ public final class DivergenceDetector {
     private record RoundOutput(
             List<Addressed> toSend,
             List<Divergence> divergences,
-            Set<MemberId> contradicting,
-            long divergedMachines,
+            List<Dispute> disputes,
             long partlyComparedMachines,
             boolean hasUnreported,
-            boolean isConfirmed) {}
+            boolean isSupported,
+            boolean isOverdue) {}
 
     /** The member's first catch-up with its leader. Until that is over, a later entry may skip an applied command. */
     public interface CatchUp {
@@ -116,7 +124,11 @@ public final class DivergenceDetector {
             PeerConnections peers,
             NodeMonitor monitor,
             Machines instances,
+            DivergenceAlarm alarm,
             CatchUp catchUp) {
+        this.alarm = alarm;
+        this.isReplaying =
+                resources.store().lastIndex() > 0 && resources.identity().hasHistory();
         this.catchUp = catchUp;
         this.node = node;
         this.peers = peers;
@@ -132,7 +144,7 @@ public final class DivergenceDetector {
         if (received.size() < MAX_RECEIVED) {
             received.add(new Addressed(from, packet));
         }
-        if (isComparing() || (packet.isFromStart() && !node.configuration().isVoter(from))) {
+        if (awaitsComparison() || packet.isFromStart()) {
             startRoundEarly();
         }
     }
@@ -146,14 +158,18 @@ public final class DivergenceDetector {
                         || node.config().options().priority() > 0);
     }
 
-    /** Returns the members whose results differ from this member's without a majority against them. */
-    public Set<MemberId> contradicting() {
-        return contradicting;
+    /**
+     * A restarted member may run a faulty release, which would spread if a rollout continued. Such a member is therefore
+     * not ready until another voter has confirmed the results that it has replayed, or none could in time. If they
+     * differ, the member waits until the alarm is settled. Returns whether it still waits. Called by any thread.
+     */
+    public boolean isReplaying() {
+        return isReplaying;
     }
 
-    /** Returns whether this member's results have been wrong since it started. A repair leaves the cause in place. */
-    public boolean wasOutvoted() {
-        return wasOutvoted;
+    /** Returns whether a promotion or this member's readiness waits for a round. */
+    public boolean awaitsComparison() {
+        return isComparing() || (isReplaying && !(isConfirmed && alarm.isDisputed()));
     }
 
     /** Starts a round now or at the next tick, because a promotion may be waiting for it. */
@@ -204,7 +220,12 @@ public final class DivergenceDetector {
         if (!mayCompare || !node.core().canCommit()) {
             restartConfirmation();
         }
-        if (isRoundRunning || now - roundStartNanos < ROUND_NANOS) {
+        instances.divergences().forEach((machine, index) -> alarm.raise(machine, node.self(), index));
+        if (isReplaying && mayCompare) {
+            isReplaying = (!isConfirmed && isAnyVoterReachable()) || (wasContradicted && alarm.isDisputed());
+        }
+        boolean isDue = now - roundStartNanos >= ROUND_NANOS || (isReplaying && !isConfirmed);
+        if (isRoundRunning || !isDue) {
             return;
         }
         roundStartNanos = now;
@@ -225,6 +246,10 @@ public final class DivergenceDetector {
             RoundOutput output = runRound(input);
             node.loop().execute(() -> finish(output, appliedIndex));
         });
+    }
+
+    private boolean isAnyVoterReachable() {
+        return readyMembers().stream().anyMatch(id -> node.configuration().isVoter(id) && peers.isOpen(id));
     }
 
     /** Returns the members to compare with that can be sent checksums now. */
@@ -250,8 +275,8 @@ public final class DivergenceDetector {
 
     private void finish(RoundOutput output, long appliedIndex) {
         isRoundRunning = false;
-        contradicting = output.contradicting();
-        isConfirmed |= output.isConfirmed();
+        isConfirmed |= output.isSupported() || output.isOverdue();
+        wasContradicted |= !output.disputes().isEmpty();
         settledIndex = output.toSend().isEmpty() && !output.hasUnreported() ? appliedIndex : -1;
         if (node.isStopped()) {
             return;
@@ -259,7 +284,10 @@ public final class DivergenceDetector {
         for (Addressed next : output.toSend()) {
             peers.sendIfSupported(next.member(), next.packet(), FeatureLevel.DIVERGENCE_CHECKS);
         }
-        monitor.metrics().setDivergedMachines(output.divergedMachines());
+        output.disputes().forEach(dispute -> alarm.raise(dispute.machine(), dispute.peer(), dispute.index()));
+        if (output.isSupported()) {
+            isReplaying = false;
+        }
         for (Divergence divergence : output.divergences()) {
             monitor.record(MemberEvent.Kind.DIVERGED, divergence.about(), divergence.describe());
         }
@@ -281,32 +309,25 @@ public final class DivergenceDetector {
             input.reconnected().forEach(machine::resendTo);
         }
         List<Addressed> toSend = takeUnsent(input.ready()); // before a halt, so that the others report it too
-        Set<MemberId> unresolved = new TreeSet<>();
+        List<Dispute> disputes = new ArrayList<>();
         List<Divergence> divergences = new ArrayList<>();
-        long diverged = 0;
         long partlyCompared = 0;
         boolean hasUnreported = false;
         boolean areAllConfirmed = true;
         for (MachineComparison machine : machines.values()) {
-            Divergence divergence = machine.compare(node.self());
+            int id = MachineIds.of(machine.own().machine());
+            Divergence divergence = machine.compare(
+                    node.self(), (peer, index) -> disputes.add(new Dispute(id, node.self(), peer, index)));
             if (divergence != null) {
                 divergences.add(divergence);
             }
             partlyCompared += machine.isPartlyCompared() ? 1 : 0;
-            diverged += machine.hasDiverged() ? 1 : 0;
             hasUnreported |= machine.hasUnreported();
             machine.markOutvotedPeers(input.configuration(), node.self());
-            machine.addContradicting(unresolved);
             areAllConfirmed &= judge(machine, input);
         }
         return new RoundOutput(
-                toSend,
-                divergences,
-                Set.copyOf(unresolved),
-                diverged,
-                partlyCompared,
-                hasUnreported,
-                areAllConfirmed || input.isOverdue());
+                toSend, divergences, disputes, partlyCompared, hasUnreported, areAllConfirmed, input.isOverdue());
     }
 
     /** Halts a state machine whose results are wrong. Returns whether a voter has confirmed them. */
@@ -316,9 +337,7 @@ public final class DivergenceDetector {
         Mismatch wrong = machine.outvoted(
                 configuration, input.isOverdue() && !hasSupport && !configuration.isVoter(node.self()));
         if (wrong != null) {
-            wasOutvoted = true;
-            instances.diverged(
-                    machine.own(), Divergence.describeOwn(machine.own().machine(), wrong));
+            instances.diverged(machine.own(), Divergence.describeOwn(wrong));
         }
         return hasSupport;
     }

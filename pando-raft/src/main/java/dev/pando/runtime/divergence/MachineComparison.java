@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,9 +32,6 @@ final class MachineComparison {
 
     /** Each member's first mismatch since the last report. */
     private final Map<MemberId, Mismatch> unreported = new TreeMap<>();
-
-    /** The members whose results have differed. Equal results later do not show that their state is equal again. */
-    private final Set<MemberId> diverged = new TreeSet<>();
 
     private ResultChecksums own;
 
@@ -69,11 +66,8 @@ final class MachineComparison {
 
     /** Forgets the members that have left the cluster. */
     void retain(Configuration configuration) {
-        for (Set<MemberId> members : List.of(peers.keySet(), sentIndexes.keySet(), unreported.keySet(), diverged)) {
+        for (Set<MemberId> members : List.of(peers.keySet(), sentIndexes.keySet(), unreported.keySet())) {
             members.removeIf(member -> !configuration.contains(member));
-        }
-        if (diverged.isEmpty()) {
-            throttle.reset();
         }
     }
 
@@ -111,9 +105,13 @@ final class MachineComparison {
         return own.reportAfter(sentIndex).toPackets(own.machine(), instance, sentIndex == 0, isHidden);
     }
 
-    /** Compares what has been received, once per round. Returns a divergence if a report is due. */
+    /**
+     * Compares what has been received, once per round. Returns a divergence if a report is due.
+     *
+     * @param onMismatch receives each member with a new mismatch, and the index by which its results had differed
+     */
     @Nullable
-    Divergence compare(MemberId self) {
+    Divergence compare(MemberId self, ObjLongConsumer<MemberId> onMismatch) {
         for (Map.Entry<MemberId, PeerComparison> peer : peers.entrySet()) {
             boolean wasOlderWithLongs = peer.getValue().isOlderWithLongs();
             Mismatch mismatch = peer.getValue().compare(own);
@@ -122,7 +120,7 @@ final class MachineComparison {
             }
             if (mismatch != null) {
                 unreported.putIfAbsent(peer.getKey(), mismatch);
-                diverged.add(peer.getKey());
+                onMismatch.accept(peer.getKey(), mismatch.toIndex());
             }
         }
         if (unreported.isEmpty()) {
@@ -205,15 +203,6 @@ final class MachineComparison {
         return peer != null && peer.agreesOn(range);
     }
 
-    /** Adds the members that contradict this one without a majority against them. */
-    void addContradicting(Set<MemberId> members) {
-        peers.forEach((member, peer) -> {
-            if (peer.isContradicting()) {
-                members.add(member);
-            }
-        });
-    }
-
     private boolean sidesWith(MemberId member, PeerComparison other) {
         PeerComparison peer = peers.get(member);
         return peer != null && peer.isContradicting() && peer.sidesWith(other);
@@ -222,9 +211,5 @@ final class MachineComparison {
     /** Returns whether a mismatch waits for a later round to report it. */
     boolean hasUnreported() {
         return !unreported.isEmpty();
-    }
-
-    boolean hasDiverged() {
-        return !diverged.isEmpty();
     }
 }

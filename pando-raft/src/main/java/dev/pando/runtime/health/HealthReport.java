@@ -49,7 +49,7 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
                 state = member.state();
             }
         }
-        return state;
+        return state.equals(ClusterHealth.REPLAYING) ? ClusterHealth.OK : state; // that member is healthy
     }
 
     /**

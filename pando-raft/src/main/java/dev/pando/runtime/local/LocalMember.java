@@ -204,6 +204,28 @@ public final class LocalMember implements Member, AccessControlled {
     }
 
     @Override
+    public void replaceState(MemberId member) {
+        loops.guard.check();
+        AdminCall.await(replaceStateAsync(member), timeoutMs);
+    }
+
+    @Override
+    public CompletableFuture<Void> replaceStateAsync(MemberId member) {
+        return runAdmin(AdminOperation.stateReplacement(Objects.requireNonNull(member, "member")), timeoutMs);
+    }
+
+    @Override
+    public void dismissAlarm() {
+        loops.guard.check();
+        AdminCall.await(dismissAlarmAsync(), timeoutMs);
+    }
+
+    @Override
+    public CompletableFuture<Void> dismissAlarmAsync() {
+        return runAdmin(AdminOperation.alarmDismissal(), timeoutMs);
+    }
+
+    @Override
     public void retire(String machine) {
         loops.guard.check();
         AdminCall.await(retireAsync(machine), timeoutMs);

@@ -129,7 +129,8 @@ public final class MembershipLifecycle {
                 && node.configuration().isLearner(node.self())
                 && health.isHaltedUnlikeLeader()
                 && !health.isRepairing()) {
-            String message = "The join has failed." + joinProblem + " This member stops, so no repair follows.";
+            String message = "The join has failed." + joinProblem + " This member stops. If it has diverged, empty its"
+                    + " data directory before you retry, instead of replacing its state.";
             resources.voting().completeExceptionally(new JoinException(message));
         }
     }

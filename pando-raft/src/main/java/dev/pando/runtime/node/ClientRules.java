@@ -22,6 +22,7 @@ import dev.pando.transport.Packet.Query;
 import dev.pando.transport.Packet.ReadIndex;
 import dev.pando.transport.Packet.Reconfigure;
 import dev.pando.transport.Packet.Retire;
+import dev.pando.transport.Packet.SettleAlarm;
 import dev.pando.transport.Packet.Skip;
 import dev.pando.transport.Packet.Status;
 import dev.pando.transport.Packet.Tail;
@@ -90,6 +91,7 @@ final class ClientRules {
                     Scope.WHOLE_GROUP,
                     PostponeDeadline::requestId,
                     p -> "postpone deadline at entry " + p.index()),
+            rule(SettleAlarm.class, ADMIN, Scope.WHOLE_GROUP, SettleAlarm::requestId, ClientRules::describe),
             rule(Compact.class, ADMIN, Scope.WHOLE_GROUP, Compact::requestId, ClientRules::describe));
 
     private ClientRules() {}
@@ -112,6 +114,10 @@ final class ClientRules {
 
     private static String describe(Transfer transfer) {
         return transfer.target() == null ? "transfer leadership" : "transfer leadership to " + transfer.target();
+    }
+
+    private static String describe(SettleAlarm request) {
+        return request.replaced() == null ? "dismiss alarm" : "replace state of member " + request.replaced();
     }
 
     private static String describe(Compact compact) {

@@ -3,6 +3,7 @@ package dev.pando.runtime.node;
 import static dev.pando.runtime.health.ClusterHealth.DISK_FULL;
 import static dev.pando.runtime.health.ClusterHealth.HALTED;
 import static dev.pando.runtime.health.ClusterHealth.OK;
+import static dev.pando.runtime.health.ClusterHealth.REPLAYING;
 import static dev.pando.runtime.health.ClusterHealth.STUCK;
 
 import dev.pando.Status;
@@ -150,7 +151,7 @@ final class ClusterSurvey {
         } else if (components.repairCoordinator.isRepairing()) {
             return REPAIRING;
         }
-        return health;
+        return health.equals(OK) && components.isReplaying() ? REPLAYING : health;
     }
 
     private String state(FollowerStatus follower, long silentMs) {
@@ -170,6 +171,8 @@ final class ClusterSurvey {
             return STALLED;
         } else if (reported.equals(HALTED) || reported.equals(STUCK)) {
             return reported;
+        } else if (PeerReport.valueIn(components.poller.of(follower.member()), PeerReport.REPLAYING)) {
+            return REPLAYING;
         }
         return lag == null ? OK : CATCHING_UP;
     }
@@ -179,7 +182,7 @@ final class ClusterSurvey {
     }
 
     private static boolean isReliable(String state, @Nullable FollowerStatus follower) {
-        return (state.equals(OK) || state.equals(CATCHING_UP))
+        return (state.equals(OK) || state.equals(CATCHING_UP) || state.equals(REPLAYING))
                 && (follower == null || follower.state() == FollowerStatus.State.PIPELINE);
     }
 

@@ -170,11 +170,14 @@ enum Component {
             if (components.divergence != null && components.machines != null) {
                 components.divergence.tick(components.machines.appliedIndex());
             }
+            components.alarm.tick();
         }
 
         @Override
         boolean isIdle(RaftNode node, NodeComponents components) {
-            return !components.statusPublisher.isComparing();
+            boolean isReplacing = components.machines != null && components.machines.isReplacing();
+            boolean awaitsComparison = components.divergence != null && components.divergence.awaitsComparison();
+            return !isReplacing && !awaitsComparison && components.alarm.isIdle();
         }
     },
 

@@ -90,6 +90,11 @@ public final class LeaderRequestRouter implements LeaderRequests {
             }
         } else if (request instanceof Packet.Retire retire) {
             retire(retire, reply);
+        } else if (request instanceof Packet.SettleAlarm settle) {
+            components.alarmRequests.handle(settle, response -> {
+                components.statusPublisher.refresh(); // the caller may look at the alarms next
+                reply.accept(response);
+            });
         } else if (request instanceof Packet.Transfer transfer) {
             transfers.handle(transfer, reply);
         } else if (request instanceof Packet.Status status) {
@@ -300,6 +305,11 @@ public final class LeaderRequestRouter implements LeaderRequests {
         } else {
             send(requestId, reply, request, electionTimeouts, node::sendToLeader);
         }
+    }
+
+    @Override
+    public void sendTo(MemberId member, long requestId, LongFunction<Packet> request, Consumer<Packet> reply) {
+        send(requestId, reply, request, 20, packet -> components.peers.send(member, packet));
     }
 
     @Override

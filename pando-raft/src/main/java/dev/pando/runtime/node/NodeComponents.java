@@ -13,8 +13,10 @@ import dev.pando.runtime.catalog.MachineVersions;
 import dev.pando.runtime.catalog.MemberRegistrations;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.SeedWriteGate;
+import dev.pando.runtime.divergence.DivergenceAlarm;
 import dev.pando.runtime.divergence.DivergenceDetector;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.health.ClusterHealth;
@@ -40,6 +42,7 @@ import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.runtime.quiescence.Quiescence;
 import dev.pando.runtime.recovery.RecoveryGuard;
+import dev.pando.runtime.repair.AlarmRequests;
 import dev.pando.runtime.repair.HaltedCompaction;
 import dev.pando.runtime.repair.RepairCoordinator;
 import dev.pando.runtime.repair.StateRepair;
@@ -60,6 +63,7 @@ import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.runtime.statemachine.TimerScheduler;
 import dev.pando.status.PeerReport;
 import dev.pando.storage.LogStore;
+import dev.pando.transport.Packet;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -142,6 +146,8 @@ public final class NodeComponents {
     final @Nullable WitnessHandover witnessHandover;
     final ReadinessCheck readiness;
     final @Nullable StateRepair stateRepair;
+    final DivergenceAlarm alarm;
+    final AlarmRequests alarmRequests;
     final PacketRouter packetRouter;
     final StateChangeNotifier stateChanges;
 
@@ -174,7 +180,9 @@ public final class NodeComponents {
         peers = new PeerConnections(node, incarnations, resources.hints(), peerWiring, peerWiring);
         poller = new StatusPoller(node, peers);
         health = new ClusterHealth(node, poller, this::machines, writer, resources.diskBudget());
-        activation = new ActivationCheck(node, usage, health);
+        alarm = new DivergenceAlarm(node, resources.identity(), poller);
+        activation =
+                new ActivationCheck(node, usage, health, alarm::isRaised, member -> isReplaying(member, node.self()));
         versions = new MachineVersions(node, registry, registrations, activation, peers);
         catalog = new CatalogManager(node, registry, registrations, versions, usage, seedGate, this::agreeOnFiles);
         voterChecks = new VoterChecks(node, health);
@@ -187,7 +195,7 @@ public final class NodeComponents {
                 resources.environment().groupName() == null ? new RecoveryGuard(node, resources, dialer, peers) : null;
         repairCoordinator = new RepairCoordinator(node, resources, monitor, dialer, pipeline, this::machines);
         applier = new Applier(loops.node, loops.reader, store, node.core()::durableIndex, pipeline, repairCoordinator);
-        priorityMonitor = new LeaderPriorityMonitor(node, peers, health, this::isUnfitToLead);
+        priorityMonitor = new LeaderPriorityMonitor(node, peers, health, catalog::lacksUsedMachine);
         stalledLeader = new StalledLeaderMonitor(node);
         memberSession = new MemberSession(
                 loops.node,
@@ -236,9 +244,10 @@ public final class NodeComponents {
         sessionCleanup = new SessionCleanup(node, sessions, machines);
         divergence = machines == null
                 ? null
-                : new DivergenceDetector(node, resources, peers, monitor, machines, readiness::hasCaughtUpOnce);
-        stateRepair =
-                machines == null || divergence == null ? null : new StateRepair(node, poller, machines, divergence);
+                : new DivergenceDetector(node, resources, peers, monitor, machines, alarm, readiness::hasCaughtUpOnce);
+        stateRepair = machines == null ? null : new StateRepair(node, poller, machines, alarm);
+        alarmRequests =
+                new AlarmRequests(node, peers, poller, health, requests, alarm, machines, () -> pushReport(node));
         witnessSource = new WitnessSource(node, resources, health, machines, stateRepair);
         skips = new SkipHandler(node, machines, requests, memberSession);
 
@@ -261,10 +270,22 @@ public final class NodeComponents {
         return machines;
     }
 
-    /** A repaired member may replace an unhealthy leader, but its priority does not count until it restarts. */
-    private boolean isUnfitToLead(MemberId member) {
-        boolean wasOutvoted = PeerReport.valueIn(poller.of(member), PeerReport.OUTVOTED);
-        return catalog.lacksUsedMachine(member) || (health.isHealthy() && wasOutvoted);
+    /** Returns whether a member's results since its restart are still unconfirmed. */
+    private boolean isReplaying(MemberId member, MemberId self) {
+        if (member.equals(self)) {
+            return isReplaying();
+        }
+        return PeerReport.valueIn(poller.of(member), PeerReport.REPLAYING);
+    }
+
+    /** See {@link DivergenceDetector#isReplaying}. Called by any thread. */
+    boolean isReplaying() {
+        return divergence != null && divergence.isReplaying();
+    }
+
+    private void pushReport(NodeContext node) {
+        Packet status = statusPublisher.statusReply(StatusPoller.PING_ID);
+        node.configuration().servers().forEach(server -> peers.sendInbound(server.id(), status));
     }
 
     private void copySnapshot(long minIndex) {

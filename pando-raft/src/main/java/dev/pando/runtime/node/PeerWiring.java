@@ -87,6 +87,7 @@ final class PeerWiring implements PeerConnections.Connector, PeerConnections.Lis
 
     /** Continues the decisions that depend on another member's status. */
     private void onStatusOf(MemberId member) {
+        components.alarm.onStatusOf(member);
         components.voterChecks.update();
         components.configChanges.retry();
         if (components.stateRepair != null) {

@@ -22,6 +22,11 @@ final class ReadinessCheck {
     /** Keeps a short election timeout from turning an ordinary pause into a failed probe. */
     private static final long MIN_TOLERATED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final Readiness UNCONFIRMED = new Readiness(
+            Readiness.State.CATCHING_UP,
+            "No other voter has confirmed the results that this member has replayed. If that lasts, they differ, and"
+                    + " the alarm in the status says what to do.");
+
     private final NodeContext node;
     private final NodeComponents components;
     private final long toleratedNanos;
@@ -112,12 +117,13 @@ final class ReadinessCheck {
             return new Readiness(Readiness.State.RESTORING, "This member is restoring its state machines.");
         }
         long applied = applied(appliedIndex);
-        return applied >= seen.requiredIndex
-                ? Readiness.READY
-                : new Readiness(
-                        Readiness.State.CATCHING_UP,
-                        "This member is catching up: it has applied the log up to entry " + applied + " of "
-                                + seen.requiredIndex + ".");
+        if (applied < seen.requiredIndex) {
+            return new Readiness(
+                    Readiness.State.CATCHING_UP,
+                    "This member is catching up: it has applied the log up to entry " + applied + " of "
+                            + seen.requiredIndex + ".");
+        }
+        return components.isReplaying() ? UNCONFIRMED : Readiness.READY;
     }
 
     /** Returns whether the state machines have caught up since the member started. Called on the node's event loop. */

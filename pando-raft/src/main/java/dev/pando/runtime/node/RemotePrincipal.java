@@ -105,6 +105,7 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
         return packet instanceof Packet.ReadIndex
                 || packet instanceof Packet.Reconfigure
                 || packet instanceof Packet.Retire
+                || packet instanceof Packet.SettleAlarm
                 || packet instanceof Packet.Transfer
                 || packet instanceof Packet.Status;
     }

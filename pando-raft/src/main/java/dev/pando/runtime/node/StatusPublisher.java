@@ -2,6 +2,7 @@ package dev.pando.runtime.node;
 
 import dev.pando.AccessStatus;
 import dev.pando.Leadership;
+import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.Versions;
 import dev.pando.Member;
 import dev.pando.Peer;
@@ -22,6 +23,8 @@ import dev.pando.runtime.metrics.AvailabilityMonitor;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.statemachine.StateMachineRunner;
+import dev.pando.status.Alarms;
+import dev.pando.status.Dispute;
 import dev.pando.status.PeerReport;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
@@ -72,7 +75,8 @@ public final class StatusPublisher {
             int spareVoters,
             long waitingAppends,
             Map<String, Versions> versions,
-            Map<MemberId, AccessStatus> peerAccess) {}
+            Map<MemberId, AccessStatus> peerAccess,
+            List<Dispute> disputes) {}
 
     StatusPublisher(NodeContext node, NodeComponents components, Notifier notifier, AccessControl access) {
         this.access = access;
@@ -118,6 +122,9 @@ public final class StatusPublisher {
         long last = lastIndex;
         Vitals.Waiting waiting = new Vitals.Waiting(
                 seen.waitingAppends, Math.max(0, last - committed), Math.max(0, committed - applied));
+        Optional<MachinesStatus> machines = Optional.ofNullable(components.machines)
+                .map(StateMachineRunner::status)
+                .map(status -> MachineVersions.addTo(status, seen.versions));
         return new Status(
                 node.cluster(),
                 node.self(),
@@ -130,15 +137,14 @@ public final class StatusPublisher {
                 seen.rosterIndex,
                 level,
                 isQuiescent() ? withCurrentContact(seen) : seen.members,
-                Optional.ofNullable(components.machines)
-                        .map(StateMachineRunner::status)
-                        .map(machines -> MachineVersions.addTo(machines, seen.versions)),
+                machines,
                 seen.obstacle,
                 isComplete ? components.monitor.metrics().vitals(waiting) : StatusPackets.UNKNOWN_VITALS,
                 isComplete ? components.monitor.events().events() : List.of(),
                 seen.spareVoters,
                 access.status(),
-                isComplete ? seen.peerAccess : Map.of());
+                isComplete ? seen.peerAccess : Map.of(),
+                Alarms.of(seen.disputes, machines));
     }
 
     /** May be called from any thread. */
@@ -279,7 +285,17 @@ public final class StatusPublisher {
         List<Status.MemberStatus> members =
                 last.members.stream().map(StatusPublisher::withoutProgress).toList();
         loopState = new LoopState(
-                0, last.term, Optional.empty(), last.rosterIndex, members, obstacle, 0, 0, last.versions, Map.of());
+                0,
+                last.term,
+                Optional.empty(),
+                last.rosterIndex,
+                members,
+                obstacle,
+                0,
+                0,
+                last.versions,
+                Map.of(),
+                last.disputes);
         readiness.stopped(obstacle);
         leadership.update();
         Term ended = new Term(last.term, Optional.empty());
@@ -326,6 +342,8 @@ public final class StatusPublisher {
                 components.validator.haltLimit().isReached(),
                 Quorum.isQuorum(node.configuration(), id -> id.equals(node.self()) || components.peers.isOpen(id)));
         components.witnessSource.addTo(report);
+        components.alarm.addTo(report);
+        report.set(PeerReport.REPLAYING, components.isReplaying());
         if (components.stateRepair != null) {
             components.stateRepair.addTo(report);
         }
@@ -346,6 +364,8 @@ public final class StatusPublisher {
             availability.onCanCommit();
         }
         readiness.update(cluster.obstacle(), availability.isChangingLeader());
+        List<Dispute> disputes = components.alarm.disputes();
+        components.monitor.metrics().setDivergedMachines(Alarms.countMachines(disputes));
         return new LoopState(
                 components.quiescence == null ? 0 : node.loop().nanoTime(),
                 core.term(),
@@ -356,7 +376,8 @@ public final class StatusPublisher {
                 cluster.spareVoters(),
                 components.memberSession.size(),
                 components.versions.status(),
-                peerAccess());
+                peerAccess(),
+                disputes);
     }
 
     /** A quiescent group does not poll, so its reports would be outdated. Hosts report their policies themselves. */

@@ -3,18 +3,15 @@ package dev.pando.runtime.repair;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.runtime.divergence.DivergenceDetector;
+import dev.pando.runtime.divergence.DivergenceAlarm;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.status.PeerReport;
 
 /**
- * Members compare their state machines' results. A member that a majority contradicts is <em>outvoted</em>: its state
- * is wrong, and it needs another member's snapshot. This class arranges that through status reports. The member states
- * which index it needs, a healthy leader takes that snapshot, and {@link HaltedCompaction} copies it.
- *
- * <p>A member is <em>disputed</em> while a voter contradicts its results and has not admitted to a wrong state. No
- * state is copied from a disputed leader, because the copy could overwrite the correct state. Runs on the node's event
+ * A member whose state is wrong needs another member's snapshot. This class arranges that through status reports. The
+ * member states which index it needs, a healthy leader takes that snapshot, and {@link HaltedCompaction} copies it.
+ * After a divergence, that happens only on an operator's request: see {@link AlarmRequests}. Runs on the node's event
  * loop.
  */
 public final class StateRepair {
@@ -24,19 +21,18 @@ public final class StateRepair {
     private final NodeContext node;
     private final StatusPoller poller;
     private final StateMachineRunner machines;
-    private final DivergenceDetector divergence;
+    private final DivergenceAlarm alarm;
 
     private long retryAtNanos;
 
     /** The end of the log when this member last saw a dispute. A witness's snapshot up to there may be wrong. */
     private long suspectIndex;
 
-    public StateRepair(
-            NodeContext node, StatusPoller poller, StateMachineRunner machines, DivergenceDetector divergence) {
+    public StateRepair(NodeContext node, StatusPoller poller, StateMachineRunner machines, DivergenceAlarm alarm) {
         this.node = node;
         this.poller = poller;
         this.machines = machines;
-        this.divergence = divergence;
+        this.alarm = alarm;
         this.retryAtNanos = node.loop().nanoTime();
     }
 
@@ -47,7 +43,6 @@ public final class StateRepair {
         }
         report.set(PeerReport.NEEDED_SNAPSHOT, machines.neededSnapshotIndex());
         report.set(PeerReport.WRONG_STATE, machines.isSnapshotWrong());
-        report.set(PeerReport.OUTVOTED, divergence.wasOutvoted());
         report.set(PeerReport.DISPUTED, node.isLeader() && isDisputed());
         report.set(PeerReport.SUSPECT_INDEX, suspectIndex);
     }
@@ -60,7 +55,7 @@ public final class StateRepair {
             return;
         }
         boolean isBackingOff = now - retryAtNanos < 0;
-        if (isBackingOff || !machines.canSnapshot() || isDisputed()) {
+        if (isBackingOff || !machines.canSnapshot()) {
             return;
         }
         if (node.core().lastIndex() + 1 == neededIndex) {
@@ -74,16 +69,15 @@ public final class StateRepair {
 
     /** Returns whether this member may copy the leader's snapshot. */
     public boolean mayCopy() {
+        PeerReport leader = poller.ofLeader();
+        if (machines.isReplacing()) {
+            return leader != null && alarm.mayReplaceFrom(leader);
+        }
         boolean replacesState = machines.isSnapshotWrong() || machines.neededSnapshotIndex() != 0;
-        return !replacesState || !PeerReport.valueIn(poller.ofLeader(), PeerReport.DISPUTED);
+        return !replacesState || !PeerReport.valueIn(leader, PeerReport.DISPUTED);
     }
 
-    /** Returns whether this member is disputed. */
     boolean isDisputed() {
-        return divergence.contradicting().stream().anyMatch(this::isVoterThatMayBeRight);
-    }
-
-    private boolean isVoterThatMayBeRight(MemberId member) {
-        return node.configuration().isVoter(member) && !PeerReport.valueIn(poller.of(member), PeerReport.WRONG_STATE);
+        return alarm.isDisputed();
     }
 }

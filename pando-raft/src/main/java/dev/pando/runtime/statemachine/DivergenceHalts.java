@@ -1,18 +1,22 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.RegisteredMachine;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.divergence.ResultChecksums;
 import dev.pando.runtime.snapshot.AppliedState;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@linkplain Halt Halts} a state machine that has <em>diverged</em>: its results differ from those on the other
- * members. A restart must not end such a halt, so the divergence is first recorded in the member's identity file.
+ * members. A restart must not end such a halt, so the divergence is first recorded in the member's identity file. The
+ * halt ends when an operator has the member's state {@linkplain #replace replaced}.
  *
  * <p>A state can be wrong long before a result shows it, so the record marks every snapshot that this member has taken
- * as wrong. A halted member takes no snapshot. Any later snapshot is therefore a copy from another member, and ends the
- * halt. Runs on the state machine loop.
+ * as wrong. A halted member takes no snapshot. Any later snapshot is therefore a copy from another member. Runs on the
+ * state machine loop.
  */
 final class DivergenceHalts {
     private final NodeResources resources;
@@ -20,6 +24,12 @@ final class DivergenceHalts {
     private final HaltController halts;
     private final SnapshotScheduler snapshots;
     private final Runnable restartFeed;
+
+    /** Receives {@link #replacedIndex} when the replacement that an operator has requested is done; null without one. */
+    private volatile @Nullable LongConsumer onReplaced;
+
+    /** The index up to which that replacement discards the state; 0 until it has begun. */
+    private long replacedIndex;
 
     /**
      * @param restartFeed stops the flow of entries to the state machines, and starts it again unless a divergence is
@@ -43,7 +53,7 @@ final class DivergenceHalts {
      *
      * @param checksums the result checksums of the instance that has diverged
      */
-    void halt(ResultChecksums checksums, String message) {
+    void halt(ResultChecksums checksums, String finding) {
         int id = MachineIds.of(checksums.machine());
         HostedMachine<?, ?> machine = machines.get(id);
         Halt earlier = halts.of(id);
@@ -57,7 +67,8 @@ final class DivergenceHalts {
         }
         checksums.markWrong();
         long index = Math.max(state.index(), snapshots.latestIndex());
-        Halt halt = new Halt(id, checksums.machine(), index, Halt.Reason.DIVERGED, message + " " + Halt.REPAIR, null);
+        Halt halt = Halt.diverged(
+                id, checksums.machine(), index, resources.identity().member(), finding);
         halts.beginRecording();
         restartFeed.run();
         Runnable onRecorded = () -> resources.loops().machines.execute(() -> recorded(halt));
@@ -65,7 +76,6 @@ final class DivergenceHalts {
     }
 
     private void recorded(Halt halt) {
-        halts.delayRepair();
         snapshots.resumeChecks();
         halts.add(halt);
         halts.endRecording();
@@ -73,9 +83,56 @@ final class DivergenceHalts {
         restartFeed.run();
     }
 
+    /**
+     * Halts all state machines until the member has copied a new snapshot of its leader. The request is not stored, so
+     * a restart gives up a replacement that cannot finish. Called on the node's loop, for one replacement at a time.
+     */
+    void replace(LongConsumer then) {
+        onReplaced = then;
+        resources.loops().machines.execute(restartFeed);
+    }
+
+    boolean isReplacing() {
+        return onReplaced != null;
+    }
+
+    /** Begins or ends a requested replacement. Called after each load, before the state machines are fed again. */
+    void afterLoad(AppliedState state) {
+        LongConsumer then = onReplaced;
+        if (then == null) {
+            return;
+        }
+        if (replacedIndex == 0) {
+            replacedIndex = Math.max(state.index(), snapshots.latestIndex());
+            haltForReplacement(replacedIndex);
+        }
+        if (!halts.isAnyStateWrong()) {
+            onReplaced = null;
+            then.accept(replacedIndex);
+            replacedIndex = 0;
+        }
+    }
+
+    private void haltForReplacement(long index) {
+        halts.allowReplacement(index);
+        for (RegisteredMachine<?, ?> spec : resources.config().options().machines()) {
+            if (machines.loader().isExcluded(spec.type())) {
+                continue;
+            }
+            int id = spec.type().id();
+            String name = spec.type().name();
+            String message = "State machine " + name + " is halted on this member at an operator's request. ";
+            halts.end(halt -> halt.machine() == id);
+            halts.add(new Halt(id, name, index, Halt.Reason.REPLACING, message + Halt.REPAIR, null));
+            machines.replay(id, index + 1); // ends a replay that is in progress
+        }
+        machines.withholdWrongResults();
+        snapshots.resumeChecks();
+    }
+
     /** Returns whether this member's snapshot may hold a wrong state. Called by any thread. */
     boolean isSnapshotWrong() {
-        if (halts.isAnyStateWrong()) {
+        if (halts.isAnyStateWrong() || isReplacing()) {
             return true;
         }
         // A restarted member has no halts until it has loaded its state machines, so the stored record counts too.

@@ -4,6 +4,7 @@ import dev.pando.CorruptStoreException;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
+import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.command.CommandOutcome;
@@ -31,8 +32,8 @@ record Halt(
     /** The part of the message that is cached with each command that waits for the halt to end. */
     private static final int MAX_CACHED_CHARS = 650;
 
-    /** Ends the message of a divergence. A leader of an older version takes no snapshot on request. */
-    static final String REPAIR = "A member that keeps running repairs itself with a snapshot from a healthy leader."
+    /** Ends the message of {@link Reason#REPLACING}. A leader of an older version takes no snapshot on request. */
+    static final String REPAIR = "The member replaces its state with a snapshot from a healthy leader."
             + " If it stays halted, "
             + RejectionMarks.WRONG_SNAPSHOT + " after a further command, or replace the member.";
 
@@ -52,8 +53,10 @@ record Halt(
         NO_STATE,
         /** The state machine's store is corrupt, and {@link StoreRepair} will rebuild it. */
         CORRUPT,
-        /** The state machine's results differ from those of the voters. */
+        /** The state machine's results differ from those of the voters. Only an operator ends this halt. */
         DIVERGED,
+        /** The state is being replaced by the leader's, because an operator or the cluster has decided so. */
+        REPLACING,
         /** The entry is a request to skip a command whose effect is already in this member's snapshot. */
         LATE_SKIP
     }
@@ -90,6 +93,14 @@ record Halt(
                 + Failures.sentence(Failures.messageOf(cause))
                 + " The member rebuilds the store by itself, and no command is lost. Check the member's disk.";
         return new Halt(type.id(), type.name(), Math.max(1, index), Reason.CORRUPT, message, cause);
+    }
+
+    /** @param finding a sentence that says how the divergence has shown */
+    static Halt diverged(int machine, String name, long index, MemberId self, String finding) {
+        String message = "State machine " + name + " has diverged, and is halted on this member. " + finding
+                + " Roll back or fix this member's release, and then replace its state with replaceState()"
+                + " (pando replace-state " + self.brief() + ").";
+        return new Halt(machine, name, index, Reason.DIVERGED, message, null);
     }
 
     /** Returns a new exception, so that each caller can add its own stack trace. */
@@ -135,21 +146,37 @@ record Halt(
         return reason == Reason.NO_STATE || reason == Reason.CORRUPT || awaitsSnapshot() ? 0 : index;
     }
 
-    /** Returns the lowest index of a snapshot that ends the halt. A diverged member may have its own at the halt. */
+    /** Returns the lowest index of a snapshot that ends the halt. The member may have a wrong one at the halt. */
     long minSnapshotIndex() {
-        return reason == Reason.DIVERGED ? index + 1 : index;
+        return hasAppliedIndex() ? index + 1 : index;
     }
 
     /** Returns whether the state is wrong, so that a copy of another member's snapshot must replace it. */
     boolean awaitsSnapshot() {
-        return reason == Reason.LATE_SKIP || reason == Reason.DIVERGED;
+        return reason == Reason.LATE_SKIP || hasAppliedIndex();
+    }
+
+    /** Returns whether the member replaces the wrong state without waiting for an operator. */
+    boolean isRepairDue() {
+        return awaitsSnapshot() && reason != Reason.DIVERGED;
+    }
+
+    /** Returns whether a snapshot ends the halt. After a divergence, a copied snapshot only compacts the log. */
+    boolean isEndedBy(long snapshotIndex) {
+        return reason != Reason.DIVERGED && minSnapshotIndex() <= snapshotIndex;
+    }
+
+    /** Returns whether the state machine has applied the entry at the halt's index, and has a wrong state there. */
+    boolean hasAppliedIndex() {
+        return reason == Reason.DIVERGED || reason == Reason.REPLACING;
     }
 
     Remedy remedy() {
         return switch (reason) {
             case ENTRY, RAW_ENTRY -> Remedy.SKIP;
             case DEADLINE -> Remedy.POSTPONE_DEADLINE;
-            case DIVERGED, CORRUPT -> Remedy.AWAIT_SNAPSHOT;
+            case DIVERGED -> Remedy.REPLACE_STATE;
+            case REPLACING, CORRUPT -> Remedy.AWAIT_SNAPSHOT;
             case LATE_SKIP -> Remedy.AWAIT_SNAPSHOT_OR_SKIP;
             case NO_STATE -> Remedy.RESTART;
         };

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * read them.
  */
 public final class HaltController {
+    private static final long NOT_REPLACED = Long.MAX_VALUE;
+
     private final NodeContext node;
     private final NodeMonitor monitor;
 
@@ -33,16 +35,14 @@ public final class HaltController {
     private int recordings;
 
     private final AppliedHistory history;
-    private final RepairBackoff backoff = new RepairBackoff();
 
-    /** The time from which a wrong state may be replaced. */
-    private volatile long repairAtNanos;
+    /** The index up to which an operator has had the state replaced; {@link #NOT_REPLACED} after a divergence. */
+    private long replacedIndex = NOT_REPLACED;
 
     HaltController(NodeContext node, NodeMonitor monitor, AppliedHistory history) {
         this.history = history;
         this.node = node;
         this.monitor = monitor;
-        this.repairAtNanos = node.loop().nanoTime();
     }
 
     List<Halt> all() {
@@ -54,7 +54,8 @@ public final class HaltController {
     }
 
     /** Returns a state machine's halt, or null if it is running. */
-    @Nullable Halt of(int machine) {
+    @Nullable
+    Halt of(int machine) {
         List<Halt> current = halts;
         for (int i = 0; i < current.size(); i++) {
             if (current.get(i).machine() == machine) {
@@ -92,29 +93,40 @@ public final class HaltController {
         return halts.stream().anyMatch(Halt::awaitsSnapshot);
     }
 
-    void delayRepair() {
-        long now = node.loop().nanoTime();
-        repairAtNanos = now + backoff.nextDelayNanos(now);
+    /** Notes that an operator wants the state up to an index replaced, so that a later snapshot ends a divergence. */
+    void allowReplacement(long index) {
+        replacedIndex = index;
+    }
+
+    /** Returns whether a snapshot is one that an operator has asked for, or a later one. */
+    boolean isReplacedBy(long snapshotIndex) {
+        return snapshotIndex > replacedIndex;
+    }
+
+    /** Returns the index of each halt that a divergence has caused, by the id of its state machine. */
+    Map<Integer, Long> divergences() {
+        if (halts.isEmpty()) {
+            return Map.of();
+        }
+        return halts.stream()
+                .filter(halt -> halt.reason() == Halt.Reason.DIVERGED)
+                .collect(Collectors.toMap(Halt::machine, Halt::index));
     }
 
     /** Returns the lowest index of a snapshot that repairs every wrong state; 0 if no repair is due. */
     long neededSnapshotIndex() {
-        if (halts.isEmpty() || node.loop().nanoTime() - repairAtNanos < 0) {
+        if (halts.isEmpty()) {
             return 0;
         }
         return halts.stream()
-                .filter(Halt::awaitsSnapshot)
+                .filter(Halt::isRepairDue)
                 .mapToLong(Halt::minSnapshotIndex)
                 .max()
                 .orElse(0);
     }
 
-    /** Returns whether a snapshot ends a halt now. A copy during the back-off only compacts the log. */
-    boolean isRepairedBy(Halt halt, long snapshotIndex) {
-        return halt.awaitsSnapshot() && halt.minSnapshotIndex() <= snapshotIndex && neededSnapshotIndex() != 0;
-    }
-
     void beginRecording() {
+        replacedIndex = NOT_REPLACED;
         recordings++;
     }
 
@@ -192,14 +204,15 @@ public final class HaltController {
         }
         Map<Integer, Long> applied = new TreeMap<>();
         for (Halt halt : halts) {
-            long inEarlierRuns = Math.max(snapshotIndex, halt.reason() == Halt.Reason.DIVERGED ? halt.index() : 0);
+            long inEarlierRuns = Math.max(snapshotIndex, halt.hasAppliedIndex() ? halt.index() : 0);
             applied.put(halt.machine(), Math.max(inEarlierRuns, history.highestOf(halt.machine())));
         }
         return applied;
     }
 
     /** Returns the halt that the entry at an index has caused, or null if there is none. */
-    @Nullable Halt causedBy(long index) {
+    @Nullable
+    Halt causedBy(long index) {
         return halts.stream()
                 .filter(halt -> halt.index() == index && halt.endsOnRequest())
                 .findFirst()
@@ -207,7 +220,8 @@ public final class HaltController {
     }
 
     /** Returns why a skip or postponement would not end a halt at an index, or null if it would. */
-    @Nullable String whyUseless(Remedy remedy, long index) {
+    @Nullable
+    String whyUseless(Remedy remedy, long index) {
         Halt caused = causedBy(index);
         if (caused != null && caused.reason() == Halt.Reason.DEADLINE) {
             return remedy == Remedy.POSTPONE_DEADLINE

@@ -95,7 +95,9 @@ final class HostedMachines {
                 .filter(id -> nextIndexOf(id) <= baseIndex)
                 .toList()
                 .forEach(this::discard);
-        halts.all().stream().filter(halt -> halts.isRepairedBy(halt, covered)).forEach(halt -> discard(halt.machine()));
+        halts.all().stream()
+                .filter(halt -> halt.awaitsSnapshot() && halt.isEndedBy(covered))
+                .forEach(halt -> discard(halt.machine()));
         discardIfFilesWereRepaired();
         if (state != null && covered <= state.index() && discarded.isEmpty()) {
             return false;
@@ -130,7 +132,8 @@ final class HostedMachines {
     }
 
     /** Returns the corruption of a file that the instances may have read; null if there is none. Called by any thread. */
-    @Nullable CorruptLogException corruptFile() {
+    @Nullable
+    CorruptLogException corruptFile() {
         CorruptLogException latest = store.sharedCorruption();
         return Objects.equals(latest, repaired) ? null : latest;
     }
@@ -223,7 +226,7 @@ final class HostedMachines {
     }
 
     private void rebuildDiscarded(@Nullable FileSnapshotReader reader, SnapshotPoint point) throws IOException {
-        halts.end(halt -> discarded.contains(halt.machine()) && halt.minSnapshotIndex() <= point.index());
+        halts.end(halt -> discarded.contains(halt.machine()) && halt.isEndedBy(point.index()));
         for (int id : List.copyOf(discarded)) {
             recreate(id, reader);
         }
@@ -415,7 +418,8 @@ final class HostedMachines {
     }
 
     /** Returns the instance with this id, or null if there is none. */
-    @Nullable HostedMachine<?, ?> get(int id) {
+    @Nullable
+    HostedMachine<?, ?> get(int id) {
         return byId.get(id);
     }
 
@@ -436,7 +440,8 @@ final class HostedMachines {
         return entry != null && entry.isRetired();
     }
 
-    @Nullable CatalogEntry catalogEntry(int id) {
+    @Nullable
+    CatalogEntry catalogEntry(int id) {
         return configuration.machines().stream()
                 .filter(entry -> MachineIds.of(entry.name()) == id)
                 .findAny()
@@ -466,7 +471,8 @@ final class HostedMachines {
     }
 
     /** The state at the last applied entry; null while loading, and after {@link #invalidate}. */
-    @Nullable AppliedState state() {
+    @Nullable
+    AppliedState state() {
         return state;
     }
 
@@ -486,7 +492,8 @@ final class HostedMachines {
     }
 
     /** Why the member stopped; null while it runs. Called by any thread. */
-    @Nullable RaftException stopReason() {
+    @Nullable
+    RaftException stopReason() {
         return stopReason;
     }
 

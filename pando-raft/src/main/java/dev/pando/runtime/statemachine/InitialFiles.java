@@ -180,7 +180,7 @@ final class InitialFiles {
         String name = machine.type().name();
         String message = "State machine " + name + " is halted on this member, because the cluster has"
                 + " started it from another member's initial files. " + Halt.REPAIR;
-        return new Halt(machine.id(), name, index, Halt.Reason.DIVERGED, message, null);
+        return new Halt(machine.id(), name, index, Halt.Reason.REPLACING, message, null);
     }
 
     /**

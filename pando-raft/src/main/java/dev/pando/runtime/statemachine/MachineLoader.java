@@ -11,6 +11,7 @@ import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
+import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.session.ResultCache;
@@ -49,7 +50,8 @@ final class MachineLoader {
      *
      * @param reader the current snapshot; null if there is none
      */
-    @Nullable HostedMachine<?, ?> create(RegisteredMachine<?, ?> spec, @Nullable FileSnapshotReader reader) throws IOException {
+    @Nullable
+    HostedMachine<?, ?> create(RegisteredMachine<?, ?> spec, @Nullable FileSnapshotReader reader) throws IOException {
         int id = spec.type().id();
         long snapshotIndex = reader == null ? 0 : reader.snapshot().point().index();
         if (isOutdated(spec.type(), snapshotIndex)) {
@@ -93,16 +95,18 @@ final class MachineLoader {
         }
     }
 
-    /** Halts the state machines that have diverged, unless the snapshot is a later copy from another member. */
+    /** Halts the state machines that have diverged, unless an operator has had their state replaced. */
     void haltDiverged(long snapshotIndex) {
+        IdentityStore identity = resources.identity();
         for (RegisteredMachine<?, ?> spec : resources.config().options().machines()) {
             int id = spec.type().id();
-            Long index = resources.identity().wrongSnapshots().get(id);
-            if (index != null && snapshotIndex <= index && !machines.isRetired(id)) {
-                String name = spec.type().name();
-                String message = "State machine " + name
-                        + " is halted on this member, because it had diverged by entry " + index + ". " + Halt.REPAIR;
-                halts.add(new Halt(id, name, index, Halt.Reason.DIVERGED, message, null));
+            Long index = identity.wrongSnapshots().get(id);
+            if (index == null || machines.isRetired(id) || halts.isReplacedBy(snapshotIndex)) {
+                continue;
+            }
+            if (snapshotIndex <= index || identity.isOutvoted(id)) {
+                String finding = "Its results had differed by entry " + index + ".";
+                halts.add(Halt.diverged(id, spec.type().name(), index, identity.member(), finding));
             }
         }
     }

@@ -3,12 +3,10 @@ package dev.pando.runtime.statemachine;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A member whose state has diverged or is corrupt repairs itself from a snapshot. If the cause persists, the state soon
- * goes wrong again. Each repair may cost the leader a snapshot, and lets the member return wrong results until the next
- * detection, so this class makes the delay before a repair grow. Not thread-safe.
+ * A member whose store is corrupt rebuilds it from a snapshot. If the cause persists, the store is soon corrupt again.
+ * Each repair is expensive, so this class makes the delay before a repair grow. Not thread-safe.
  */
 final class RepairBackoff {
-    /** Long enough for a leader that has also diverged to find that out. */
     private static final long MIN_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long MAX_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);

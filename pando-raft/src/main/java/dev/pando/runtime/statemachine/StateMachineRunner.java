@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -320,8 +321,28 @@ public final class StateMachineRunner
     }
 
     @Override
-    public void diverged(ResultChecksums instance, String message) {
-        divergences.halt(instance, message);
+    public void diverged(ResultChecksums instance, String finding) {
+        divergences.halt(instance, finding);
+    }
+
+    /** Replaces the state by the leader's, and then passes on the last discarded index, on the state machine loop. */
+    public void replaceState(LongConsumer then) {
+        divergences.replace(then);
+    }
+
+    /** Returns whether an operator's {@link #replaceState} is in flight. */
+    public boolean isReplacing() {
+        return divergences.isReplacing();
+    }
+
+    /** Returns whether a command or a snapshot has reached any state machine. */
+    public boolean hasState() {
+        return !machines.used().isEmpty() || halts.isAnyStateWrong();
+    }
+
+    @Override
+    public Map<Integer, Long> divergences() {
+        return halts.divergences();
     }
 
     @Override
@@ -424,6 +445,7 @@ public final class StateMachineRunner
         }
         AppliedState state = Objects.requireNonNull(machines.state());
         skips.checkSnapshot();
+        divergences.afterLoad(state);
         progressed(state);
         openFeed(machines.nextIndex(state));
     }

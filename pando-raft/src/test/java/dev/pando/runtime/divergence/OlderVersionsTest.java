@@ -22,6 +22,7 @@ final class OlderVersionsTest {
             new MachineType<>("m", Codec.longs(), Codec.bytes(), "pando/map");
     private static final MemberId SELF = new MemberId(0, 1);
     private static final MemberId OLDER = new MemberId(0, 2);
+    private boolean hasDiverged;
 
     /** A recipe's packets are those that an older version sends for any codec. */
     private static Packet.Checksums olderPacket(LongFunction<byte[]> results) {
@@ -30,11 +31,11 @@ final class OlderVersionsTest {
     }
 
     /** Runs a round in which a packet of the older member arrives. */
-    private static MachineComparison compare(Instance<?> own, Packet.Checksums packet) {
+    private MachineComparison compare(Instance<?> own, Packet.Checksums packet) {
         MachineComparison comparison = new MachineComparison(own.checksums, 1, new LogThrottle(new ManualLoop()));
         comparison.receive(OLDER, packet);
         comparison.takeUnsent(OLDER);
-        comparison.compare(SELF);
+        comparison.compare(SELF, (peer, index) -> hasDiverged = true);
         return comparison;
     }
 
@@ -61,7 +62,7 @@ final class OlderVersionsTest {
 
         MachineComparison comparison = compare(own, olderPacket(index -> new byte[2]));
 
-        assertThat(comparison.hasDiverged()).isTrue();
+        assertThat(hasDiverged).isTrue();
         assertThat(nameSentAgain(comparison)).isEqualTo("m");
     }
 
@@ -72,7 +73,7 @@ final class OlderVersionsTest {
         MachineComparison comparison =
                 compare(own, olderPacket(index -> Codec.longs().encode(Math.min(index, 5))));
 
-        assertThat(comparison.hasDiverged()).isTrue();
+        assertThat(hasDiverged).isTrue();
         assertThat(comparison.takeUnsent(OLDER))
                 .singleElement()
                 .matches(packet -> packet.machine().equals("m") && packet.isFromStart());
@@ -84,7 +85,7 @@ final class OlderVersionsTest {
 
         MachineComparison comparison = compare(own, olderPacket(index -> index == 1 ? null : new byte[1]));
 
-        assertThat(comparison.hasDiverged()).isFalse();
+        assertThat(hasDiverged).isFalse();
         assertThat(comparison.isPartlyCompared()).isTrue();
         assertThat(nameSentAgain(comparison)).isNotEqualTo("m");
     }
@@ -95,7 +96,7 @@ final class OlderVersionsTest {
 
         MachineComparison comparison = compare(own, olderPacket(index -> "a".getBytes(UTF_8)));
 
-        assertThat(comparison.hasDiverged()).isFalse();
+        assertThat(hasDiverged).isFalse();
         assertThat(comparison.isPartlyCompared()).isTrue();
         assertThat(nameSentAgain(comparison)).isNotEqualTo("m");
     }

@@ -5,6 +5,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.storage.ancestry.Ancestry;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param wrongSnapshots by state machine id, the index up to which the member's snapshot holds a diverged state
  * @param ancestry the record of the recovery that created the cluster, or {@link Ancestry#NONE}
  * @param electionTimeoutMs the longest election timeout that the member knew to be in use; 0 for the default
+ * @param alarms the member's records of problems that wait for an operator, one line of text each
  * @hidden Internal.
  * @since 0.1
  */
@@ -39,7 +41,8 @@ public record Identity(
         int raisedEntryLimit,
         Map<Integer, Long> wrongSnapshots,
         Ancestry ancestry,
-        int electionTimeoutMs) {
+        int electionTimeoutMs,
+        List<String> alarms) {
 
     /**
      * A member's lifecycle state.
@@ -68,10 +71,11 @@ public record Identity(
             checkLine(ancestry.formerAddress());
         }
         wrongSnapshots = Collections.unmodifiableMap(new TreeMap<>(wrongSnapshots));
+        alarms = List.copyOf(alarms);
         mayRejoin = mayRejoin && state == State.REMOVED;
     }
 
-    /** Creates the identity of a member that knows only the default election timeout. */
+    /** Creates the identity of a member that knows only the default election timeout, and has no alarm. */
     public Identity(
             MemberId member,
             ClusterId cluster,
@@ -94,7 +98,8 @@ public record Identity(
                 raisedEntryLimit,
                 wrongSnapshots,
                 ancestry,
-                0);
+                0,
+                List.of());
     }
 
     /** Creates the identity of a member whose cluster was not created by a recovery. */
@@ -214,7 +219,8 @@ public record Identity(
                 raisedEntryLimit,
                 wrongSnapshots,
                 ancestry,
-                electionTimeoutMs);
+                electionTimeoutMs,
+                alarms);
     }
 
     /** Returns a copy for a member that has left or was removed. */
@@ -230,7 +236,8 @@ public record Identity(
                 raisedEntryLimit,
                 wrongSnapshots,
                 ancestry,
-                electionTimeoutMs);
+                electionTimeoutMs,
+                alarms);
     }
 
     /** Returns a copy with the ID of the cluster that the member is joining. */
@@ -246,7 +253,8 @@ public record Identity(
                 raisedEntryLimit,
                 wrongSnapshots,
                 ancestry,
-                electionTimeoutMs);
+                electionTimeoutMs,
+                alarms);
     }
 
     /** Returns a copy with another advertised address. */
@@ -262,7 +270,8 @@ public record Identity(
                 raisedEntryLimit,
                 wrongSnapshots,
                 ancestry,
-                electionTimeoutMs);
+                electionTimeoutMs,
+                alarms);
     }
 
     /** Returns a copy with another admission. */
@@ -278,7 +287,8 @@ public record Identity(
                 raisedEntryLimit,
                 wrongSnapshots,
                 ancestry,
-                electionTimeoutMs);
+                electionTimeoutMs,
+                alarms);
     }
 
     /**
@@ -298,7 +308,8 @@ public record Identity(
                 raisedEntryLimit,
                 wrongSnapshots,
                 ancestry,
-                electionTimeoutMs);
+                electionTimeoutMs,
+                alarms);
     }
 
     /**
@@ -318,7 +329,8 @@ public record Identity(
                 bytes,
                 wrongSnapshots,
                 ancestry,
-                electionTimeoutMs);
+                electionTimeoutMs,
+                alarms);
     }
 
     /**
@@ -338,7 +350,29 @@ public record Identity(
                 raisedEntryLimit,
                 wrongSnapshots,
                 ancestry,
-                timeoutMs);
+                timeoutMs,
+                alarms);
+    }
+
+    /**
+     * Returns a copy with other {@link #alarms}.
+     *
+     * @since 0.5
+     */
+    public Identity withAlarms(List<String> lines) {
+        return new Identity(
+                member,
+                cluster,
+                state,
+                advertised,
+                admission,
+                mayRejoin,
+                isLoneSeed,
+                raisedEntryLimit,
+                wrongSnapshots,
+                ancestry,
+                electionTimeoutMs,
+                lines);
     }
 
     /**
@@ -369,7 +403,8 @@ public record Identity(
                 raisedEntryLimit,
                 wrong,
                 ancestry,
-                electionTimeoutMs);
+                electionTimeoutMs,
+                alarms);
     }
 
     /**
@@ -389,7 +424,8 @@ public record Identity(
                 raisedEntryLimit,
                 wrongSnapshots,
                 other,
-                electionTimeoutMs);
+                electionTimeoutMs,
+                alarms);
     }
 
     static void checkLine(String address) {

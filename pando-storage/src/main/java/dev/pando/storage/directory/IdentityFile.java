@@ -39,6 +39,7 @@ final class IdentityFile {
     private static final String ENTRY_LIMIT = "max-entry";
     private static final String ELECTION_TIMEOUT = "election-timeout";
     private static final String DIVERGED = "diverged";
+    private static final String ALARM = "alarm";
     private static final String PREDECESSOR = "predecessor";
     private static final String FORMER_ADDRESS = "recovered-at";
     private static final String LOST = "lost";
@@ -101,6 +102,7 @@ final class IdentityFile {
         }
         identity.wrongSnapshots()
                 .forEach((machine, index) -> text.append(DIVERGED + " " + machine + " " + index + "\n"));
+        identity.alarms().forEach(line -> text.append(ALARM + " " + line + "\n"));
         appendAncestry(text, identity.ancestry());
         return ChecksummedText.encode(text.toString());
     }
@@ -162,7 +164,8 @@ final class IdentityFile {
                 entryLimit == null ? 0 : Integer.parseInt(entryLimit),
                 wrongSnapshots(text),
                 ancestry(text),
-                Integer.parseInt(Objects.requireNonNullElse(text.optional(ELECTION_TIMEOUT), "0")));
+                Integer.parseInt(Objects.requireNonNullElse(text.optional(ELECTION_TIMEOUT), "0")),
+                text.values(ALARM));
     }
 
     private static Ancestry ancestry(ChecksummedText text) {

@@ -5,6 +5,7 @@ import static dev.pando.testkit.world.JournalMachine.B;
 
 import dev.pando.CommandContext;
 import dev.pando.CompactionPolicy;
+import dev.pando.MachineType;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
 import java.io.DataInputStream;
@@ -43,7 +44,16 @@ enum Build implements UnaryOperator<RaftOptions> {
 
     @Override
     public RaftOptions apply(RaftOptions options) {
-        return options.machine(A, () -> new Lengths(this))
+        return register(options, A);
+    }
+
+    /** Like {@link #apply}, but declares version 1 of A. */
+    RaftOptions atVersionOne(RaftOptions options) {
+        return register(options, A.withVersion(1));
+    }
+
+    private RaftOptions register(RaftOptions options, MachineType<String, String> typeOfA) {
+        return options.machine(typeOfA, () -> new Lengths(this))
                 .machine(B, () -> new Lengths(CORRECTED))
                 .segmentBytes(64 << 10)
                 .compaction(CompactionPolicy.bySize(SNAPSHOT_AFTER_BYTES));

@@ -11,8 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A join fails if the new member's results differ from the cluster's. When the member joins again with a correct build,
- * its wrong state must be repaired before it becomes a voter.
+ * A join fails if the new member's results differ from the cluster's. Its wrong state must not become a voter's, even if
+ * it joins again with a correct build.
  *
  * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
  */
@@ -24,19 +24,23 @@ final class DivergedJoinerTest extends BuildsScenario {
     }
 
     @Test
-    void repeatedJoinWithAFixWaitsForTheRepair() {
+    void repeatedJoinWithAFixNeedsAnEmptyDirectory() {
         cluster.await(submit(first, A, "1"));
         writeUntilSnapshotsAreDue(2);
         SimulatedMachine joiner = startJoining(Build.DIVERGES, /* isReplica= */ false);
-        assertThat(cluster.await(joinFailure)).hasMessageContaining("has diverged");
+        assertThat(cluster.await(joinFailure)).hasMessageContainingAll("has diverged", "empty its data directory");
         joiner.kill();
         joiner.tune(Build.USUAL);
 
         joiner.start(MemberBootstrap.Intent.JOIN, List.of(first.address()));
         cluster.runUntil(() -> joiner.isReady() || joiner.hasFailedToJoin(), 20_000, "the end of the join");
 
-        assertThat(joiner.isReady()).isTrue();
-        assertThat(member(first).roster().voters()).hasSize(4);
-        assertThat(cluster.await(read(joiner, A))).isEqualTo("1");
+        assertThat(joiner.hasFailedToJoin()).isTrue();
+        assertThat(member(first).roster().voters()).hasSize(3);
+        cluster.await(member(first)
+                .removeAsync(member(first).roster().learners().get(0).id()));
+        SimulatedMachine empty = join(Build.USUAL, /* isReplica= */ false);
+        assertThat(cluster.await(read(empty, A))).isEqualTo("1");
+        assertThat(member(first).status().alarms()).isEmpty();
     }
 }

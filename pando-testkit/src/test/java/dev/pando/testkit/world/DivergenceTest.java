@@ -220,8 +220,7 @@ final class DivergenceTest {
             assertAllName(2);
 
             String odd = "member " + id(2).brief();
-            String outcome = "The odd one out is " + odd
-                    + ". It halts and repairs itself if a majority of the voters contradicts it.";
+            String outcome = "The odd one out is " + odd + ". It halts if a majority of the voters contradicts it.";
             String onFirst = message(index, "members " + id(0).brief() + ", " + id(1).brief() + " and " + odd, outcome);
             String others =
                     Stream.of(id(0), id(1)).sorted().map(MemberId::brief).collect(Collectors.joining(", "));
@@ -245,10 +244,7 @@ final class DivergenceTest {
         String sides = "member " + id(0).brief() + " and member " + id(1).brief();
         assertThat(events(0))
                 .map(MemberEvent::detail)
-                .containsExactly(message(
-                        index,
-                        sides,
-                        "Unless a majority of the voters agrees, replace the members whose state is wrong."));
+                .containsExactly(message(index, sides, "The alarm in `pando status` says what to do."));
         assertThat(events(1)).map(MemberEvent::about).containsExactly(Optional.of(id(0)));
     }
 
@@ -350,7 +346,7 @@ final class DivergenceTest {
         restart(2);
         applyMany(10);
         cluster.runFor(4_500);
-        assertThat(gauges()).containsExactly(1L, 1L, 0L);
+        assertThat(gauges()).containsOnly(1L);
 
         cluster.await(member(all.get(0)).removeAsync(id(2)));
         all.remove(2);
@@ -489,7 +485,7 @@ final class DivergenceTest {
         apply("wrong on 2");
         cluster.runFor(4_500);
 
-        assertThat(gauges()).containsExactly(0L, 1L, 1L);
+        assertThat(gauges()).containsOnly(1L);
         assertThat(cluster.await(member(all.get(0)).clusterStatus()).events())
                 .filteredOn(event -> event.detail().contains("has diverged"))
                 .map(MemberEvent::kind)

@@ -71,6 +71,10 @@ final class UnhealthyMemberTest extends BuildsScenario {
                 .hasMessageContaining(cause(build));
 
         deploy(third, Build.USUAL);
+        if (build == Build.DIVERGES) {
+            cluster.await(member(first).replaceStateAsync(id(third)));
+            cluster.runFor(1_000);
+        }
         assertThat(cluster.await(read(third, A))).isEqualTo("2");
         assertThat(member(first).status().spareVoters()).isOne();
     }
@@ -189,7 +193,6 @@ final class UnhealthyMemberTest extends BuildsScenario {
     @Test
     void divergedMemberServesNeitherItsSnapshotNorABackup() {
         deploy(third, Build.DIVERGES);
-        third.stallSnapshotsFor(Duration.ofSeconds(60).toNanos()); // delays the repair
         Requester backup = Requester.sendFrom(
                 cluster.machine(), third, new Packet.ExportOpen(/* requestId= */ 1, /* forBackup= */ true));
         second.kill();
@@ -209,7 +212,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
         deploy(second, Build.DIVERGES);
 
         assertThat(member(first).status().vitals().divergedMachines()).isOne();
-        assertThat(List.of(member(first).readiness(), member(second).readiness()))
-                .containsOnly(Readiness.READY);
+        assertThat(cluster.await(read(first, A))).isEqualTo("2");
+        assertThat(cluster.await(read(second, A))).isEqualTo("3");
     }
 }

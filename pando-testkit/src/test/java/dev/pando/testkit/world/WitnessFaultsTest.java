@@ -131,7 +131,9 @@ final class WitnessFaultsTest {
         cluster.runFor(3_000);
         long suspectIndex = WitnessedPair.snapshotIndex(pair.witness);
         cluster.await(submit(pair.first, A, "1"));
+        cluster.runFor(3_000);
 
+        cluster.await(member(pair.first).replaceStateAsync(id(third)));
         cluster.runFor(20_000);
 
         assertThat(WitnessedPair.snapshotIndex(pair.witness)).isGreaterThan(suspectIndex);

@@ -17,14 +17,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A member has diverged if its results differ from those of the majority. Its state machine then halts until it is
- * repaired from the leader's snapshot. Its own snapshots may hold the wrong state, so neither a restart nor another
+ * A member has diverged if its results differ from those of the majority. Its state machine then halts until an
+ * operator replaces its state. Its own snapshots may hold the wrong state, so neither a restart nor another
  * join may make it serve that state.
  *
  * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
  *
- * <p>Members compare their results once a second. The first repair is due after 5 s, and each further one waits four
- * times as long.
+ * <p>Members compare their results once a second.
  */
 final class WrongSnapshotTest extends BuildsScenario {
 
@@ -62,8 +61,8 @@ final class WrongSnapshotTest extends BuildsScenario {
         cluster.runUntil(() -> status(third).haltedIndex() != 0, 5_000, "the halt");
     }
 
-    private void awaitRepair(long timeoutMs) {
-        cluster.runUntil(() -> status(third).haltedIndex() == 0, timeoutMs, "the repair");
+    private void replaceState() {
+        cluster.await(member(third).replaceStateAsync(id(third)));
     }
 
     @Test
@@ -78,30 +77,11 @@ final class WrongSnapshotTest extends BuildsScenario {
         cluster.runFor(1_000);
 
         assertThat(cluster.failureOf(member(third).machine(A).readAsync("", Consistency.LOCAL)))
-                .hasMessageContaining("had diverged");
+                .hasMessageContaining("has diverged");
         assertThat(backup.responses().toString()).contains("has diverged");
         cluster.restart(first, Build.USUAL);
-        awaitRepair(20_000);
+        replaceState();
         assertThat(cluster.await(read(third, A))).isEqualTo("1");
-    }
-
-    @Test
-    void idleClusterRepairsAMemberAndWaitsLongerTheNextTime() {
-        diverge();
-        awaitRepair(10_000);
-        assertThat(cluster.await(read(third, A))).isEqualTo("1");
-
-        cluster.await(submit(first, A, "1"));
-        awaitHalt();
-
-        // The second repair is not due for 20 seconds, so the member is still halted after 15.
-        writeUntilSnapshotsAreDue(2); // the member compacts its log with copies
-        cluster.runFor(13_000);
-
-        assertThat(states(third)).containsExactly("a halted", "b running");
-        awaitRepair(10_000);
-        cluster.restart(third, Build.USUAL);
-        assertThat(cluster.await(read(third, A))).isEqualTo("2");
     }
 
     @Test
@@ -115,7 +95,7 @@ final class WrongSnapshotTest extends BuildsScenario {
 
         assertThat(outcome(onThird.machine(A, /* firstNumber= */ 1).submitAsync("1")))
                 .isIn("failed", "1");
-        awaitRepair(10_000);
+        replaceState();
         assertThat(outcome(onThird.machine(A, /* firstNumber= */ 1).submitAsync("1")))
                 .isEqualTo("1");
     }
@@ -131,9 +111,12 @@ final class WrongSnapshotTest extends BuildsScenario {
         cluster.runFor(30_000);
 
         assertThat(cluster.await(read(first, A))).isEqualTo("1");
+        assertThat(cluster.failureOf(member(first).replaceStateAsync(id(third))))
+                .hasMessageContaining("dispute");
         assertThat(states(third)).contains("a halted");
         cluster.restart(second, Build.USUAL);
-        awaitRepair(20_000);
+        cluster.await(member(first).replaceStateAsync(id(second)));
+        replaceState();
         assertThat(cluster.await(read(third, A))).isEqualTo("1");
     }
 }

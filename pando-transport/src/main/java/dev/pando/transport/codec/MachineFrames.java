@@ -17,6 +17,7 @@ final class MachineFrames {
             new FrameType<>(132, Packet.PostponeDeadline.class, MachineFrames::write, MachineFrames::postponement),
             new FrameType<>(133, Packet.ForceSkip.class, MachineFrames::write, MachineFrames::forceSkip),
             new FrameType<>(130, Packet.Retire.class, MachineFrames::write, MachineFrames::retire),
+            new FrameType<>(134, Packet.SettleAlarm.class, MachineFrames::write, MachineFrames::settleAlarm),
             new FrameType<>(131, Packet.Done.class, MachineFrames::write, MachineFrames::done));
 
     /** The size of a reference whose strings are empty. */
@@ -91,6 +92,16 @@ final class MachineFrames {
 
     private static Packet.PostponeDeadline postponement(Input in) throws WireFormatException {
         return new Packet.PostponeDeadline(in.i64(), in.u63(), in.u63());
+    }
+
+    private static void write(Packet.SettleAlarm request, Output out) throws IOException {
+        out.u64(request.requestId());
+        out.optionalMember(request.replaced());
+        out.flag(request.forwarded());
+    }
+
+    private static Packet.SettleAlarm settleAlarm(Input in) throws WireFormatException {
+        return new Packet.SettleAlarm(in.i64(), in.optionalMember(), in.flag());
     }
 
     private static void write(Packet.Retire retire, Output out) throws IOException {

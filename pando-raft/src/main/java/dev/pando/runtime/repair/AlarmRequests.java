@@ -1,0 +1,203 @@
+package dev.pando.runtime.repair;
+
+import static dev.pando.runtime.context.Rejections.busy;
+import static dev.pando.runtime.context.Rejections.invalid;
+
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
+import dev.pando.runtime.context.LeaderRequests;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.PeerLinks;
+import dev.pando.runtime.divergence.DivergenceAlarm;
+import dev.pando.runtime.health.ClusterHealth;
+import dev.pando.runtime.metrics.StatusPoller;
+import dev.pando.runtime.statemachine.StateMachineRunner;
+import dev.pando.status.Dispute;
+import dev.pando.status.PeerReport;
+import dev.pando.transport.Packet;
+import dev.pando.transport.Packet.Refusal;
+import dev.pando.transport.Packet.SettleAlarm;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles the two admin operations that settle a {@link DivergenceAlarm}. A request that cannot finish yet is rejected
+ * as busy, and its caller retries it. Runs on the node's event loop.
+ *
+ * <p>Two operators may replace two members at once, and one of those may hold the only right state. A member therefore
+ * gives up its state only as the follower of a leader that has reported in the same term that it keeps its own.
+ */
+public final class AlarmRequests {
+    /** The id of a leader's request to forget the disputes. The leader sees the effect in the next report. */
+    private static final long NO_RESPONSE = -1;
+
+    private final NodeContext node;
+    private final PeerLinks peers;
+    private final StatusPoller poller;
+    private final ClusterHealth health;
+    private final LeaderRequests requests;
+    private final DivergenceAlarm alarm;
+
+    /** Null on a witness, and in a cluster without state machines. */
+    private final @Nullable StateMachineRunner machines;
+
+    /** Sends this member's report to all others. */
+    private final Runnable pushReport;
+
+    /** The replacement of this member's state that is in flight, or null. */
+    private @Nullable CompletableFuture<Void> replacement;
+
+    private boolean isTransferring;
+
+    public AlarmRequests(
+            NodeContext node,
+            PeerLinks peers,
+            StatusPoller poller,
+            ClusterHealth health,
+            LeaderRequests requests,
+            DivergenceAlarm alarm,
+            @Nullable StateMachineRunner machines,
+            Runnable pushReport) {
+        this.node = node;
+        this.peers = peers;
+        this.poller = poller;
+        this.health = health;
+        this.requests = requests;
+        this.alarm = alarm;
+        this.machines = machines;
+        this.pushReport = pushReport;
+    }
+
+    public void handle(SettleAlarm request, Consumer<Packet> reply) {
+        MemberId replaced = request.replaced();
+        Refusal rejection = replaced == null ? dismiss(request, reply) : replace(replaced, request, reply);
+        if (rejection != null) {
+            reply.accept(new Packet.Refused(request.requestId(), rejection));
+        }
+    }
+
+    // The methods below return a rejection, or null if they have arranged for the response.
+
+    private @Nullable Refusal dismiss(SettleAlarm request, Consumer<Packet> reply) {
+        MemberId leader = node.core().leader();
+        if (request.requestId() == NO_RESPONSE) {
+            alarm.dismiss(pushReport);
+            return null;
+        }
+        if (!node.isLeader()) {
+            if (request.forwarded() || leader == null || poller.ofLeader() == null) {
+                return node.rejections().noLeader();
+            }
+            if (settlesAlarms(leader)) {
+                forward(leader, request, reply);
+                return null;
+            }
+        }
+        return dismissEverywhere(request, reply); // under an older leader, a follower does this for the peers it polls
+    }
+
+    private @Nullable Refusal dismissEverywhere(SettleAlarm request, Consumer<Packet> reply) {
+        List<Dispute> disputes = alarm.disputes();
+        if (!disputes.isEmpty() && disputes.get(0).isOutvoted()) {
+            String member = disputes.get(0).peer().brief();
+            return invalid("The voters have outvoted member " + member + ", so its state is wrong. Replace that state"
+                    + " with replaceState() (pando replace-state " + member + "), or remove the member.");
+        }
+        List<MemberId> holders = disputes.stream()
+                .map(Dispute::holder)
+                .filter(holder -> !holder.equals(node.self()))
+                .distinct()
+                .toList();
+        if (holders.isEmpty()) {
+            alarm.dismiss(() -> reply.accept(new Packet.Done(request.requestId())));
+            return null;
+        }
+        holders.forEach(holder -> peers.send(holder, new SettleAlarm(NO_RESPONSE, null, true)));
+        return busy("Member " + holders.get(0).brief() + " still reports differing results.");
+    }
+
+    private @Nullable Refusal replace(MemberId member, SettleAlarm request, Consumer<Packet> reply) {
+        Server server = node.configuration().server(member).orElse(null);
+        if (server == null || server.isWitness()) {
+            return invalid(server == null ? "It is not in the cluster." : "It is a witness, which has no state.");
+        }
+        if (member.equals(node.self())) {
+            return replaceOwn(request, reply);
+        }
+        if (poller.of(member) == null || !peers.isOpen(member)) {
+            poller.pollSoon(member);
+            return busy("It does not respond. Start it first.");
+        }
+        if (!settlesAlarms(member)) {
+            return invalid("It runs a release before 0.5. Upgrade it, or replace the member.");
+        }
+        forward(member, request, reply);
+        return null;
+    }
+
+    private @Nullable Refusal replaceOwn(SettleAlarm request, Consumer<Packet> reply) {
+        if (machines == null || !machines.hasState()) {
+            String detail = "No state machine has applied a command there.";
+            boolean isCatchingUp =
+                    machines != null && machines.appliedIndex() < node.core().lastIndex();
+            return isCatchingUp ? busy(detail) : invalid(detail);
+        }
+        CompletableFuture<Void> inFlight = replacement;
+        if (inFlight == null) {
+            Refusal obstacle = checkSource();
+            if (obstacle != null) {
+                return obstacle;
+            }
+            inFlight = beginReplacement(machines);
+        }
+        inFlight.thenRun(() -> reply.accept(new Packet.Done(request.requestId())));
+        return null;
+    }
+
+    /** Returns why there is no leader to copy from. If this member leads, it starts a transfer. */
+    private @Nullable Refusal checkSource() {
+        boolean hasOtherVoter = node.configuration().voters().stream()
+                .anyMatch(voter -> !voter.isWitness() && !voter.id().equals(node.self()));
+        if (!hasOtherVoter) {
+            return invalid("No other voter has a state to copy.");
+        }
+        if (node.isLeader() && !isTransferring) {
+            isTransferring = true;
+            requests.handle(new Packet.Transfer(node.nextRequestId(), null, false), response -> isTransferring = false);
+        }
+        PeerReport leader = node.isLeader() ? null : poller.ofLeader();
+        if (leader == null
+                || !health.isFitToLead(leader.status().self(), /* index= */ 0)
+                || leader.get(PeerReport.WRONG_STATE)) {
+            return busy("No other healthy voter leads, so there is no state to copy.");
+        }
+        if (!alarm.mayReplaceFrom(leader)) {
+            return busy(
+                    "The leader's state may be wrong too, because it is in a dispute with another voter. Settle that dispute first, or transfer leadership to a member whose state is right.");
+        }
+        return null;
+    }
+
+    private CompletableFuture<Void> beginReplacement(StateMachineRunner runner) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        replacement = done;
+        runner.replaceState(index -> node.executeUnlessStopped(() -> alarm.onReplaced(index, () -> {
+            replacement = null;
+            pushReport.run(); // ahead of the response, so that the caller's member no longer shows the alarm
+            done.complete(null);
+        })));
+        return done;
+    }
+
+    /** An older member would close the connection on this request. */
+    private boolean settlesAlarms(MemberId member) {
+        PeerReport report = poller.of(member);
+        return report != null && report.has(PeerReport.REPLACED_INDEX);
+    }
+
+    private void forward(MemberId member, SettleAlarm request, Consumer<Packet> reply) {
+        requests.sendTo(member, request.requestId(), id -> new SettleAlarm(id, request.replaced(), true), reply);
+    }
+}

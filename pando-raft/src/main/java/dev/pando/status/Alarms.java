@@ -1,0 +1,81 @@
+package dev.pando.status;
+
+import dev.pando.Alarm;
+import dev.pando.MachinesStatus;
+import dev.pando.core.membership.MemberId;
+import dev.pando.internal.format.MachineIds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Presents {@link Dispute}s as alarms: one for each outvoted member, and one for all other disputes. Stateless. */
+public final class Alarms {
+    private Alarms() {}
+
+    /** @param machines supplies the names of the state machines */
+    public static List<Alarm> of(List<Dispute> disputes, Optional<MachinesStatus> machines) {
+        if (disputes.isEmpty()) {
+            return List.of();
+        }
+        List<Alarm> alarms = new ArrayList<>();
+        SortedSet<MemberId> outvoted = new TreeSet<>();
+        disputes.stream().filter(Dispute::isOutvoted).forEach(dispute -> outvoted.add(dispute.peer()));
+        for (MemberId member : outvoted) {
+            List<Dispute> own = disputes.stream()
+                    .filter(dispute -> dispute.outvotes(member))
+                    .toList();
+            String message = "The results of " + names(own, machines) + " on member " + member.brief()
+                    + " differ from those of the other voters, so that member is halted. Roll back or fix its release,"
+                    + " and then replace its state.";
+            alarms.add(
+                    new Alarm(Alarm.Kind.OUTVOTED, List.of(member), message, "pando replace-state " + member.brief()));
+        }
+        List<Dispute> open = disputes.stream()
+                .filter(dispute -> !outvoted.contains(dispute.holder()) && !outvoted.contains(dispute.peer()))
+                .toList();
+        if (!open.isEmpty()) {
+            alarms.add(disputed(open, machines));
+        }
+        return alarms;
+    }
+
+    public static long countMachines(List<Dispute> disputes) {
+        return disputes.isEmpty()
+                ? 0
+                : disputes.stream().map(Dispute::machine).distinct().count();
+    }
+
+    private static Alarm disputed(List<Dispute> disputes, Optional<MachinesStatus> machines) {
+        Set<MemberId> members = new TreeSet<>();
+        Set<String> pairs = new TreeSet<>();
+        for (Dispute dispute : disputes) {
+            SortedSet<MemberId> pair = new TreeSet<>(List.of(dispute.holder(), dispute.peer()));
+            members.addAll(pair);
+            pairs.add(pair.first().brief() + " and " + pair.last().brief());
+        }
+        String message = "The results of " + names(disputes, machines) + " differ between members "
+                + String.join(", and between ", pairs) + ". No majority has decided, so no member is halted. Find out"
+                + " whose state is wrong, roll back or fix that member's release, and then replace its state. If all"
+                + " states are right, use `pando dismiss-alarm`.";
+        return new Alarm(Alarm.Kind.DISPUTED, List.copyOf(members), message, "pando replace-state MEMBER");
+    }
+
+    private static String names(List<Dispute> disputes, Optional<MachinesStatus> machines) {
+        List<Integer> ids = disputes.stream().map(Dispute::machine).distinct().toList();
+        String prefix = ids.size() == 1 ? "state machine " : "state machines ";
+        return ids.stream().map(id -> name(id, machines)).collect(Collectors.joining(", ", prefix, ""));
+    }
+
+    private static String name(int id, Optional<MachinesStatus> machines) {
+        return machines.stream()
+                .flatMap(all -> all.details().stream())
+                .map(MachinesStatus.MachineStatus::name)
+                .filter(name -> MachineIds.of(name) == id)
+                .findAny()
+                .orElse("#" + id);
+    }
+}
