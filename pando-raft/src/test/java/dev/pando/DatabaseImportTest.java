@@ -81,6 +81,32 @@ final class DatabaseImportTest {
         }
     }
 
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1_000})
+    void backupIsRestoredWithoutAStoreThatHasOnlyUndeclaredFiles(long advanceIndexBy) throws IOException {
+        Path backup = dir.resolve("backup");
+        RaftOptions withStore = SumFile.options(dir.resolve("first"), context -> {
+            SumFile store = new SumFile(context);
+            store.store(0);
+            return store;
+        });
+        try (Member first = withStore.machine(WordCount.TYPE, WordCount::new).start(LISTEN);
+                PandoClient client = PandoClient.connect(first.self().address());
+                OutputStream out = Files.newOutputStream(backup)) {
+            client.backup(out);
+        }
+        RaftOptions withoutStore = TestOptions.realClock()
+                .segmentBytes(64 << 10)
+                .dataDir(dir.resolve("restored"))
+                .machine(WordCount.TYPE, WordCount::new);
+
+        try (Member restored = withoutStore.restore(LISTEN, backup, advanceIndexBy)) {
+            assertThat(restored.machine(WordCount.TYPE).submit("word")).isOne();
+            assertThat(restored.status().machines().orElseThrow().trouble()).isEmpty();
+        }
+    }
+
     @Test
     void initialStateIsRejectedAtALevelWithoutCheckpoints() {
         RaftOptions filling = SumFile.options(dir, context -> new SumFile(context) {
