@@ -19,6 +19,7 @@ import dev.pando.compatibility.upgrade.ApplicationUpgradeCheck;
 import dev.pando.compatibility.upgrade.LockUpgradeCheck;
 import dev.pando.compatibility.upgrade.LogWorkload;
 import dev.pando.compatibility.upgrade.MapWorkload;
+import dev.pando.compatibility.upgrade.MixedResultsCheck;
 import dev.pando.compatibility.upgrade.PolicyUpgradeCheck;
 import dev.pando.compatibility.upgrade.RocksUpgradeCheck;
 import dev.pando.compatibility.upgrade.RollingOptionsCheck;
@@ -118,6 +119,7 @@ public final class Gate implements Callable<Integer> {
         checks.put("stored-data", new StoredDataCheck());
         checks.put("cluster-data", new ClusterDataCheck());
         checks.put("host-data", new HostDataCheck());
+        checks.put("mixed-results", new MixedResultsCheck());
         checks.put("upgrade-application", new ApplicationUpgradeCheck());
         checks.put("upgrade-versions", new VersionUpgradeCheck());
         checks.put("upgrade-rocksdb", new RocksUpgradeCheck());

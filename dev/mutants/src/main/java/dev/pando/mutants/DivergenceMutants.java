@@ -50,5 +50,95 @@ final class DivergenceMutants {
             Mutant.of(
                     "alarm-replacement-copies-disputed-leader",
                     "An outvoted member copies the state of a leader that may be wrong too.",
-                    RAFT.edit("runtime/divergence/DivergenceAlarm", "(differsFromLeader && !isOutvoted)", "true")));
+                    RAFT.edit("runtime/divergence/DivergenceAlarm", "(differsFromLeader && !isOutvoted)", "true")),
+            Mutant.of(
+                    "results-version-hides-strings",
+                    "Raising the version stops the comparison of strings.",
+                    RAFT.edit(
+                            "internal/evolution/ResultDigester",
+                            "kind == Kind.LONGS || kind == Kind.STRINGS",
+                            "kind == Kind.LONGS")),
+            Mutant.of(
+                    "results-shared-fields-are-skipped",
+                    "A release that adds a JSON field is not compared at all.",
+                    RAFT.edit("runtime/divergence/PeerComparison", "!hasSameShape && inFields == 0", "!hasSameShape")),
+            Mutant.of(
+                    "results-unshared-fields-count",
+                    "A JSON field that only one member has in a result is a divergence.",
+                    RAFT.edit(
+                            "internal/evolution/FieldSums",
+                            "ourPosition != SHAPE && (difference & OCCURRENCE_MASK) == 0",
+                            "ourPosition != SHAPE")),
+            Mutant.of(
+                    "results-rejections-are-skipped",
+                    "A command that only one member rejects is not a divergence.",
+                    RAFT.edit(
+                            "internal/evolution/ResultDigester", "addOutsideShape(OUTCOME_KEY, index, REJECTED);", "")),
+            Mutant.of(
+                    "results-bytes-are-compared-between-versions",
+                    "A new binary encoding is a divergence, although the version was raised.",
+                    RAFT.edit("internal/evolution/ResultDigester", "isSameInAllVersions ? 0 : format.version()", "0")),
+            Mutant.of(
+                    "results-of-other-codecs-are-compared",
+                    "A switch to another kind of codec is a divergence.",
+                    RAFT.edit("internal/evolution/ResultDigester", "seed), kind.code)", "seed), 0)")),
+            Mutant.of(
+                    "results-own-checksum-is-ignored",
+                    "JSON is compared as values although the codec overrides resultChecksum.",
+                    RAFT.edit(
+                            "internal/evolution/ResultFormat",
+                            "overridesChecksum(codec) ? Kind.OWN_CHECKSUM : Kind.BYTES",
+                            "Kind.BYTES")),
+            Mutant.of(
+                    "results-form-is-skipped",
+                    "Text on one member and JSON on another are not a divergence.",
+                    RAFT.edit("internal/evolution/ResultDigester", "addOutsideShape(formKey, index, form);", "")),
+            Mutant.of(
+                    "results-key-order-counts",
+                    "Equal JSON with another order of keys is a divergence.",
+                    RAFT.edit(
+                            "internal/evolution/JsonFields",
+                            "checksum += extend(name, value);",
+                            "checksum = extend(checksum, extend(name, value));")),
+            Mutant.of(
+                    "results-element-order-counts",
+                    "Equal sets that iterate in another order are a divergence.",
+                    RAFT.edit(
+                            "internal/evolution/JsonFields",
+                            "elements += extend(ELEMENT, value);",
+                            "elements = extend(elements, value);")),
+            Mutant.of(
+                    "results-map-keys-are-skipped",
+                    "A map with other keys is not a divergence.",
+                    RAFT.edit(
+                            "internal/evolution/JsonFields",
+                            "fields.addOutsideShape(extend(path, MAP_KEYS), place, names);",
+                            "")),
+            Mutant.of(
+                    "results-floats-are-compared-as-doubles",
+                    "A float that another JDK prints differently is a divergence.",
+                    RAFT.edit(
+                            "internal/evolution/JsonFields",
+                            "!text.isValid() || result.isFloat(text.position())",
+                            "!text.isValid()")),
+            Mutant.of(
+                            "results-of-older-versions-are-judged",
+                            "Results are compared with those of an older Pando, whose codec is unknown.",
+                            RAFT.edit(
+                                    "runtime/divergence/PeerComparison",
+                                    "own.kind() == Kind.RECIPE || isOlderWithLongs",
+                                    "true"))
+                    .ruleTestsAlone("The simulator runs no older Pando."),
+            Mutant.of(
+                            "results-are-shown-to-older-versions",
+                            "An older Pando receives checksums that it judges by other rules.",
+                            RAFT.edit(
+                                    "runtime/divergence/ChecksumReport",
+                                    "isHidden ? machine + SUFFIX : machine",
+                                    "machine"))
+                    .ruleTestsAlone("The simulator runs no older Pando."),
+            Mutant.of(
+                    "results-of-another-release-cannot-outvote",
+                    "Members of another release outvote a faulty one only if they started at the same index.",
+                    RAFT.edit("runtime/divergence/PeerComparison", "totalFieldDifference += inFields;", "")));
 }

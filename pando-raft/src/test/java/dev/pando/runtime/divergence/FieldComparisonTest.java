@@ -88,6 +88,16 @@ final class FieldComparisonTest {
     }
 
     @Test
+    void twoMembersOfOneReleaseOutvoteAnotherWhicheverCheckpointsTheyHaveKept() {
+        Instance<NewReceipt> faulty = newRelease(1, 600, 333);
+        Instance<Receipt> idle = oldRelease(1, 600, NONE);
+        idle.checksums.trim();
+
+        assertThat(faulty.compareWith(oldRelease(1, 600, NONE)).sidesWith(faulty.compareWith(idle)))
+                .isTrue();
+    }
+
+    @Test
     void aRejectionIsFoundBetweenAnyCodecsAndVersions() {
         Instance<byte[]> bytes = Instance.of(Codec.bytes(), /* version= */ 1)
                 .apply(1, 3_000, index -> index == 777 ? null : new byte[1]);
