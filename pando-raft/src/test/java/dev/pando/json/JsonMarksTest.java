@@ -62,12 +62,17 @@ final class JsonMarksTest {
         return new MachineType<>("m", Codec.longs(), codec);
     }
 
+    private static <R> boolean differ(MachineType<Long, R> a, R resultA, MachineType<Long, R> b, R resultB) {
+        ResultFormat<R> formatA = new ResultFormat<>(a);
+        ResultFormat<R> formatB = new ResultFormat<>(b);
+        return ResultComparison.encodingsDiffer(formatA, formatA.encode(resultA), formatB, formatB.encode(resultB));
+    }
+
     private static void assertVerdict(Object one, Object other, boolean expected) {
         for (Function<Object, Holder> place : PLACES) {
             for (Codec<Holder> codec : CODECS) {
                 MachineType<Long, Holder> later = type(codec).withVersion(1);
-                assertThat(ResultComparison.valuesDiffer(
-                                type(CODECS.get(0)), place.apply(one), later, place.apply(other)))
+                assertThat(differ(type(CODECS.get(0)), place.apply(one), later, place.apply(other)))
                         .as("%s and %s, with codec %d", one, other, CODECS.indexOf(codec))
                         .isEqualTo(expected);
             }
@@ -115,8 +120,7 @@ final class JsonMarksTest {
         Object wide =
                 JsonNodeFactory.instance.objectNode().put("a", 1.2345679E8).put("b", 2);
 
-        assertThat(ResultComparison.valuesDiffer(type(codec), narrow, type(codec), wide))
-                .isFalse();
+        assertThat(differ(type(codec), narrow, type(codec), wide)).isFalse();
     }
 
     @Test

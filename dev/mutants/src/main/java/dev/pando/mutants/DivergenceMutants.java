@@ -75,10 +75,6 @@ final class DivergenceMutants {
                     RAFT.edit(
                             "internal/evolution/ResultDigester", "addOutsideShape(OUTCOME_KEY, index, REJECTED);", "")),
             Mutant.of(
-                    "results-bytes-are-compared-between-versions",
-                    "A new binary encoding is a divergence, although the version was raised.",
-                    RAFT.edit("internal/evolution/ResultDigester", "isSameInAllVersions ? 0 : format.version()", "0")),
-            Mutant.of(
                     "results-of-other-codecs-are-compared",
                     "A switch to another kind of codec is a divergence.",
                     RAFT.edit("internal/evolution/ResultDigester", "seed), kind.code)", "seed), 0)")),

@@ -35,7 +35,7 @@ final class FaultyAppMutants {
             mutant(
                     "faulty-new-encoding-halts",
                     "Members of two releases halt each other over the encoding of a result.",
-                    RAFT.edit("internal/evolution/ResultFormat", "id + type.version(), Kind.BYTES", "0, Kind.BYTES")),
+                    RAFT.edit("internal/evolution/ResultDigester", "isSameInAllVersions ? 0 : format.version()", "0")),
             mutant(
                     "faulty-random-ids-repeat",
                     "The random sequences of successive commands overlap.",

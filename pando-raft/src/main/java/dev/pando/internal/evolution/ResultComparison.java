@@ -8,16 +8,9 @@ public final class ResultComparison {
 
     private ResultComparison() {}
 
-    /** Returns whether members of these types would report these results as a divergence. */
-    public static <A, B> boolean valuesDiffer(MachineType<?, A> a, A resultA, MachineType<?, B> b, B resultB) {
-        ResultFormat<A> formatA = new ResultFormat<>(a);
-        ResultFormat<B> formatB = new ResultFormat<>(b);
-        return encodingsDiffer(formatA, formatA.encode(resultA), formatB, formatB.encode(resultB));
-    }
-
     /**
-     * Like {@link #valuesDiffer}, for encoded results. A JSON codec finds the maps and floats by decoding, so it takes a
-     * record for a map where the declared type is {@code Object}.
+     * Returns whether members of these types would report these results as a divergence. A JSON codec finds the maps and
+     * floats by decoding, so it takes a record for a map where the declared type is {@code Object}.
      */
     public static boolean differ(MachineType<?, ?> a, byte[] resultA, MachineType<?, ?> b, byte[] resultB) {
         return encodingsDiffer(
@@ -38,7 +31,8 @@ public final class ResultComparison {
         }
     }
 
-    private static boolean encodingsDiffer(
+    /** Like {@link #differ}, for results that have their marks. */
+    public static boolean encodingsDiffer(
             ResultFormat<?> a, EncodedResult resultA, ResultFormat<?> b, EncodedResult resultB) {
         ResultDigester digesterA = new ResultDigester(a);
         ResultDigester digesterB = new ResultDigester(b);

@@ -22,7 +22,7 @@ final class CheckpointHistory {
     private static final int LATEST = 5;
 
     /** In index order. */
-    private final ArrayList<Checkpoint> checkpoints = new ArrayList<>();
+    private List<Checkpoint> checkpoints = new ArrayList<>();
 
     static int rank(long previousIndex, long index) {
         return Long.SIZE - 1 - Long.numberOfLeadingZeros(index ^ previousIndex);
@@ -68,18 +68,18 @@ final class CheckpointHistory {
 
     /** Forgets checkpoints until at most {@code limit} remain, or until the density is {@link #MIN_DENSITY}. */
     void thin(int limit) {
-        List<Checkpoint> kept = after(0, limit, MIN_DENSITY);
-        checkpoints.clear();
-        checkpoints.addAll(kept);
-        checkpoints.trimToSize();
+        checkpoints = after(0, limit, MIN_DENSITY);
     }
 
     /** Returns the checkpoints after an index, at the highest density that has at most {@code limit} of them. */
     List<Checkpoint> after(long index, int limit, int minDensity) {
         int from = countUpTo(index);
+        long lastIndex = last().index();
+        byte[] densities = new byte[checkpoints.size()];
         int[] countsByDensity = new int[Long.SIZE + 1];
         for (int position = from; position < checkpoints.size(); position++) {
-            countsByDensity[lowestDensityThatKeeps(position)]++;
+            densities[position] = (byte) lowestDensityThatKeeps(position, lastIndex);
+            countsByDensity[densities[position]]++;
         }
         int density = -1;
         int count = 0;
@@ -89,19 +89,19 @@ final class CheckpointHistory {
         }
         List<Checkpoint> selected = new ArrayList<>(count);
         for (int position = from; position < checkpoints.size(); position++) {
-            if (lowestDensityThatKeeps(position) <= density) {
+            if (densities[position] <= density) {
                 selected.add(checkpoints.get(position));
             }
         }
         return selected;
     }
 
-    private int lowestDensityThatKeeps(int position) {
+    private int lowestDensityThatKeeps(int position, long lastIndex) {
         if (position == 0 || position >= checkpoints.size() - LATEST) {
             return 0;
         }
         Checkpoint checkpoint = checkpoints.get(position);
-        long age = last().index() - checkpoint.index();
+        long age = lastIndex - checkpoint.index();
         return Long.SIZE - Long.numberOfLeadingZeros(age >>> checkpoint.rank());
     }
 }

@@ -156,6 +156,21 @@ final class PartialComparisonTest {
         assertThat(haveReported("has diverged, and is halted")).containsExactly(false, false, true);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"a":#,"b":0} | {"b":0,"a":#} | false
+            [#,0]         | [0,#]         | false
+            none          | {"a":#}       | true
+            """)
+    void atTheSameVersionTheFormOfAResultCountsButItsOrderDoesNot(String before, String after, boolean isHalted) {
+        start(before);
+        submit();
+
+        restart(all.get(2), /* version= */ 0, after);
+
+        assertThat(haveReported("has diverged, and is halted")).containsExactly(false, false, isHalted);
+    }
+
     private void submitMany(int count) {
         for (int i = 0; i < count; i++) {
             cluster.await(member(all.get(0)).machine(TYPE).submitAsync(1L));
