@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Every instance is closed, and every view released.
  *
  * <p>Results and snapshots may differ in their bytes. Results are then decoded, and are the same if they are equal or
- * have the same fields; their {@linkplain dev.pando.Codec#resultChecksum checksums} must be equal too. Snapshots are
+ * have the same fields; members must also {@linkplain dev.pando.Codec#resultChecksum find them equal}. Snapshots are
  * restored, and the instances' fields are compared by reflection, except for transient ones; on the module path, open
  * your package to {@code dev.pando.testkit} for that. A field that no snapshot holds, such as a cache, is a defect only
  * if a result, a query or a deadline shows its loss.

@@ -1,6 +1,8 @@
 package dev.pando.testkit.machine;
 
 import dev.pando.Codec;
+import dev.pando.MachineType;
+import dev.pando.internal.evolution.ResultComparison;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
@@ -34,9 +36,9 @@ final class CheckedCodec<T> {
         return Arrays.equals(one, other) || ValueText.areSame(decode(one), decode(other));
     }
 
-    /** Returns the checksum by which members compare an encoded result. */
-    long checksum(byte[] bytes) {
-        return call("checksum", bytes, () -> codec.resultChecksum(bytes.clone()));
+    /** Returns whether members would report two encoded results as a divergence. */
+    boolean isDivergence(MachineType<?, T> type, byte[] one, byte[] other) {
+        return call("checksum", one, () -> ResultComparison.differ(type, one.clone(), type, other.clone()));
     }
 
     String show(byte[] bytes) {

@@ -130,7 +130,7 @@ final class Replicas<C, R> {
 
         private void requireSameChecksum(byte @Nullable [] one, byte @Nullable [] other, byte[] command) {
             CheckedCodec<R> results = subject.results();
-            if (one != null && other != null && results.checksum(one) != results.checksum(other)) {
+            if (one != null && other != null && results.isDivergence(subject.type(), one, other)) {
                 throw Check.CHECKSUM.violation("The result " + results.show(one) + " of "
                         + subject.describe(index, command)
                         + " has different checksums on two members, which would report a divergence.");

@@ -174,6 +174,27 @@ final class CorrectMachinesTest {
     }
 
     @Test
+    void jsonWhoseKeyOrderVariesNeedsNoChecksum() {
+        Codec<Receipt> results = new Codec<>() {
+            private boolean isReversed;
+
+            @Override
+            public byte[] encode(Receipt value) {
+                isReversed = !isReversed;
+                String format = isReversed ? "{\"ok\":true,\"text\":\"%s\"}" : "{\"text\":\"%s\",\"ok\":true}";
+                return format.formatted(new String(value.bytes, UTF_8)).getBytes(UTF_8);
+            }
+
+            @Override
+            public Receipt decode(byte[] bytes) {
+                String text = new String(bytes, UTF_8).replaceAll(".*\"text\":\"(x*)\".*", "$1");
+                return new Receipt(text.getBytes(UTF_8));
+            }
+        };
+        assertThat(echo(results).run()).hasSize(1);
+    }
+
+    @Test
     void bytesThatVaryNeedAChecksumThatDoesNot() {
         assertThatThrownBy(echo(new Salted())::run)
                 .hasMessageStartingWith("CodecFailed: ")
