@@ -68,7 +68,7 @@ final class AlarmCommandsTest {
 
     /** @param states the member's state in each status, of which the first precedes the request */
     @ParameterizedTest
-    @CsvSource({"halted repairing ok, 0", "halted repairing unreachable, 3", "ok ok, 3"})
+    @CsvSource({"halted repairing stuck ok, 0", "halted repairing unreachable, 3", "ok ok, 3"})
     void copyThatOutlastsTheTimeoutIsAwaitedAndNotRepeated(String states, int exitCode) {
         Iterator<String> state = List.of(states.split(" ", -1)).iterator();
         cluster.statusEditor = status -> with(status, "leader ok; voter " + state.next(), List.of());

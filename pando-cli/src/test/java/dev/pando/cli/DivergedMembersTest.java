@@ -46,14 +46,16 @@ final class DivergedMembersTest {
                 Member c = faulty.ephemeral().join("127.0.0.1:0", a.self().address())) {
             String via = " --via " + b.self().address();
             a.machine(ACCOUNT).submit(100L);
-            String command = awaitAlarm("status" + via, "pando replace-state " + c.self().id().brief());
+            String command = awaitAlarm(
+                    "status" + via, "pando replace-state " + c.self().id().brief());
 
             assertThat(run("dismiss-alarm" + via)).isOne();
             assertThat(run(command)).as(cli.err()).isZero();
 
             assertThat(cli.out()).endsWith(" is replaced\n");
             assertThat(c.machine(ACCOUNT).read(0L)).isEqualTo(100);
-            assertThat(run("status --json --wait-to-stop " + a.self().address() + via)).isZero();
+            assertThat(run("status --json --wait-to-stop " + a.self().address() + via))
+                    .isZero();
             assertThat(Json.parse(cli.out()).get("alarms")).isEmpty();
         }
     }
@@ -66,7 +68,7 @@ final class DivergedMembersTest {
             Member first = a.start("g");
             Member second = b.join("g", List.of(a.address()));
             first.machine(ACCOUNT).submit(100L);
-            awaitAlarm("status --group g" + via, "pando replace-state MEMBER --yes --group g --via ");
+            awaitAlarm("status --group g" + via, "pando replace-state MEMBER --yes" + via + " --group g");
 
             assertThat(run("groups list" + via)).isZero();
             assertThat(cli.out()).containsPattern("g +trouble").contains("[results-disputed] g: ");

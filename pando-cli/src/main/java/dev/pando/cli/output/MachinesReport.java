@@ -6,6 +6,7 @@ import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MachinesStatus.Versions;
 import dev.pando.Status;
+import dev.pando.Status.MemberStatus;
 import dev.pando.cli.support.TerminalText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +86,13 @@ final class MachinesReport {
     }
 
     private String command(MachineStatus machine) {
-        return "pando " + machine.remedy() + " " + machine.haltedIndex() + StatusReport.flags(status, group);
+        String via = status.members().stream()
+                .filter(member -> member.id().equals(status.self()))
+                .map(MemberStatus::address)
+                .findAny()
+                .orElse("HOST:PORT");
+        return "pando " + machine.remedy() + " " + machine.haltedIndex() + (group == null ? "" : " --group " + group)
+                + " --via " + via;
     }
 
     private static void addVersions(ObjectNode machine, Versions versions) {

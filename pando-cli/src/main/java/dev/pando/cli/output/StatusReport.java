@@ -21,7 +21,7 @@ public final class StatusReport {
 
     private StatusReport() {}
 
-    public static ObjectNode json(Status status, @Nullable String group) {
+    public static ObjectNode json(Status status, @Nullable String group, String flags) {
         ObjectNode node = Json.object();
         node.put("clusterId", status.cluster().toString());
         node.put("member", status.self().toString());
@@ -41,7 +41,7 @@ public final class StatusReport {
             each.put("kind", alarm.kind().name().toLowerCase(Locale.ROOT));
             alarm.members().stream().map(MemberId::toString).forEach(each.putArray("members")::add);
             each.put("message", alarm.message());
-            each.put("command", command(alarm, status, group));
+            each.put("command", command(alarm, flags));
         }
         ArrayNode members = node.putArray("members");
         for (MemberStatus member : status.members()) {
@@ -84,7 +84,7 @@ public final class StatusReport {
     }
 
     /** @param before the previous status, used to compute rates; null if there is none */
-    public static String text(Status status, @Nullable String group, @Nullable Status before) {
+    public static String text(Status status, @Nullable String group, String flags, @Nullable Status before) {
         Colours colours = Colours.ofThisProcess();
         TextTable table =
                 new TextTable(List.of("member", "address", "role", "state", "match", "lag", "heard", "round trip"));
@@ -99,7 +99,7 @@ public final class StatusReport {
                     known(member.lastContactMs(), " ms"),
                     VitalsReport.millis(member.roundTripMicros())));
         }
-        return alarms(status, group)
+        return alarms(status, flags)
                         .lines()
                         .map(line -> colours.error(line) + System.lineSeparator())
                         .collect(Collectors.joining())
@@ -113,27 +113,16 @@ public final class StatusReport {
     }
 
     /** Returns two lines for each alarm: its message, and the command that settles it. */
-    public static String alarms(Status status, @Nullable String group) {
+    public static String alarms(Status status, String flags) {
         return status.alarms().stream()
                 .map(alarm -> "ALARM       %s%n            To settle it: %s%n"
-                        .formatted(
-                                TerminalText.escape(alarm.message()),
-                                TerminalText.escape(command(alarm, status, group))))
+                        .formatted(TerminalText.escape(alarm.message()), TerminalText.escape(command(alarm, flags))))
                 .collect(Collectors.joining());
     }
 
-    private static String command(Alarm alarm, Status status, @Nullable String group) {
-        return alarm.command() + (alarm.kind() == Alarm.Kind.DISPUTED ? " --yes" : "") + flags(status, group);
-    }
-
-    /** Returns the flags that send a command to the reporting member, after a space. */
-    static String flags(Status status, @Nullable String group) {
-        String via = status.members().stream()
-                .filter(member -> member.id().equals(status.self()))
-                .map(MemberStatus::address)
-                .findAny()
-                .orElse("HOST:PORT");
-        return (group == null ? "" : " --group " + group) + " --via " + via;
+    /** @param flags the caller's own {@code --via} and {@code --group}, because the leader may run an older release */
+    private static String command(Alarm alarm, String flags) {
+        return alarm.command() + (alarm.kind() == Alarm.Kind.DISPUTED ? " --yes" : "") + " " + flags;
     }
 
     /** The status has the state machines of the reporting member only. */

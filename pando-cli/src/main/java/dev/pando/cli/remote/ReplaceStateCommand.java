@@ -28,6 +28,9 @@ import picocli.CommandLine.Parameters;
 public final class ReplaceStateCommand extends RemoteCommand {
     private static final int POLL_MS = 1000;
 
+    /** After a long copy, the leader's status may show the member as halted or stuck for a few more polls. */
+    private static final int SETTLING_POLLS = 15;
+
     @Option(
             names = "--yes",
             description = "Replace the state even if no majority has outvoted the member. Without this option, such a"
@@ -75,15 +78,30 @@ public final class ReplaceStateCommand extends RemoteCommand {
                 throw e;
             }
             environment.err().println("waiting for member " + member + " to copy the leader's state");
-            Status status;
-            do {
-                boolean unused = new CountDownLatch(1).await(POLL_MS, TimeUnit.MILLISECONDS);
-                status = connected.status();
-            } while (isIn(status, member.id(), Set.of("repairing", "probing", "catching-up", "unknown")));
-            if (!isIn(status, member.id(), Set.of("ok", "replaying"))) {
+            if (!awaitCopy(connected, member.id())) {
                 throw e;
             }
         }
+    }
+
+    /** Returns whether the copy has succeeded. A member that restarts gives up its copy. */
+    private static boolean awaitCopy(PandoClient connected, MemberId id) throws InterruptedException {
+        int pollsLeft = SETTLING_POLLS;
+        while (pollsLeft > 0) {
+            boolean unused = new CountDownLatch(1).await(POLL_MS, TimeUnit.MILLISECONDS);
+            Status status = connected.status();
+            boolean isNamed =
+                    status.alarms().stream().anyMatch(alarm -> alarm.members().contains(id));
+            if (isIn(status, id, Set.of("unreachable"))) {
+                return false;
+            }
+            if (!isNamed && isIn(status, id, Set.of("ok", "replaying"))) {
+                return true;
+            }
+            boolean mayBeCopying = isIn(status, id, Set.of("repairing", "probing", "catching-up", "unknown"));
+            pollsLeft = mayBeCopying ? SETTLING_POLLS : pollsLeft - 1;
+        }
+        return false;
     }
 
     private static boolean isIn(Status status, MemberId id, Set<String> states) {

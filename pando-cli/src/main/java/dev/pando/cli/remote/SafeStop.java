@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Waits until a member can stop without becoming the second voter that is missing, and without taking away what may be
@@ -34,12 +33,13 @@ final class SafeStop {
     /**
      * Returns the first status in which the named member can stop.
      *
+     * @param flags the caller's connection flags, for the command that settles an alarm
      * @param timeout how long the cluster may be unable to commit; the wait for a missing voter has no limit
      * @param progress receives a line whenever the reason for waiting changes
      */
     static Status await(
             PandoClient client,
-            @Nullable String group,
+            String flags,
             String name,
             Duration timeout,
             FullDiskTimeout fullDisk,
@@ -72,7 +72,7 @@ final class SafeStop {
             } else {
                 reason = "a leader with a quorum";
             }
-            String report = "waiting for %s%n%s".formatted(reason, StatusReport.alarms(status, group));
+            String report = "waiting for %s%n%s".formatted(reason, StatusReport.alarms(status, flags));
             if (!report.equals(reported)) {
                 report.lines().forEach(progress::println);
                 reported = report;

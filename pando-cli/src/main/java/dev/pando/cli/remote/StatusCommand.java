@@ -76,7 +76,7 @@ public final class StatusCommand extends RemoteCommand implements FollowingComma
                     ? connected.status()
                     : SafeStop.await(
                             connected,
-                            client.group(),
+                            client.asFlags(),
                             stopping,
                             client.timeout(),
                             new FullDiskTimeout(spec, environment, stopping, client.timeout()),
@@ -97,16 +97,18 @@ public final class StatusCommand extends RemoteCommand implements FollowingComma
 
     private void print(Status status, @Nullable Status before) {
         if (json) {
-            environment.out().println(Json.line(StatusReport.json(status, client.group())));
+            environment.out().println(Json.line(StatusReport.json(status, client.group(), client.asFlags())));
         } else if (interval != null && environment.outIsTerminal()) {
             environment.unescapedOut().print(HOME);
-            StatusReport.text(status, client.group(), before).lines().forEach(line -> {
-                Colours.print(environment, line);
-                environment.unescapedOut().println(REST_OF_LINE);
-            });
+            StatusReport.text(status, client.group(), client.asFlags(), before)
+                    .lines()
+                    .forEach(line -> {
+                        Colours.print(environment, line);
+                        environment.unescapedOut().println(REST_OF_LINE);
+                    });
             environment.unescapedOut().print(REST_OF_SCREEN);
         } else {
-            Colours.print(environment, StatusReport.text(status, client.group(), before));
+            Colours.print(environment, StatusReport.text(status, client.group(), client.asFlags(), before));
         }
         environment.out().flush();
     }

@@ -49,7 +49,7 @@ public final class StatusJson {
         members(node, status);
         node.put("obstacle", status.obstacle());
         ArrayNode alarms = node.putArray("alarms");
-        status.alarms().forEach(alarm -> alarms.add(alarm(status, member.group(), alarm, rights)));
+        status.alarms().forEach(alarm -> alarms.add(alarm(alarm, member, rights)));
         node.set("vitals", Json.known(status.vitals()));
         node.putNull("machines");
         status.machines().ifPresent(machines -> {
@@ -122,9 +122,7 @@ public final class StatusJson {
                 .put("remedy", machine.remedy())
                 .put(
                         "skipCommand",
-                        machine.remedy().equals("skip")
-                                ? "pando skip " + machine.haltedIndex() + flags(status, group)
-                                : null);
+                        machine.remedy().equals("skip") ? skipCommand(status, group, machine.haltedIndex()) : null);
         addVersions(node, machine.versions());
         return node;
     }
@@ -139,23 +137,27 @@ public final class StatusJson {
         }
     }
 
-    private static ObjectNode alarm(Status status, Optional<String> group, Alarm alarm, Rights rights) {
+    /** The command goes to the serving member, because the leader may run an older release. */
+    private static ObjectNode alarm(Alarm alarm, Member member, Rights rights) {
         ObjectNode node = Json.object();
         node.put("kind", alarm.kind().name().toLowerCase(Locale.ROOT));
         alarm.members().stream().map(MemberId::toString).forEach(node.putArray("members")::add);
         node.put("message", shown(alarm.message(), rights.hasOnWholeGroup(AccessRole.READ)));
         String confirmation = alarm.kind() == Alarm.Kind.DISPUTED ? " --yes" : "";
-        return node.put("command", alarm.command() + confirmation + flags(status, group));
+        String group = member.group().map(name -> " --group " + name).orElse("");
+        return node.put(
+                "command",
+                alarm.command() + confirmation + group + " --via "
+                        + member.self().address());
     }
 
-    /** Returns the flags that send a CLI command to the reporting member, after a space. */
-    private static String flags(Status status, Optional<String> group) {
+    private static String skipCommand(Status status, Optional<String> group, long index) {
         String via = status.members().stream()
                 .filter(member -> member.id().equals(status.self()))
                 .map(MemberStatus::address)
                 .findAny()
                 .orElse("HOST:PORT");
-        return group.map(name -> " --group " + name).orElse("") + " --via " + via;
+        return "pando skip " + index + group.map(name -> " --group " + name).orElse("") + " --via " + via;
     }
 
     public static ObjectNode members(Status status) {

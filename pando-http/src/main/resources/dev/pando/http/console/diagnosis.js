@@ -158,7 +158,7 @@ const IMPAIRMENTS = new Map([
   ["disk-full", ["has a full disk", "Free space on its disk. It then catches up automatically."]],
   ["stalled", ["is storing no entries", "Check its disk and its network."]],
   ["stuck", ["has stuck state machines", "Its log names the call that blocks, or the store that stalls its writes."]],
-  ["repairing", ["is repairing corrupt data", "Keep the other members running until the repair is complete."]],
+  ["repairing", ["is repairing its data", "Keep the other members running until the repair is complete."]],
 ]);
 
 function impaired(status, called) {

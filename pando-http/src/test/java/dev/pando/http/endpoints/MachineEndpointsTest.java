@@ -75,8 +75,10 @@ class MachineEndpointsTest {
     @Tag("slow")
     void alarmIsShownAndSettled() {
         RaftOptions plain = Raft.options().ephemeral().electionTimeout(RealClock.ELECTION_TIMEOUT);
-        try (Member a = plain.machine(LEDGER, () -> new Fragile<>(command -> false, () -> "right")).start("127.0.0.1:0");
-                Member b = plain.machine(LEDGER, () -> new Fragile<>(command -> false, () -> "wrong")).join("127.0.0.1:0", a.self().address());
+        try (Member a = plain.machine(LEDGER, () -> new Fragile<>(command -> false, () -> "right"))
+                        .start("127.0.0.1:0");
+                Member b = plain.machine(LEDGER, () -> new Fragile<>(command -> false, () -> "wrong"))
+                        .join("127.0.0.1:0", a.self().address());
                 HttpServer server = HttpServer.options().start(a, "127.0.0.1:0")) {
             Client client = new Client(server);
             a.machine(LEDGER).submit("differs");
@@ -86,11 +88,20 @@ class MachineEndpointsTest {
             assertThat(OpenApi.of(client).violations("Status", status)).isEmpty();
             assertThat(status.at("/alarms/0/kind").asText()).isEqualTo("disputed");
             assertThat(status.at("/alarms/0/members")).hasSize(2);
-            assertThat(status.at("/alarms/0/command").asText()).isEqualTo("pando replace-state MEMBER --yes --via " + a.self().address());
+            assertThat(status.at("/alarms/0/command").asText())
+                    .isEqualTo(
+                            "pando replace-state MEMBER --yes --via " + a.self().address());
 
             assertProblem(client.postJson("/replace-state", "{}"), Problem.INVALID_REQUEST, false);
-            assertProblem(client.postJson("/replace-state", "{\"member\": \"" + "1".repeat(32) + "\"}"), Problem.NOT_DONE, false);
-            assertThat(client.postJson("/replace-state", "{\"member\": \"" + b.self().id() + "\"}").status()).isEqualTo(204);
+            assertProblem(
+                    client.postJson("/replace-state", "{\"member\": \"" + "1".repeat(32) + "\"}"),
+                    Problem.NOT_DONE,
+                    false);
+            assertThat(client.postJson(
+                                    "/replace-state",
+                                    "{\"member\": \"" + b.self().id() + "\"}")
+                            .status())
+                    .isEqualTo(204);
             awaitAlarms(client, 0);
 
             a.machine(LEDGER).submit("differs again");

@@ -148,7 +148,8 @@ final class ClusterSurvey {
             return DISK_FULL;
         } else if (components.writer.waitingNanos() > stallNanos()) {
             return STALLED;
-        } else if (components.repairCoordinator.isRepairing()) {
+        } else if (components.repairCoordinator.isRepairing()
+                || (components.machines != null && components.machines.isReplacing())) {
             return REPAIRING;
         }
         return health.equals(OK) && components.isReplaying() ? REPLAYING : health;

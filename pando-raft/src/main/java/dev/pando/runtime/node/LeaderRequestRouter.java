@@ -12,6 +12,7 @@ import dev.pando.runtime.leadership.LeadershipTransfers;
 import dev.pando.runtime.membership.WitnessAdmission;
 import dev.pando.runtime.read.ReadIndexBatcher;
 import dev.pando.runtime.read.ReadIndexHandler;
+import dev.pando.status.PeerReport;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
@@ -289,9 +290,20 @@ public final class LeaderRequestRouter implements LeaderRequests {
                 response -> reply.accept(
                         response instanceof Packet.Refused
                                 ? components.statusPublisher.statusReply(status.requestId())
-                                : response),
+                                : withOwnAlarm(response)),
                 id -> new Packet.Status(id, true),
                 1);
+    }
+
+    /** A leader before release 0.5 knows no alarm, so this member adds what it knows to that leader's status. */
+    private Packet withOwnAlarm(Packet response) {
+        if (!(response instanceof Packet.StatusReply status)
+                || PeerReport.of(status).has(PeerReport.REPLACED_INDEX)) {
+            return response;
+        }
+        return new PeerReport.Builder()
+                .set(PeerReport.DISPUTES, components.alarm.disputes())
+                .addTo(status);
     }
 
     private void forward(

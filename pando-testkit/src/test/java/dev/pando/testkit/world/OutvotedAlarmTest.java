@@ -13,7 +13,9 @@ import dev.pando.NotDoneException;
 import dev.pando.Readiness;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,6 +126,20 @@ final class OutvotedAlarmTest extends BuildsScenario {
         cluster.runFor(3_000);
 
         assertThat(all).allSatisfy(machine -> assertThat(alarms(machine)).isEmpty());
+    }
+
+    @Test
+    void memberListsItselfAsRepairingWhileItsStateIsReplaced() {
+        outvoteThird();
+        CompletableFuture<Void> replaced = member(first).replaceStateAsync(id(third));
+        Set<String> listed = new HashSet<>();
+
+        while (!replaced.isDone()) {
+            cluster.runFor(1);
+            member(third).status().members().forEach(member -> listed.add(member.state()));
+        }
+
+        assertThat(listed).contains("repairing");
     }
 
     @Test
