@@ -142,6 +142,7 @@ mode_options() {
     operator) echo --operator ;;
     fleet-operator) echo --operator --groups 3 ;;
     faulty-apps) echo --operator --faulty-apps ;;
+    witness-rollouts) echo --witnesses 1 --operator --faulty-apps ;;
   esac
 }
 

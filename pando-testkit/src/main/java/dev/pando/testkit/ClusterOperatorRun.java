@@ -1,5 +1,6 @@
 package dev.pando.testkit;
 
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.Faults;
 import dev.pando.testkit.fault.OperatorFaults;
 import dev.pando.testkit.recovery.Callers;
@@ -7,6 +8,7 @@ import dev.pando.testkit.recovery.ClusterOperator;
 import dev.pando.testkit.recovery.Runbook;
 import dev.pando.testkit.recovery.Site;
 import dev.pando.testkit.trace.Trace;
+import java.util.stream.Stream;
 
 /**
  * A simulation of disaster recovery for one cluster of plain members, as opposed to hosts with many groups.
@@ -34,6 +36,11 @@ final class ClusterOperatorRun extends Run {
     @Override
     Faults faults() {
         return faults;
+    }
+
+    @Override
+    Stream<LocalMember> correctMembers() {
+        return site.uncompromisedMembers();
     }
 
     @Override

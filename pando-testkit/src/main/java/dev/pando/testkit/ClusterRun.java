@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,6 +141,12 @@ final class ClusterRun extends Run implements Cluster.Host {
     @Override
     Faults faults() {
         return faults;
+    }
+
+    @Override
+    Stream<LocalMember> correctMembers() {
+        boolean isCorrect = registrations != null && !defects.hasBegun();
+        return isCorrect ? cluster.running().stream().flatMap(host -> Stream.ofNullable(host.member())) : Stream.of();
     }
 
     @Override
@@ -284,7 +291,7 @@ final class ClusterRun extends Run implements Cluster.Host {
         }
         Status status = member.status();
         boolean hasAppliedLog = status.lastIndex() == committedIndex && status.appliedIndex() == committedIndex;
-        if (status.leader().isEmpty() || !hasAppliedLog) {
+        if (status.leader().isEmpty() || !hasAppliedLog || !status.alarms().isEmpty()) {
             return false;
         }
         return machine.isWitness() || load.isAt(machine, committedIndex);

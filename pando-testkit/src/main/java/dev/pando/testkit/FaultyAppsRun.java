@@ -1,5 +1,6 @@
 package dev.pando.testkit;
 
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.Faults;
 import dev.pando.testkit.fault.OperatorFaults;
 import dev.pando.testkit.faulty.AppOperator;
@@ -9,6 +10,7 @@ import dev.pando.testkit.faulty.Traffic;
 import dev.pando.testkit.faulty.WayOut;
 import dev.pando.testkit.recovery.Site;
 import dev.pando.testkit.trace.Trace;
+import java.util.stream.Stream;
 
 /**
  * A simulation of a cluster whose application has defects, such as commands that throw or that leave a wrong state.
@@ -30,7 +32,7 @@ final class FaultyAppsRun extends Run {
     FaultyAppsRun(SimulationOptions options, long seed, Trace trace) {
         super(options, seed, trace);
         site = new Site(world, plan.electionTimeoutMs(), reporter, reporter::machine, reached, this::violated);
-        deployment = new Deployment(site);
+        deployment = new Deployment(site, !plan.witnesses().isEmpty());
         site.install(deployment);
         traffic = new Traffic(
                 deployment, options.plan().operations(), options.maxOperationsPerSecond(), this::fingerprint);
@@ -42,6 +44,11 @@ final class FaultyAppsRun extends Run {
     @Override
     Faults faults() {
         return faults;
+    }
+
+    @Override
+    Stream<LocalMember> correctMembers() {
+        return deployment.correctMembers();
     }
 
     @Override

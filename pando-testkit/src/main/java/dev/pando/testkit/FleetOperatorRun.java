@@ -1,10 +1,12 @@
 package dev.pando.testkit;
 
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.disaster.FleetSimulation;
 import dev.pando.testkit.fault.Faults;
 import dev.pando.testkit.fault.OperatorFaults;
 import dev.pando.testkit.trace.Trace;
 import dev.pando.testkit.world.SimulatedMachine;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +56,11 @@ final class FleetOperatorRun extends Run {
     @Override
     Faults faults() {
         return faults;
+    }
+
+    @Override
+    Stream<LocalMember> correctMembers() {
+        return fleet.membersWithoutForkedLogs();
     }
 
     @Override

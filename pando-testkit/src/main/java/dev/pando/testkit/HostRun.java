@@ -2,6 +2,7 @@ package dev.pando.testkit;
 
 import dev.pando.HostOptions;
 import dev.pando.RaftOptions;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.Faults;
 import dev.pando.testkit.fault.HostFaults;
 import dev.pando.testkit.hosts.FleetOperator;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A run of hosts with many groups. {@link HostChecks} has the checks that follow the faults. */
@@ -113,6 +115,13 @@ final class HostRun extends Run {
     @Override
     Faults faults() {
         return faults;
+    }
+
+    @Override
+    Stream<LocalMember> correctMembers() {
+        return hosts.all().stream().flatMap(host -> operators.stream()
+                .flatMap(operator ->
+                        Stream.ofNullable(host.member(operator.placement().name()))));
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.pando.testkit;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.LogOptions;
 import dev.pando.testkit.fault.Faults;
 import dev.pando.testkit.history.ClusterHistory;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class Run permits ClusterOperatorRun, ClusterRun, FaultyAppsRun, FleetOperatorRun, HostRun {
     /** High enough that each member scrubs all its data several times per run. */
     private static final int SCRUB_BYTES_PER_SECOND = 16 << 20;
+
+    private static final long STOP_CHECK_INTERVAL_NANOS = 500_000_000;
 
     final long seed;
     final Plan plan;
@@ -67,8 +71,17 @@ abstract sealed class Run permits ClusterOperatorRun, ClusterRun, FaultyAppsRun,
 
     abstract long completedOperations();
 
+    /** Returns the running members that neither the application nor the operator has given a cause for an alarm. */
+    abstract Stream<LocalMember> correctMembers();
+
+    private void checkForNeedlessStops() {
+        correctMembers().forEach(member -> NeedlessStops.check(member.briefStatus(), this::violated));
+        world.time().schedule(STOP_CHECK_INTERVAL_NANOS, this::checkForNeedlessStops);
+    }
+
     final SimulationResult run() {
         try {
+            checkForNeedlessStops();
             start();
             plan.faults().stream()
                     .filter(fault -> options.plan().allows(fault.number()))

@@ -30,15 +30,15 @@ public final class Simulation {
 
     /** Like {@link #situations(LogUse)}, for runs with these options, which may have groups. */
     public static List<String> situations(SimulationOptions options) {
-        if (options.witnesses() > 0) {
+        if (options.faultyApps()) {
             return Arrays.stream(Situation.values())
-                    .filter(situation -> situation.isGoalWithWitnesses(options.logUse(), options.operator()))
+                    .filter(situation -> situation.isGoalWithFaultyApps(options.witnesses() > 0))
                     .map(Situation::name)
                     .toList();
         }
-        if (options.faultyApps()) {
+        if (options.witnesses() > 0) {
             return Arrays.stream(Situation.values())
-                    .filter(Situation::isGoalWithFaultyApps)
+                    .filter(situation -> situation.isGoalWithWitnesses(options.logUse(), options.operator()))
                     .map(Situation::name)
                     .toList();
         }

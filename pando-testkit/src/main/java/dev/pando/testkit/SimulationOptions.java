@@ -83,8 +83,8 @@ public record SimulationOptions(
             throw new IllegalArgumentException("The witnesses must be a minority of the smallest cluster, but were "
                     + witnesses + " of " + minMembers + ". Set members(min, max) first.");
         }
-        if (witnesses > 0 && (groups > 0 || faultyApps)) {
-            throw new IllegalArgumentException("A simulation of groups or faulty applications cannot have witnesses.");
+        if (witnesses > 0 && groups > 0) {
+            throw new IllegalArgumentException("A simulation of groups cannot have witnesses.");
         }
         faults = copyOf(faults);
         often = copyOf(often);

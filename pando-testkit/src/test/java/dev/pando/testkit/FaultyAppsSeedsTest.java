@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,18 @@ final class FaultyAppsSeedsTest {
         assertThat(results).allSatisfy(result -> assertThat(result.violation()).isNull());
         assertThat(results.stream().flatMap(result -> result.reached().keySet().stream()))
                 .contains("INSTANCE_REUSED", "DIVERGED_MEMBER_HALTED", "DEADLINE_FAILED");
+    }
+
+    @Test
+    void seedsWithAWitnessPassAndStopAFaultyRollout() {
+        SimulationOptions options = OPTIONS.members(3, 3).witnesses(1).faults(Set.of(FaultKind.OPERATOR_ACTION));
+        List<SimulationResult> results = LongStream.rangeClosed(1, 6)
+                .mapToObj(seed -> Simulation.run(options, seed))
+                .toList();
+
+        assertThat(results).allSatisfy(result -> assertThat(result.violation()).isNull());
+        assertThat(results.stream().flatMap(result -> result.reached().keySet().stream()))
+                .contains("ROLLOUT_FINISHED", "WRONG_REPLAY_KEPT_UNREADY", "STATE_REPLACED");
     }
 
     @Test

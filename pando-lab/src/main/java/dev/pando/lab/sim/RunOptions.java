@@ -74,7 +74,8 @@ final class RunOptions {
     @Option(
             names = "--faulty-apps",
             description = "With --operator: the state machines throw, diverge and stall, and the operator skips,"
-                    + " retires, restarts and upgrades. Checks that no acknowledged result is contradicted.")
+                    + " retires, restarts and rolls out releases. Checks that no acknowledged result is contradicted,"
+                    + " and that only faulty rollouts stop.")
     private boolean faultyApps;
 
     @Option(
@@ -196,7 +197,6 @@ final class RunOptions {
 
     private void checkWitnesses(MemberRange range) {
         check(witnesses == 0 || groups == null, "--witnesses cannot be combined with --groups");
-        check(witnesses == 0 || !faultyApps, "--witnesses cannot be combined with --faulty-apps");
         check(
                 witnesses >= 0 && witnesses <= (range.min() - 1) / 2,
                 "--witnesses must be a minority of --members, not " + witnesses + " of " + range.min());

@@ -306,7 +306,6 @@ final class SimCommandTest {
     void witnessesMustBeAMinorityOfASingleCluster() {
         assertRejected("--witnesses 1 --members 2-5", "--witnesses must be a minority of --members, not 1 of 2");
         assertRejected("--witnesses 1 --groups 3", "--witnesses cannot be combined with --groups");
-        assertRejected("--witnesses 1 --operator --faulty-apps", "--witnesses cannot be combined with --faulty-apps");
     }
 
     @Test

@@ -64,6 +64,14 @@ public final class FleetSimulation implements OperatorFaults.Operator {
         return site;
     }
 
+    /** Returns the running replicas, except where a disk copy may have made logs contradict one another. */
+    public Stream<LocalMember> membersWithoutForkedLogs() {
+        return site.hosts(host -> !host.directory.mayHaveForkedLog()).stream()
+                .flatMap(host -> Stream.concat(
+                        host.metadataMember().stream(),
+                        site.groups.stream().flatMap(group -> host.member(group).stream())));
+    }
+
     public long completedOperations() {
         return traffic.completed();
     }

@@ -24,6 +24,12 @@ public enum OperatorCheck {
     NO_KNOWN_WRONG_STATE("NoKnownWrongState"),
     /** A member halts or stops although its application gave no cause. */
     NO_FALSE_HALT("NoFalseHalt"),
+    /** With a correct application and only permitted actions, a member halts, an alarm is raised or a rollout stops. */
+    NO_NEEDLESS_STOP("NoNeedlessStop"),
+    /** A member is ready although it has replayed a wrong result, or a version activates during an alarm. */
+    FAULTY_ROLLOUT_STOPS("FaultyRolloutStops"),
+    /** An alarm, or the halt of an outvoted member, ends without the operator. */
+    DIVERGENCE_STAYS("DivergenceStays"),
     /** Two commands get the same random number. */
     DISTINCT_IDS("DistinctIds"),
     /** A member whose store stalls stays ready, or keeps leading beside healthy voters. */

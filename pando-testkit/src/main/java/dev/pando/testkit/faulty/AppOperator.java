@@ -1,5 +1,6 @@
 package dev.pando.testkit.faulty;
 
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.OperatorFaults;
 import dev.pando.testkit.recovery.Node;
 import dev.pando.testkit.recovery.Site;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /**
  * Triggers the defects of the simulated application, and plays the operator of its cluster.
@@ -23,6 +23,7 @@ public final class AppOperator implements OperatorFaults.Operator {
     private static final long POLL_NANOS = SECOND / 20;
     private static final int MAX_RESPONSES = 4;
     private static final int DEFECT_PER_MILLE = 350;
+    private static final int ALARM_RESPONSE_PER_MILLE = 400;
     private static final int STALL_EVERYWHERE_PER_MILLE = 250;
     private static final long MAX_STALL_NANOS = 20 * SECOND;
     private static final int MAX_POSTPONEMENT_SECONDS = 20;
@@ -30,10 +31,25 @@ public final class AppOperator implements OperatorFaults.Operator {
     /** For how long after a defect the operator watches for halts. */
     private static final long WATCH_NANOS = 10 * SECOND;
 
-    /** With fewer members, no majority could show which member is wrong. */
-    private static final int MIN_MEMBERS_TO_DIVERGE = 3;
+    /** The actions in a run about rollouts. The manual permits all of them at any time. */
+    private static final List<Action> PERMITTED = List.of(
+            Action.ROLL_OUT,
+            Action.ROLL_OUT,
+            Action.ROLL_OUT,
+            Action.RESTART,
+            Action.REPLACE,
+            Action.COMPACT,
+            Action.LEAD,
+            Action.BACK_UP,
+            Action.REPLACE_STATE,
+            Action.DISMISS_ALARM);
+
+    /** The responses to an alarm. A rollout that is forced on must still activate no version. */
+    private static final List<Action> ALARM_RESPONSES =
+            List.of(Action.SETTLE_ALARM, Action.SETTLE_ALARM, Action.DISMISS_ALARM, Action.FORCE_ROLLOUT);
 
     final Procedures procedures;
+    final Rollouts rollouts;
 
     private final Deployment deployment;
     private final Site site;
@@ -52,7 +68,12 @@ public final class AppOperator implements OperatorFaults.Operator {
         BACK_UP,
         UPGRADE_ONE,
         UPGRADE_ALL,
-        ROLL_BACK
+        ROLL_BACK,
+        ROLL_OUT,
+        FORCE_ROLLOUT,
+        REPLACE_STATE,
+        DISMISS_ALARM,
+        SETTLE_ALARM
     }
 
     public AppOperator(Deployment deployment, Traffic traffic) {
@@ -60,15 +81,8 @@ public final class AppOperator implements OperatorFaults.Operator {
         this.site = deployment.site;
         this.traffic = traffic;
         this.procedures = new Procedures(deployment, traffic);
-        this.defects = Stream.of(
-                        Trait.POISON,
-                        Trait.DIVERGENCE,
-                        Trait.FAILING_DEADLINE,
-                        Trait.THROWING_HOOKS,
-                        Trait.STALLS,
-                        Trait.CORRUPTION)
-                .filter(deployment::has)
-                .toList();
+        this.rollouts = new Rollouts(deployment, procedures);
+        this.defects = Trait.TRIGGERED.stream().filter(deployment::has).toList();
     }
 
     /** Begins the first backup. */
@@ -79,7 +93,8 @@ public final class AppOperator implements OperatorFaults.Operator {
     /** Cancels the pending steps, ends all stalls and broken hooks, and starts the nodes that are down. */
     public void end() {
         isOver = true;
-        site.nodes().forEach(node -> deployment.process(node).endTroubles());
+        rollouts.end();
+        deployment.nodes().forEach(node -> deployment.process(node).endTroubles());
         site.nodes().forEach(Node::start);
     }
 
@@ -102,19 +117,22 @@ public final class AppOperator implements OperatorFaults.Operator {
 
     @Override
     public boolean act(SeededRandom random, long lastsNanos) {
-        List<Node> serving = site.serving();
+        List<Node> serving = deployment.serving();
         if (serving.isEmpty()) {
             return false;
         }
         Node node = random.oneOf(serving);
         boolean isDefect = random.happens(DEFECT_PER_MILLE);
-        if (isDefect && !defects.isEmpty()) {
+        boolean noticesAlarm = random.happens(ALARM_RESPONSE_PER_MILLE);
+        if (noticesAlarm && !deployment.alarms.shown().isEmpty()) {
+            take(random.oneOf(ALARM_RESPONSES), node, random);
+        } else if (isDefect && !defects.isEmpty()) {
             Trait defect = random.oneOf(defects);
             trigger(defect, node, random, lastsNanos);
             int responses = random.nextInt(MAX_RESPONSES + 1);
             respondToHalts(random, responses, site.world.nowNanos() + WATCH_NANOS);
         } else {
-            Action action = random.oneOf(List.of(Action.values()));
+            Action action = random.oneOf(deployment.isAboutRollouts ? PERMITTED : List.of(Action.values()));
             take(action, node, random);
         }
         return true;
@@ -151,9 +169,6 @@ public final class AppOperator implements OperatorFaults.Operator {
 
     /** Gives one member a wrong state, and sometimes asks that member to take a snapshot soon afterwards. */
     private void diverge(Node node, SeededRandom random) {
-        if (site.nodes().size() < MIN_MEMBERS_TO_DIVERGE) {
-            return;
-        }
         Node victim = deployment.divergence.chooseVictim(node);
         submit(node, Command.Kind.DEPOSIT, Command.bitOf(victim), random);
         boolean takesSnapshot = random.nextBoolean();
@@ -251,7 +266,44 @@ public final class AppOperator implements OperatorFaults.Operator {
             }
             case UPGRADE_ALL -> upgradeAll(random);
             case ROLL_BACK -> rollBack(node, random);
+            case ROLL_OUT -> rollouts.begin(random);
+            case FORCE_ROLLOUT ->
+                deployment.nodes().stream()
+                        .filter(other -> deployment.process(other).release < deployment.latestRelease())
+                        .forEach(other -> procedures.deploy(other, deployment.latestRelease()));
+            case REPLACE_STATE -> replaceState(node, random);
+            case DISMISS_ALARM -> procedures.dismissAlarm(node);
+            case SETTLE_ALARM -> settleAlarm(random);
         }
+    }
+
+    /** Follows the manual: rolls back or fixes the wrong member's release, and then replaces that member's state. */
+    private void settleAlarm(SeededRandom random) {
+        Node victim = deployment.divergence.victim();
+        if (victim == null) {
+            return;
+        }
+        rollouts.end();
+        boolean rollsBack = random.nextBoolean();
+        if (rollsBack) {
+            rollBack(victim, random);
+        } else {
+            procedures.deploy(victim, deployment.publishRelease());
+        }
+        later(random.skewed(POLL_NANOS, 5 * SECOND), () -> replaceState(victim, random));
+    }
+
+    /** Replaces a node's state. A second operator may do the same meanwhile, or a member may be restarted. */
+    private void replaceState(Node target, SeededRandom random) {
+        LocalMember member = target.machine.member();
+        if (member == null) {
+            return;
+        }
+        Runnable request = () -> procedures.replaceState(
+                random.oneOf(deployment.nodes()), member.self().id());
+        Runnable restart = () -> procedures.restart(random.oneOf(site.nodes()));
+        request.run();
+        later(random.skewed(POLL_NANOS / 10, 2 * SECOND), random.oneOf(List.of(request, restart, () -> {}, () -> {})));
     }
 
     /** Restarts the members with a new release, and sometimes rolls one back afterwards. */

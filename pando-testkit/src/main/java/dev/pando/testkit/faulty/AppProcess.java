@@ -8,6 +8,7 @@ import dev.pando.testkit.recovery.Node;
 import dev.pando.testkit.recovery.Site;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.world.SeededRandom;
+import java.util.BitSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -40,6 +41,13 @@ final class AppProcess {
     private long stalledUntilNanos;
     private boolean hasReportedStall;
 
+    /** The ids of the commands that were known to be committed when the process started. The member replays these. */
+    private final BitSet replayedIds = new BitSet();
+
+    // The ids of the commands whose results have shown the state, since a ledger last restored a snapshot.
+    private final BitSet rightResults = new BitSet();
+    private final BitSet wrongReplayedResults = new BitSet();
+
     private record BrokenHook(Hook hook, Throwable failure, long untilNanos) {}
 
     AppProcess(Deployment deployment, Node node, int release) {
@@ -47,6 +55,7 @@ final class AppProcess {
         this.site = deployment.site;
         this.node = node;
         this.release = release;
+        Ledger.NAMES.forEach(name -> replayedIds.or(deployment.results.required(name)));
     }
 
     MachineType<Command, Statement> type(String name) {
@@ -141,6 +150,22 @@ final class AppProcess {
             site.violated(OperatorCheck.NO_CONTRADICTION.violation(
                     node + " applies command " + command.id() + " at version " + version + " with older code"));
         }
+    }
+
+    /** Records a command whose result shows the state, with the error that the state has. */
+    void reported(int id, int error) {
+        rightResults.set(id, error == Statement.NO_ERROR);
+        wrongReplayedResults.set(id, error != Statement.NO_ERROR && replayedIds.get(id));
+    }
+
+    void restored() {
+        rightResults.clear();
+        wrongReplayedResults.clear();
+    }
+
+    /** Returns whether Pando can compare a right result of this process with a wrong one that another has replayed. */
+    boolean contradictsReplayOf(AppProcess other) {
+        return deployment.areCompared(release, other.release) && rightResults.intersects(other.wrongReplayedResults);
     }
 
     void gaveCauseToHalt(String name) {

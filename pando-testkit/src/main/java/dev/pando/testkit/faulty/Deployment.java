@@ -2,18 +2,24 @@ package dev.pando.testkit.faulty;
 
 import dev.pando.Codec;
 import dev.pando.RaftOptions;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.recovery.Node;
 import dev.pando.testkit.recovery.Site;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.world.SeededRandom;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The simulated application of one run, on all nodes. The seed chooses its defects and habits, the {@link Trait}s.
+ *
+ * <p>Some runs, and all runs with a witness, are about rollouts. Their application has no defect, except that one release
+ * may change what a command does. That release either declares no new version, or does not check which is active.
  *
  * <p>During the run, the operator publishes numbered releases of the application, and installs them on nodes. Each time
  * that a node starts, it calls {@link #register}, which creates an {@link AppProcess} of the installed release. This
@@ -21,11 +27,18 @@ import java.util.Set;
  */
 public final class Deployment implements Site.Application {
     private static final int ENTRIES_PER_SNAPSHOT = 12;
+    private static final int ROLLOUTS_PER_MILLE = 350;
+    private static final int NEVER = Integer.MAX_VALUE;
 
     final Site site;
     final SkipChecks skips;
     final ResultChecks results;
     final DivergenceChecks divergence;
+    final AlarmChecks alarms;
+    final boolean isAboutRollouts;
+
+    /** The release that mishandles every deposit, or {@link #NEVER}. */
+    private int faultyRelease = NEVER;
 
     private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
 
@@ -36,13 +49,14 @@ public final class Deployment implements Site.Application {
     private int latestRelease;
 
     /** The first release whose factory always returns a new instance. */
-    private int factoryFixedIn = Integer.MAX_VALUE;
+    private int factoryFixedIn = NEVER;
 
-    public Deployment(Site site) {
+    public Deployment(Site site, boolean hasWitnesses) {
         this.site = site;
         this.skips = new SkipChecks(site);
         this.results = new ResultChecks(site, skips);
         this.divergence = new DivergenceChecks(site);
+        this.alarms = new AlarmChecks(this);
         SeededRandom random = site.world.newRandom("traits");
         for (Trait trait : Trait.values()) {
             boolean isChosen = random.nextBoolean();
@@ -50,6 +64,35 @@ public final class Deployment implements Site.Application {
                 traits.add(trait);
             }
         }
+        isAboutRollouts = random.happens(ROLLOUTS_PER_MILLE) || hasWitnesses;
+        if (isAboutRollouts) {
+            Trait.TRIGGERED.forEach(traits::remove);
+            traits.remove(Trait.HELD_INSTANCE);
+            faultyRelease = random.oneOf(List.of(1, 1, 2, NEVER, NEVER));
+        }
+    }
+
+    /** Returns whether the application has had no defect so far. */
+    boolean isCorrect() {
+        return isAboutRollouts && latestRelease < faultyRelease;
+    }
+
+    /** Returns the running members that have no cause to halt. */
+    public Stream<LocalMember> correctMembers() {
+        return site.uncompromisedMembers().filter(member -> isCorrect() && !alarms.wasReplaced(member));
+    }
+
+    boolean isFaulty(int release) {
+        return release == faultyRelease;
+    }
+
+    /** Returns the nodes that run the application, which are all except witnesses. */
+    List<Node> nodes() {
+        return site.nodes(node -> !node.machine.isWitness());
+    }
+
+    List<Node> serving() {
+        return site.serving().stream().filter(node -> !node.machine.isWitness()).toList();
     }
 
     boolean has(Trait trait) {
@@ -59,12 +102,15 @@ public final class Deployment implements Site.Application {
     @Override
     public RaftOptions register(Node node, RaftOptions base) {
         if (processes.isEmpty()) {
-            site.note(node, "runs an application with " + traits);
+            site.note(
+                    node,
+                    "runs an application with " + traits
+                            + (faultyRelease == NEVER ? "" : ", faulty in release " + faultyRelease));
         }
         AppProcess process = new AppProcess(this, node, installed.getOrDefault(node, 0));
         processes.put(node, process);
         Codec<Statement> codec = resultsOf(process.release);
-        boolean areEncodingsMixed = site.serving().stream()
+        boolean areEncodingsMixed = serving().stream()
                 .map(other -> resultsOf(process(other).release))
                 .anyMatch(otherCodec -> !otherCodec.equals(codec));
         site.reached.reachedIf(areEncodingsMixed, Situation.RESULT_ENCODINGS_MIXED);
@@ -88,14 +134,17 @@ public final class Deployment implements Site.Application {
         return latestRelease;
     }
 
-    /** Publishes a release that fixes the handling of all commands so far. */
+    /** Publishes a release that fixes the handling of all commands so far, unless it is the faulty one. */
     int publishRelease() {
         latestRelease++;
         return latestRelease;
     }
 
-    /** Like {@link #publishRelease}, but the release also fixes {@link Trait#HELD_INSTANCE}. */
+    /** Like {@link #publishRelease}, but this and all later releases have no defect. */
     int publishSoundRelease() {
+        if (faultyRelease > latestRelease) {
+            faultyRelease = NEVER;
+        }
         factoryFixedIn = publishRelease();
         return factoryFixedIn;
     }
@@ -112,19 +161,17 @@ public final class Deployment implements Site.Application {
         return has(Trait.DECLARED_VERSIONS) ? (release + 1) / 2 : 0;
     }
 
-    /**
-     * Returns a release's codec for results. With {@link Trait#CHANGING_RESULTS}, every release has its own encoding.
-     * Two releases may declare the same version, so odd releases use another codec class. Any two encodings thus differ
-     * in the version or in the class, by which Pando can tell them apart.
-     */
+    /** Returns a release's codec for results. Every release can decode the results of all others. */
     Codec<Statement> resultsOf(int release) {
-        if (!has(Trait.CHANGING_RESULTS)) {
-            return Statement.CODEC;
-        }
-        int addedFields = 2 * versionOf(release);
-        return release % 2 == 0
-                ? new Statement.Format(addedFields)
-                : new Statement.OtherFormat(new Statement.Format(addedFields + 1));
+        int encodingRelease = has(Trait.CHANGING_RESULTS) ? release : 0;
+        return has(Trait.JSON_RESULTS)
+                ? new Statement.JsonFormat(encodingRelease)
+                : new Statement.Format(versionOf(encodingRelease));
+    }
+
+    /** Returns whether Pando promises to compare the results of two releases. */
+    boolean areCompared(int release, int otherRelease) {
+        return has(Trait.JSON_RESULTS) || versionOf(release) == versionOf(otherRelease);
     }
 
     void install(Node node, int release) {

@@ -64,10 +64,26 @@ final class DivergenceChecks {
         return victim;
     }
 
-    /** Notes that a command has just made a ledger's state wrong on the victim. */
-    void began(String ledger, int error) {
-        latestErrors.put(ledger, error);
+    /** Notes that a command has just made a ledger's state wrong on a node. A faulty release may do so on several. */
+    void began(Node node, String ledger, int error) {
+        Node first = chooseVictim(node);
+        if (node != first || site.nodes().size() == 1) {
+            spreadErrors.add(error);
+        }
+        if (node == first) {
+            latestErrors.put(ledger, error);
+        }
         restorer = null;
+    }
+
+    /** Returns whether any state has been wrong in this run. */
+    boolean hasBegun() {
+        return !latestErrors.isEmpty();
+    }
+
+    /** Returns the node that was the first to get a wrong state; null if there is none. */
+    @Nullable Node victim() {
+        return victim;
     }
 
     /** Returns whether a wrong state may have become that of the majority, which Pando then takes to be right. */

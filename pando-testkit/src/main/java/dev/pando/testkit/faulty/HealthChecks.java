@@ -15,6 +15,7 @@ import dev.pando.testkit.situation.Situation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Checks that Pando halts a state machine, or stops a member, only for a cause.
@@ -53,7 +54,16 @@ public final class HealthChecks {
     }
 
     static List<MachineStatus> machines(LocalMember member) {
-        return member.status().machines().map(MachinesStatus::details).orElse(List.of());
+        return member.briefStatus().machines().map(MachinesStatus::details).orElse(List.of());
+    }
+
+    /** Returns the active version of the main ledger, as a node's member knows it; 0 if there is no member. */
+    static int activeVersion(Node node) {
+        return Stream.ofNullable(node.serving())
+                .flatMap(member -> machines(member).stream())
+                .filter(machine -> machine.name().equals(Ledger.MAIN))
+                .mapToInt(machine -> machine.versions().active())
+                .sum();
     }
 
     static boolean isReady(Node node) {
@@ -71,7 +81,8 @@ public final class HealthChecks {
 
     /** Looks at every member. Call it after each slice of virtual time. */
     public void observe() {
-        for (Node node : site.nodes()) {
+        deployment.alarms.observe();
+        for (Node node : deployment.nodes()) {
             checkNewHalts(node);
             checkFailure(node);
             stalls.observe(node);
@@ -98,12 +109,11 @@ public final class HealthChecks {
         site.reached.reached(Situation.MACHINES_HALTED);
         AppProcess process = deployment.process(node);
         Remedy remedy = Remedy.ofText(halt.remedy());
-        if (remedy == Remedy.AWAIT_SNAPSHOT && process.wasCorrupted(halt.name())) {
-            return; // a corrupt store has the same remedy as a divergence
-        }
         boolean hasCause =
                 switch (remedy) {
-                    case AWAIT_SNAPSHOT -> {
+                    case AWAIT_SNAPSHOT ->
+                        process.wasCorrupted(halt.name()) || deployment.alarms.wasReplaced(node.machine.member());
+                    case REPLACE_STATE -> {
                         boolean isVoter = node.serving() != null; // a member serves once its join has completed
                         yield deployment.divergence.canBeOutvoted(node, halt.name(), isVoter);
                     }
@@ -114,7 +124,7 @@ public final class HealthChecks {
         if (!hasCause) {
             fail(node, "has halted: " + halt.trouble());
         }
-        if (remedy == Remedy.AWAIT_SNAPSHOT) {
+        if (remedy == Remedy.REPLACE_STATE) {
             deployment.divergence.reported(node, halt.name());
         }
     }

@@ -20,8 +20,8 @@ import java.util.Optional;
  * The state machine of the simulated application. Its state is the list of the commands that it has applied, so a
  * single result, a {@link Statement}, shows the whole history to the checks.
  *
- * <p>The ledger misbehaves on purpose in two ways. It mishandles a {@link Command} that names its node and release, and
- * it throws from a {@link Hook} that its {@link AppProcess} has broken. Its member calls it on the simulation's thread.
+ * <p>The ledger misbehaves on purpose in three ways. It mishandles a {@link Command} that names its node and release,
+ * it mishandles all deposits in a faulty release, and it throws from a {@link Hook} that its {@link AppProcess} has broken. Its member calls it on the simulation's thread.
  */
 sealed class Ledger implements StateMachine<Command, Statement>, AutoCloseable permits StoredLedger {
     static final String MAIN = "ledger";
@@ -65,9 +65,10 @@ sealed class Ledger implements StateMachine<Command, Statement>, AutoCloseable p
             deployment.skips.failed(context.index(), command.id());
             throw tearState("command " + command.id());
         }
-        if (isMishandled && command.kind() == Command.Kind.DEPOSIT && error == Statement.NO_ERROR) {
+        boolean isChanged = isMishandled || deployment.isFaulty(process.release);
+        if (isChanged && command.kind() == Command.Kind.DEPOSIT && error == Statement.NO_ERROR) {
             error = command.id();
-            deployment.divergence.began(name, error);
+            deployment.divergence.began(process.node, name, error);
         }
         if (command.kind() == Command.Kind.TIMER && dueMs == NO_DEADLINE) {
             timer = command;
@@ -81,7 +82,11 @@ sealed class Ledger implements StateMachine<Command, Statement>, AutoCloseable p
             // nextDeadlineMs() is about to throw. Pando blames this command, so the operator may skip it.
             deployment.skips.failed(context.index(), command.id());
         }
-        return command.kind() == Command.Kind.REPORT ? statement() : Statement.EMPTY;
+        if (command.kind() != Command.Kind.REPORT) {
+            return Statement.EMPTY;
+        }
+        process.reported(command.id(), error);
+        return statement();
     }
 
     /** Generates random ids, checks that no other command got them, and returns their hash. */
@@ -177,6 +182,7 @@ sealed class Ledger implements StateMachine<Command, Statement>, AutoCloseable p
         deadlinesHash = stored.deadlinesHash();
         error = stored.error();
         isTorn = stored.isTorn();
+        process.restored();
         deployment.divergence.restored(process.node, name, error);
     }
 

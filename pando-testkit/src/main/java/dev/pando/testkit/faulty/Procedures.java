@@ -1,5 +1,6 @@
 package dev.pando.testkit.faulty;
 
+import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.recovery.Commands;
 import dev.pando.testkit.recovery.Node;
@@ -96,11 +97,43 @@ final class Procedures {
         site.reached.reachedIf(failure == null, Situation.DEADLINE_POSTPONED);
     }
 
+    /** Asks the member on one node to replace the state of any member. */
+    void replaceState(Node via, MemberId target) {
+        LocalMember member = via.serving();
+        if (member != null) {
+            site.note(via, "is asked to replace the state of member " + target.brief());
+            CompletableFuture<Void> outcome = member.replaceStateAsync(target);
+            deployment.alarms.requested(target, outcome);
+            noteOutcome(via, outcome, () -> site.reached.reached(Situation.STATE_REPLACED));
+        }
+    }
+
+    void dismissAlarm(Node via) {
+        LocalMember member = via.serving();
+        if (member != null) {
+            site.note(via, "is asked to dismiss the alarm");
+            boolean hasAlarm = !member.briefStatus().alarms().isEmpty();
+            CompletableFuture<Void> outcome = member.dismissAlarmAsync();
+            deployment.alarms.requested(/* member= */ null, outcome);
+            noteOutcome(via, outcome, () -> site.reached.reachedIf(hasAlarm, Situation.DISPUTE_DISMISSED));
+        }
+    }
+
+    private void noteOutcome(Node via, CompletableFuture<Void> outcome, Runnable onSuccess) {
+        CompletableFuture<?> unused = outcome.whenComplete((done, failure) -> {
+            site.note(via, failure == null ? "has done what it was asked" : "reports: " + failure.getMessage());
+            if (failure == null) {
+                onSuccess.run();
+            }
+        });
+    }
+
     void retireSpare(Node node) {
         LocalMember member = node.serving();
         if (member != null) {
-            CompletableFuture<?> unused =
-                    member.retireAsync(Ledger.SPARE).thenRun(() -> site.reached.reached(Situation.MACHINE_RETIRED));
+            CompletableFuture<Void> outcome = member.retireAsync(Ledger.SPARE);
+            deployment.alarms.requested(/* member= */ null, outcome);
+            noteOutcome(node, outcome, () -> site.reached.reached(Situation.MACHINE_RETIRED));
         }
     }
 
@@ -130,6 +163,10 @@ final class Procedures {
 
     /** Deletes a node's data, and joins the node as a new member. */
     void replace(Node node) {
+        if (deployment.isCorrect()) {
+            deployment.install(node, deployment.latestRelease()); // an older release may be rejected
+        }
+        deployment.alarms.intervened();
         deployment.divergence.wiped(node);
         site.reached.reached(Situation.MEMBER_WIPED);
         commands.rejoin(node);
@@ -160,6 +197,9 @@ final class Procedures {
     /** Replaces the cluster by one from the latest backup. */
     void restore(Node first) {
         stopAll();
+        if (deployment.isCorrect()) {
+            deployment.install(first, deployment.latestRelease()); // the backup may need that release's version
+        }
         deployment.results.restored(backupIndex);
         deployment.skips.restored(backupIndex);
         deployment.divergence.wiped(first);
@@ -195,6 +235,7 @@ final class Procedures {
     }
 
     private void joinOthers(Node first) {
+        deployment.alarms.bootstrapped();
         deployment.divergence.bootstrapped(first);
         site.nodes(node -> node != first).forEach(this::replace);
     }

@@ -2,7 +2,10 @@ package dev.pando.testkit.faulty;
 
 import dev.pando.Codec;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -31,16 +34,27 @@ record Statement(List<Line> lines, int deadlinesHash, int error, boolean isTorn)
      */
     record Line(int id, int index, int version, int random) {}
 
-    /** Wraps a format, to simulate a release that changes the class of its codec. See {@link Deployment#resultsOf}. */
-    record OtherFormat(Format format) implements Codec<Statement> {
+    /** A codec for JSON. Each release adds a field, and reverses the order of the keys. */
+    record JsonFormat(int release) implements Codec<Statement> {
+        private static final String STATE_PREFIX = "\"state\":\"";
+
         @Override
         public byte[] encode(Statement value) {
-            return format.encode(value);
+            List<String> fields = new ArrayList<>();
+            fields.add(STATE_PREFIX + Base64.getEncoder().encodeToString(CODEC.encode(value)) + "\"");
+            fields.add("\"lines\":" + value.lines.size());
+            for (int added = 1; added <= release; added++) {
+                fields.add("\"added" + added + "\":true");
+                Collections.reverse(fields);
+            }
+            return ("{" + String.join(",", fields) + "}").getBytes(StandardCharsets.UTF_8);
         }
 
         @Override
         public Statement decode(byte[] bytes) {
-            return format.decode(bytes);
+            String json = new String(bytes, StandardCharsets.UTF_8);
+            int start = json.indexOf(STATE_PREFIX) + STATE_PREFIX.length();
+            return CODEC.decode(Base64.getDecoder().decode(json.substring(start, json.indexOf('"', start))));
         }
     }
 

@@ -80,7 +80,7 @@ public final class Traffic {
         }
         remainingCalls--;
         clientCalls.removeIf(CompletableFuture::isDone);
-        List<Node> serving = site.serving();
+        List<Node> serving = deployment.serving();
         boolean prefersClient = random.happens(CLIENT_PER_MILLE);
         if (prefersClient && clientCalls.size() < MAX_PENDING_CLIENT_CALLS) {
             CompletableFuture<?> outcome = callAtRandom(VIA_CLIENT);
@@ -167,14 +167,14 @@ public final class Traffic {
 
     private CompletableFuture<Statement> sendCommand(@Nullable Node via, String ledger, Command command) {
         if (via == null) {
-            return client().submit(Ledger.type(ledger, Statement.CODEC), command);
+            return client().submit(Ledger.type(ledger, deployment.resultsOf(0)), command);
         }
         return machine(via, ledger).submitAsync(command);
     }
 
     private CompletableFuture<Statement> sendRead(@Nullable Node via, String ledger, Consistency consistency) {
         if (via == null) {
-            return client().read(Ledger.type(ledger, Statement.CODEC), Command.QUERY, consistency);
+            return client().read(Ledger.type(ledger, deployment.resultsOf(0)), Command.QUERY, consistency);
         }
         return machine(via, ledger).readAsync(Command.QUERY, consistency);
     }

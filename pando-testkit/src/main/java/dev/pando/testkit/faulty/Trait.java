@@ -1,5 +1,7 @@
 package dev.pando.testkit.faulty;
 
+import java.util.List;
+
 /**
  * The defects and habits that the simulated application, the {@link Ledger}, may have. {@link Deployment} chooses about
  * half of them for each run.
@@ -13,8 +15,10 @@ enum Trait {
     DIVERGENCE,
     /** Some deadlines throw, on all members or on some. */
     FAILING_DEADLINE,
-    /** Each release encodes the results differently. */
+    /** Releases encode results differently: JSON with more fields and another key order, or other bytes by version. */
     CHANGING_RESULTS,
+    /** Results are JSON, which members also compare between versions. */
+    JSON_RESULTS,
     /** Every second release of the application declares a new state machine version. */
     DECLARED_VERSIONS,
     /** Commands take ids from their context's random generator. */
@@ -28,5 +32,9 @@ enum Trait {
     /** Snapshots are written from views. */
     VIEWS,
     /** Members take snapshots by themselves, after a few entries. */
-    FREQUENT_SNAPSHOTS
+    FREQUENT_SNAPSHOTS;
+
+    /** The defects that the operator can trigger. */
+    static final List<Trait> TRIGGERED =
+            List.of(POISON, DIVERGENCE, FAILING_DEADLINE, THROWING_HOOKS, STALLS, CORRUPTION);
 }

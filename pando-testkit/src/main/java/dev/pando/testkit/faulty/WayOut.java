@@ -1,25 +1,30 @@
 package dev.pando.testkit.faulty;
 
+import dev.pando.Alarm;
 import dev.pando.Consistency;
 import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.core.membership.MemberId;
 import dev.pando.internal.MemberRemedy;
 import dev.pando.internal.format.Remedy;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.OperatorCheck;
 import dev.pando.testkit.recovery.Node;
 import dev.pando.testkit.recovery.Site;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that an operator who follows Pando's advice ends up with a healthy cluster ({@link OperatorCheck#A_WAY_OUT}).
  *
  * <p>When the faults of a run end, members may be down, and state machines may be halted. The status of each halt names
  * a {@link Remedy}. This class works in rounds: it waits for the cluster to become healthy, and otherwise follows the
- * remedies. The cluster is healthy if every node runs a ready voter, and all serve the same state. Runs on the
+ * remedies. The cluster is healthy if every node runs a ready voter, no alarm stands, and all serve the same state. Runs on the
  * simulation's thread.
  */
 public final class WayOut {
@@ -33,6 +38,7 @@ public final class WayOut {
     private final Deployment deployment;
     private final Site site;
     private final Procedures procedures;
+    private final Rollouts rollouts;
     private final Traffic traffic;
     private final LongConsumer pass;
 
@@ -44,12 +50,21 @@ public final class WayOut {
         this.deployment = deployment;
         this.site = deployment.site;
         this.procedures = operator.procedures;
+        this.rollouts = operator.rollouts;
         this.traffic = traffic;
         this.pass = pass;
         this.soundRelease = deployment.publishSoundRelease();
     }
 
     public void follow() {
+        repair();
+        if (deployment.isAboutRollouts && !deployment.divergence.mayHavePrevailed()) {
+            rollouts.checkFinishes(pass);
+            repair();
+        }
+    }
+
+    private void repair() {
         for (int round = 0; round < MAX_ROUNDS; round++) {
             boolean isHealthy = awaitHealthy();
             if (isHealthy) {
@@ -77,13 +92,14 @@ public final class WayOut {
     }
 
     private boolean areAllReady() {
-        return site.nodes().stream()
-                .allMatch(node -> HealthChecks.isReady(node) && HealthChecks.hasAllVoters(node, site));
+        return deployment.alarms.shown().isEmpty()
+                && site.nodes().stream()
+                        .allMatch(node -> HealthChecks.isReady(node) && HealthChecks.hasAllVoters(node, site));
     }
 
     /** Writes to each ledger, and then compares it on all members. */
     private List<CompletableFuture<Boolean>> probeLedgers() {
-        Node first = site.nodes().get(0);
+        Node first = deployment.nodes().get(0);
         List<CompletableFuture<Boolean>> probes = new ArrayList<>();
         for (MachineStatus ledger : HealthChecks.machines(Objects.requireNonNull(first.serving()))) {
             if (!ledger.state().equals("retired")) {
@@ -103,7 +119,7 @@ public final class WayOut {
     private CompletableFuture<Boolean> isServedByAll(String ledger, Statement expected) {
         boolean isAcceptable = expected.error() == Statement.NO_ERROR || deployment.divergence.mayHavePrevailed();
         CompletableFuture<Boolean> allAgree = CompletableFuture.completedFuture(isAcceptable);
-        for (Node node : site.nodes()) {
+        for (Node node : deployment.nodes()) {
             CompletableFuture<Statement> read = traffic.read(node, ledger, Consistency.LINEARIZABLE);
             allAgree = allAgree.thenCombine(read, (agreeSoFar, actual) -> agreeSoFar && actual.equals(expected));
         }
@@ -120,6 +136,7 @@ public final class WayOut {
             finishUpgrade();
         }
         procedures.removeAbsent();
+        settleAlarms();
         for (Node node : site.nodes()) {
             if (node.machine.isUp()) {
                 HealthChecks.halts(node).forEach(halt -> followRemedy(node, halt));
@@ -131,14 +148,56 @@ public final class WayOut {
 
     /** Members whose releases differ may not compare their results, so a divergence can last as long as an upgrade. */
     private void finishUpgrade() {
-        long runningReleases = site.nodes().stream()
+        long runningReleases = deployment.nodes().stream()
                 .map(node -> deployment.process(node).release)
                 .distinct()
                 .count();
         if (runningReleases > 1) {
-            site.nodes(node -> deployment.process(node).release != soundRelease)
-                    .forEach(node -> procedures.deploy(node, soundRelease));
+            unfixedNodes().forEach(node -> procedures.deploy(node, soundRelease));
         }
+    }
+
+    private List<Node> unfixedNodes() {
+        return deployment.nodes().stream()
+                .filter(node -> deployment.process(node).release < soundRelease)
+                .toList();
+    }
+
+    /** Deploys the fix in one round, and replaces the wrong states in the next. */
+    private void settleAlarms() {
+        List<Alarm> alarms = deployment.alarms.shown();
+        List<Node> serving = deployment.serving();
+        List<Node> unfixed = unfixedNodes();
+        if (alarms.isEmpty() || serving.isEmpty()) {
+            return;
+        }
+        if (unfixed.isEmpty()) {
+            wrongMembers(alarms).forEach(member -> procedures.replaceState(serving.get(0), member));
+        } else {
+            unfixed.forEach(node -> procedures.deploy(node, soundRelease));
+        }
+    }
+
+    /**
+     * Returns the members whose state to replace next. In a dispute, that is the victim before any other, because its
+     * state may otherwise be copied. If the right state may be lost, the leader's state wins.
+     */
+    private List<MemberId> wrongMembers(List<Alarm> alarms) {
+        List<MemberId> named = alarms.stream()
+                .flatMap(alarm -> alarm.members().stream())
+                .distinct()
+                .toList();
+        MemberId victim = idOf(Objects.requireNonNull(deployment.divergence.victim()).machine);
+        if (victim != null && named.contains(victim) && !deployment.divergence.mayHavePrevailed()) {
+            return List.of(victim);
+        }
+        MemberId leader = idOf(site.leader());
+        return named.stream().filter(member -> !member.equals(leader)).toList();
+    }
+
+    private static @Nullable MemberId idOf(@Nullable SimulatedMachine machine) {
+        LocalMember member = machine == null ? null : machine.member();
+        return member == null ? null : member.self().id();
     }
 
     private void bringBack(Node node) {
@@ -153,8 +212,8 @@ public final class WayOut {
 
     /**
      * If all members have the same halt and offer a skip or a postponement, that operation alone must end the halt.
-     * Otherwise, a member that awaits a snapshot must recover without help, and any other member gets the fixed
-     * release.
+     * Otherwise, a member that awaits a snapshot must recover without help, {@link #settleAlarms} looks after an
+     * outvoted member, and any other member gets the fixed release.
      */
     private void followRemedy(Node node, MachineStatus halt) {
         Remedy remedy = Remedy.ofText(halt.remedy());
@@ -165,7 +224,7 @@ public final class WayOut {
             procedures.skip(node, halt.haltedIndex());
         } else if (areAllHaltedAlike && remedy == Remedy.POSTPONE_DEADLINE) {
             procedures.postponeDeadline(node, halt.haltedIndex(), Duration.ofHours(1));
-        } else if (!awaitsSnapshot) {
+        } else if (!awaitsSnapshot && remedy != Remedy.REPLACE_STATE) {
             procedures.deploy(node, soundRelease);
         }
     }

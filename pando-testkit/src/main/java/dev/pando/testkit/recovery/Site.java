@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,6 +158,13 @@ public final class Site implements FaultTargets, FaultListener {
 
     public List<Node> serving() {
         return nodes(node -> node.serving() != null && node.generation != null);
+    }
+
+    /** Returns the running members of the clusters in which the operator has kept to Raft's assumptions. */
+    public Stream<LocalMember> uncompromisedMembers() {
+        return nodes.stream()
+                .filter(node -> node.generation != null && !node.generation.isCompromised)
+                .flatMap(node -> Stream.ofNullable(node.machine.member()));
     }
 
     List<Node> membersOf(@Nullable Generation generation) {

@@ -303,7 +303,7 @@ public enum Situation {
     WRONG_RESULT_BEFORE_DETECTION,
     /** A member restarted while its state was known to be wrong. */
     DIVERGED_MEMBER_RESTARTED,
-    /** A diverged member served the right state again, without being replaced. */
+    /** A diverged member served the right state again, without losing its directory. */
     DIVERGED_MEMBER_HEALED,
     /** Members that encode results differently served together. */
     RESULT_ENCODINGS_MIXED,
@@ -318,7 +318,17 @@ public enum Situation {
     /** A store reported corruption. */
     STORE_CORRUPTED,
     /** The operator emptied a member's directory, and a new member took its place. */
-    MEMBER_WIPED;
+    MEMBER_WIPED,
+    /** A rollout that waited for readiness reached all members. */
+    ROLLOUT_FINISHED,
+    /** A member that had replayed a wrong result was not ready. */
+    WRONG_REPLAY_KEPT_UNREADY,
+    /** A member showed an alarm that was raised before the member restarted. */
+    ALARM_OUTLASTED_RESTART,
+    /** The operator replaced a member's state. */
+    STATE_REPLACED,
+    /** The operator dismissed a dispute. */
+    DISPUTE_DISMISSED;
 
     /** The situations of other runs that a run with faulty applications must also reach. */
     private static final Set<Situation> ALSO_OF_FAULTY_APPS = EnumSet.of(
@@ -397,7 +407,10 @@ public enum Situation {
     }
 
     /** Returns whether a long series of runs with faulty applications must reach this situation. */
-    public boolean isGoalWithFaultyApps() {
+    public boolean isGoalWithFaultyApps(boolean withWitnesses) {
+        if (withWitnesses) {
+            return compareTo(ROLLOUT_FINISHED) >= 0;
+        }
         return compareTo(INSTANCE_REUSED) >= 0 || ALSO_OF_FAULTY_APPS.contains(this);
     }
 

@@ -147,14 +147,12 @@ final class HealthRules implements Observer {
         return canOutvoteLeader && committed.level() >= FeatureLevel.DIVERGENCE_CHECKS;
     }
 
-    /** Watches the old leader while it is halted. A diverged member repairs itself, and may then lead again. */
     private void checkDoesNotLeadAgain(SimulatedMachine oldLeader, LocalMember member, Mistakes.Waiter waiter) {
         long endNanos = world.nowNanos() + STABLE_NANOS;
-        BooleanSupplier isDecided =
-                () -> cluster.leader() == oldLeader || !isHalted(member) || world.nowNanos() >= endNanos;
-        waiter.await(isDecided, TRANSFER_NANOS, "time to pass");
-        if (cluster.leader() == oldLeader && isHalted(member)) {
-            throw violation(oldLeader + " is unhealthy, but has become the leader again");
+        BooleanSupplier hasReturned = () -> cluster.leader() == oldLeader || !isHalted(member);
+        waiter.await(() -> hasReturned.getAsBoolean() || world.nowNanos() >= endNanos, TRANSFER_NANOS, "time to pass");
+        if (hasReturned.getAsBoolean()) {
+            throw violation(oldLeader + " still has its defect, but leads again or has ended its halt");
         }
     }
 

@@ -33,13 +33,16 @@ final class HealthyOperations {
 
     private final Cluster cluster;
     private final ClusterHistory history;
+    private final LocalDefects defects;
     private final Consumer<Violation> onViolation;
     private final boolean areSessionsShort;
     private final Set<SimulatedMachine> rejectedAtLevelOne = new HashSet<>();
 
-    HealthyOperations(Cluster cluster, ClusterHistory history, Plan plan, Consumer<Violation> onViolation) {
+    HealthyOperations(
+            Cluster cluster, ClusterHistory history, Plan plan, LocalDefects defects, Consumer<Violation> onViolation) {
         this.cluster = cluster;
         this.history = history;
+        this.defects = defects;
         this.onViolation = onViolation;
         this.areSessionsShort = plan.workload().sessionTtlMs() < 60_000 + 2 * plan.faultNanos() / 1_000_000;
     }
@@ -62,7 +65,8 @@ final class HealthyOperations {
         boolean isInterruptedRead = String.valueOf(cause.getMessage()).contains(RejectionMarks.REBUILDING);
         // A diverged member cannot tell which cached results are wrong, and a retry may reach no other member.
         boolean isWithheld = String.valueOf(cause.getMessage()).contains(RejectionMarks.RESULT_WITHHELD);
-        if (isCausedByMistake && !isInterruptedRead && !isWithheld && !isAtHaltLimit(cause)) {
+        boolean isReplacing = defects.explainsHalt(message);
+        if (isCausedByMistake && !isInterruptedRead && !isWithheld && !isReplacing && !isAtHaltLimit(cause)) {
             onViolation.accept(
                     new Violation(NAME, "a sound operation on " + type + " failed on " + host + ": " + cause, cause));
         }

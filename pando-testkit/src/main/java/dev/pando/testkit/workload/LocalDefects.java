@@ -1,10 +1,11 @@
 package dev.pando.testkit.workload;
 
+import dev.pando.Alarm;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MemberEvent;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.MemberId;
 import dev.pando.internal.format.MachineIds;
-import dev.pando.internal.format.RejectionMarks;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.Violation;
@@ -18,7 +19,9 @@ import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * {@link TallyMachine#LOCAL} throws from a command, throws from a restore, or diverges by returning wrong results.
  * Pando then halts the state machine there.
  *
- * <p>One defect is active at a time. This class also acts as the operator who fixes the cause and restarts the member.
- * {@link HealthRules} checks how the cluster treats the member meanwhile. Runs on the simulation's thread.
+ * <p>One defect is active at a time. This class also acts as the operator who fixes the cause, restarts the member
+ * and settles the alarm. {@link HealthRules} checks how the cluster treats the member meanwhile. Runs on the simulation's thread.
  */
 public final class LocalDefects {
     private static final long SUBMIT_INTERVAL_NANOS = 300_000_000;
@@ -40,6 +43,9 @@ public final class LocalDefects {
     private final Consumer<Violation> onViolation;
 
     private @Nullable Defect active;
+
+    private boolean hasBegun;
+    private boolean hasReplacedState;
 
     /**
      * Whether any member has been made to diverge in this run. A member without a defect may then halt too: a learner
@@ -70,6 +76,11 @@ public final class LocalDefects {
         return active != null;
     }
 
+    /** Returns whether any member has had a defect in this run. */
+    public boolean hasBegun() {
+        return hasBegun;
+    }
+
     @Nullable Defect active() {
         return active;
     }
@@ -78,6 +89,7 @@ public final class LocalDefects {
     public void begin(FaultKind kind, SimulatedMachine host, boolean isFromJoin, long forNanos) {
         Defect defect = new Defect(kind, host, isFromJoin, world.nowNanos());
         active = defect;
+        hasBegun = true;
         if (kind == FaultKind.DIVERGENCE) {
             hasDiverged = true;
         }
@@ -135,6 +147,11 @@ public final class LocalDefects {
         return hasDiverged && divergence.detail().contains(" " + TallyMachine.LOCAL.name() + " ");
     }
 
+    /** Returns whether a halt's message is about a replacement, which halts all state machines of its member. */
+    boolean explainsHalt(String message) {
+        return hasReplacedState && message.contains("at an operator's request");
+    }
+
     /** Handles a halt of the state machine, which the operator has noticed. */
     void halted(SimulatedMachine host, MachineStatus halted) {
         Defect defect = active;
@@ -142,33 +159,30 @@ public final class LocalDefects {
             reached.reachedIf(defect.kind == FaultKind.DIVERGENCE, Situation.DIVERGED_MEMBER_HALTED);
             reached.reachedIf(defect.kind == FaultKind.FAILED_RESTORE, Situation.RESTORE_FAILED);
             reached.reachedIf(host.hasFailedToJoin(), Situation.UNHEALTHY_JOIN_FAILED);
-        } else if (hasDiverged && hasWrongSnapshot(halted)) {
-            takeNewerSnapshotOnLeader();
-        } else if (hasDiverged) {
-            restart(host);
-        } else {
+        } else if (!hasDiverged) {
             onViolation.accept(
                     new Violation(HealthyOperations.NAME, "'local' halted on " + host + " without a defect"));
         }
     }
 
-    /** Returns whether the halt's message asks for a newer snapshot from the leader, instead of a restart. */
-    private static boolean hasWrongSnapshot(MachineStatus halted) {
-        return halted.trouble().contains(RejectionMarks.WRONG_SNAPSHOT);
-    }
-
-    private void takeNewerSnapshotOnLeader() {
-        submit();
-        LocalMember leader = servingLeader();
-        if (leader != null) {
-            leader.compactAsync();
-        }
-    }
-
     /**
-     * Handles a member on which nothing is halted. If its join has failed because of a wrong snapshot, the member has
-     * replaced that snapshot by now, so a restart repeats the join.
+     * Settles the alarms about a member once the defect is fixed, and returns the request. The defect changes results
+     * but no state, so the operator dismisses a dispute. While a member is outvoted, only a replacement is possible.
      */
+    CompletableFuture<?> settleAlarm(LocalMember member) {
+        MemberId self = member.self().id();
+        List<Alarm> alarms = active == null ? member.briefStatus().alarms() : List.of();
+        if (alarms.stream().noneMatch(alarm -> alarm.members().contains(self))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (alarms.stream().allMatch(alarm -> alarm.kind() == Alarm.Kind.DISPUTED)) {
+            return member.dismissAlarmAsync();
+        }
+        hasReplacedState = true;
+        return member.replaceStateAsync(self);
+    }
+
+    /** Handles a member on which nothing is halted. If a divergence has failed its join, a restart repeats the join. */
     void running(SimulatedMachine host) {
         if (hasDiverged && host.hasFailedToJoin()) {
             restart(host);

@@ -92,6 +92,9 @@ final class MachineOperator {
                     return;
                 }
                 rules.checkHalted(host, member, halted);
+                if (defects.explainsHalt(halted.trouble())) {
+                    continue;
+                }
                 if (halted.name().equals(TallyMachine.LOCAL.name())) {
                     defects.halted(host, halted);
                 } else if (!healthy.isPoison(MachineIds.of(halted.name()), halted.haltedIndex())) {
@@ -101,6 +104,9 @@ final class MachineOperator {
                 } else if (inFlight == before && before.isDone() && !isIgnored(halted)) {
                     inFlight = remedy(member, halted);
                 }
+            }
+            if (inFlight.isDone() && host.member() == member) {
+                inFlight = defects.settleAlarm(member);
             }
             poll(host, member, inFlight);
         });

@@ -84,7 +84,7 @@ public final class Mistakes {
         this.onViolation = onViolation;
         this.hasMachines = plan.workload().hasMachines();
         this.expected = new ExpectedTallies(reached);
-        this.healthy = new HealthyOperations(cluster, history, plan, onViolation);
+        this.healthy = new HealthyOperations(cluster, history, plan, defects, onViolation);
         this.rules = new HealthRules(world, cluster, history, defects, reached, onViolation);
         this.operator = new MachineOperator(world, healthy, rules, defects, reached, onViolation);
         this.calls = new TallyCalls(expected, healthy, reached, onViolation);

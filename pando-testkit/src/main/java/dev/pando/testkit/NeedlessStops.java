@@ -1,0 +1,30 @@
+package dev.pando.testkit;
+
+import dev.pando.MachinesStatus;
+import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.Status;
+import dev.pando.internal.format.Remedy;
+import dev.pando.testkit.fault.OperatorCheck;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Checks that Pando's safeguards leave a correct application alone. The other checks look for lost data, so a safeguard
+ * that stopped everything would pass them. Stateless.
+ */
+final class NeedlessStops {
+    private NeedlessStops() {}
+
+    /** Checks that a member has no alarm, and no halt except at a command that has thrown, as poison commands do. */
+    static void check(Status status, Consumer<Violation> onViolation) {
+        Consumer<String> fail = finding -> onViolation.accept(OperatorCheck.NO_NEEDLESS_STOP.violation(
+                "the application is correct, but member " + status.self().brief() + " reports: " + finding));
+        status.alarms().forEach(alarm -> fail.accept(alarm.message()));
+        for (MachineStatus machine :
+                status.machines().map(MachinesStatus::details).orElse(List.of())) {
+            if (machine.state().equals("halted") && Remedy.ofText(machine.remedy()) != Remedy.SKIP) {
+                fail.accept(machine.trouble());
+            }
+        }
+    }
+}
