@@ -36,6 +36,10 @@ final class DivergenceMutants {
                             "stored.forEach(dispute -> lines.add(dispute.text()));",
                             "")),
             Mutant.of(
+                    "alarm-lets-log-be-compacted",
+                    "A member that was down during a dispute installs its opponent's snapshot.",
+                    RAFT.edit("runtime/snapshot/LogCompactor", "isDisputed.getAsBoolean()", "false")),
+            Mutant.of(
                     "alarm-lets-version-activate",
                     "A version becomes active during a dispute, which ends rollback.",
                     RAFT.edit("runtime/catalog/ActivationCheck", "if (hasAlarm.getAsBoolean()) {", "if (false) {")),

@@ -214,7 +214,7 @@ public final class NodeComponents {
         lifecycle = new MembershipLifecycle(
                 node, resources, memberSession, windDown, requests, peers, level, dialer, seedGate, health);
         addressUpdater = new AddressUpdater(node, lifecycle, level, requests);
-        compactor = new LogCompactor(node, resources, monitor, repairCoordinator, pipeline, peers);
+        compactor = new LogCompactor(node, resources, monitor, repairCoordinator, pipeline, peers, alarm::isDisputed);
         haltedCompaction = new HaltedCompaction(node, resources, dialer, health, compactor);
         machines = config.options().machines().isEmpty()
                 ? null

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,12 @@ public final class LogCompactor {
     private final LogStore store;
     private final CatchUpRetention retention;
     private final BackupRetention backups;
+
+    /**
+     * Whether this member's results are in dispute. It then keeps its log, because a member that lags would otherwise
+     * install a snapshot over what may be the only right state.
+     */
+    private final BooleanSupplier isDisputed;
 
     /** Whether a compaction is waiting for {@link #retention}. Used only on the node's event loop. */
     private boolean isPostponed;
@@ -86,11 +93,13 @@ public final class LogCompactor {
             NodeMonitor monitor,
             CorruptionListener corruption,
             SnapshotListener listener,
-            PeerLinks peers) {
+            PeerLinks peers,
+            BooleanSupplier isDisputed) {
         this.node = node;
         this.monitor = monitor;
         this.corruption = corruption;
         this.listener = listener;
+        this.isDisputed = isDisputed;
         this.resources = resources;
         this.store = resources.store();
         this.retention = new CatchUpRetention(node, store::logBytes, peers);
@@ -218,12 +227,12 @@ public final class LogCompactor {
         }
     }
 
-    /** Like {@link #deleteCovered}, but keeps nothing for followers or backups, because the disk is nearly full. */
+    /** Like {@link #deleteCovered}, but keeps nothing for other members or backups: the disk is nearly full. */
     void deleteAllCovered(CompletableFuture<Void> done) {
         backups.limit(snapshotIndex);
         backups.tick(true);
         previousSnapshotIndex = snapshotIndex;
-        deleteSegments(() -> complete(done, null));
+        deleteSegments(maxBaseIndex, () -> complete(done, null));
     }
 
     /** Returns whether segments are kept for a backup or a member that is catching up. Called on the node's loop. */
@@ -381,11 +390,15 @@ public final class LogCompactor {
         isPostponed |= Math.min(maxBaseIndex, snapshotIndex) > allowedBefore;
     }
 
-    /** @param then runs on the writer loop, unless the disk fails */
     private void deleteSegments(Runnable then) {
+        deleteSegments(isDisputed.getAsBoolean() ? 0 : maxBaseIndex, then);
+    }
+
+    /** @param then runs on the writer loop, unless the disk fails */
+    private void deleteSegments(long maxIndex, Runnable then) {
         isPostponed = false;
         long wanted = Math.max(previousSnapshotIndex, Math.min(snapshotIndex, minFollowerMatchIndex()));
-        long upTo = Math.min(maxBaseIndex, backups.limit(wanted));
+        long upTo = Math.min(maxIndex, backups.limit(wanted));
         boolean isOverLimit = retention.isOverLimit();
         resources.loops().writer.execute(() -> {
             try {

@@ -1,6 +1,7 @@
 package dev.pando.testkit.world;
 
 import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.B;
 import static dev.pando.testkit.world.JournalMachine.read;
 import static dev.pando.testkit.world.JournalMachine.states;
 import static dev.pando.testkit.world.JournalMachine.submit;
@@ -130,6 +131,40 @@ final class DisputedAlarmTest {
 
         assertSettled();
         assertThat(cluster.await(read(second, A))).isEqualTo("1");
+    }
+
+    @Test
+    void memberThatWasDownKeepsItsStateAlthoughTheOtherHasTakenSnapshots() {
+        first.kill();
+        for (int i = 0; i < 12; i++) {
+            cluster.await(submit(second, B, WitnessedPair.LARGE));
+            cluster.runFor(250);
+        }
+        cluster.runFor(8_000);
+        assertThat(WitnessedPair.snapshotIndex(second)).isPositive();
+        cluster.up(first, MemberBootstrap.Intent.RESUME);
+        cluster.runFor(6_000);
+        cluster.restart(second, Build.USUAL);
+
+        cluster.await(member(first).replaceStateAsync(id(second)));
+
+        assertSettled();
+        assertThat(cluster.await(read(first, A))).isEqualTo("1");
+        assertThat(cluster.await(read(second, A))).isEqualTo("1");
+        pair.writeTwoSnapshotsWorth();
+        assertThat(WitnessedPair.logBytes(second)).isLessThan(3L * Build.SNAPSHOT_AFTER_BYTES);
+    }
+
+    @Test
+    void logIsCompactedInADisputeIfTheDiskIsNearlyFull() {
+        all.forEach(machine -> machine.disk().setCapacity(machine.disk().used() + (4 << 20)));
+
+        for (int i = 0; i < 100; i++) {
+            cluster.await(submit(first, B, WitnessedPair.LARGE));
+            cluster.runFor(250);
+        }
+
+        assertDisputed();
     }
 
     @Test
