@@ -167,8 +167,9 @@ public final class RebalancePlan {
         return mobility(group) != Mobility.FREE;
     }
 
-    private static String describe(GroupView group) {
-        String trouble = group.trouble();
+    private String describe(GroupView group) {
+        String trouble =
+                survey.isDisputed(group) ? "Its results are in dispute. Settle the alarm first." : group.trouble();
         return "group '" + group.name() + "'" + (trouble.isEmpty() ? "." : ": " + trouble);
     }
 
@@ -271,6 +272,9 @@ public final class RebalancePlan {
     private Mobility mobility(GroupView group) {
         if (group.leader() == null || group.clusters() > 1) {
             return Mobility.FIXED;
+        }
+        if (survey.isDisputed(group)) {
+            return Mobility.FIXED; // a move could discard the only right state
         }
         boolean isHealthy = group.replicas().stream()
                 .allMatch(replica ->

@@ -69,6 +69,10 @@ final class Notices {
         return List.copyOf(distinct.values());
     }
 
+    boolean isDisputed(GroupView group) {
+        return alarms(group).stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.DISPUTED);
+    }
+
     /** Returns a trouble for each dispute in a group, and for each replica that is outvoted. */
     List<Trouble> troubles(GroupView group) {
         List<Trouble> troubles = new ArrayList<>();

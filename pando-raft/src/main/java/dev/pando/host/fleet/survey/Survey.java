@@ -241,6 +241,11 @@ public final class Survey {
         return ledger;
     }
 
+    /** Returns whether a group's replicas have different results, and no majority has decided. */
+    public boolean isDisputed(GroupView group) {
+        return notices.isDisputed(group);
+    }
+
     /** Returns whether each replica of a group is missing from its host, or is on a host that was given up. */
     public boolean isLost(GroupView group) {
         return group.replicas().stream().allMatch(this::isGone);

@@ -3,6 +3,7 @@ package dev.pando.host.fleet.plan;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Alarm;
 import dev.pando.RebalanceReport;
 import dev.pando.RebalanceReport.Action;
 import dev.pando.RebalanceReport.Step;
@@ -22,6 +23,7 @@ import dev.pando.transport.HostPacket.Role;
 import dev.pando.transport.HostPacket.RosterEntry;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -57,7 +59,24 @@ final class RebalancePlanTest {
         }
     }
 
+    @Test
+    void groupInADisputeIsNotMoved() {
+        Alarm dispute = new Alarm(Alarm.Kind.DISPUTED, List.of(LEADER.id(), OTHER), "", "");
+        Map<MemberId, Request.Notice> notices = Map.of(LEADER.id(), new Request.Notice("ok", List.of(dispute)));
+        Survey survey = surveyWith(new RosterEntry(new Server(OTHER, "b:1"), Role.VOTER), notices);
+
+        Plan plan =
+                new RebalancePlan(Goal.moves(Goal.Kind.DRAIN, List.of("b:1"), 1), survey, Map.of()).next(task -> true);
+
+        assertThat(plan.tasks()).isEmpty();
+        assertThat(plan.warnings()).anyMatch(warning -> warning.contains("Settle the alarm first"));
+    }
+
     private static Survey surveyWith(RosterEntry other) {
+        return surveyWith(other, Map.of());
+    }
+
+    private static Survey surveyWith(RosterEntry other, Map<MemberId, Request.Notice> notices) {
         HostPacket.Replica replica = new HostPacket.Replica(
                 "g",
                 HostPacket.State.RUNNING,
@@ -74,8 +93,11 @@ final class RebalancePlanTest {
         Hosts host = new Hosts() {
             @Override
             public <T> CompletableFuture<T> call(String address, Request<T> request) {
-                return completedFuture(
-                        request.responseType().cast(request instanceof Request.Describe ? HostInfo.of(page) : page));
+                return completedFuture(request.responseType()
+                        .cast(
+                                request instanceof Request.Describe
+                                        ? HostInfo.of(page)
+                                        : new Request.Inspection(page, Optional.of(notices))));
             }
         };
         return Surveyor.survey(Census.take(host, List.of("a:1"), found -> false).join(), null, Set.of())
