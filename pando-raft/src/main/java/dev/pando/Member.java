@@ -166,7 +166,7 @@ public interface Member extends AutoCloseable {
      * alarm. The next result that differs raises it again. A member that is down keeps its record, so dismiss the alarm
      * again when that member returns. Succeeds if there is no alarm.
      *
-     * @throws NotDoneException if a member is {@linkplain Alarm.Kind#OUTVOTED outvoted}, which only
+     * @throws NotDoneException if the only alarms are about {@linkplain Alarm.Kind#OUTVOTED outvoted} members, which only
      *     {@link #replaceState} or its removal ends; nothing has changed
      * @throws NoLeaderException if no leader is reached in time; nothing has changed
      * @throws OutcomeUnknownException if the request was sent but is not confirmed in time, the thread is interrupted

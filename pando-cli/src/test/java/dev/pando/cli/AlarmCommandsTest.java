@@ -66,6 +66,16 @@ final class AlarmCommandsTest {
         assertThat(cluster.replaced).containsExactly(id(1), SECOND);
     }
 
+    @Test
+    void replacingAStoppedMemberFailsAtOnce() {
+        cluster.statusEditor = status -> with(status, "leader ok; voter unreachable; voter ok", List.of(OUTVOTED));
+
+        assertThat(run("replace-state h:2")).isNotZero();
+
+        assertThat(cli.err()).contains("Start it first");
+        assertThat(cluster.replaced).isEmpty();
+    }
+
     /** @param states the member's state in each status, of which the first precedes the request */
     @ParameterizedTest
     @CsvSource({"halted repairing stuck ok, 0", "halted repairing unreachable, 3", "ok ok, 3"})

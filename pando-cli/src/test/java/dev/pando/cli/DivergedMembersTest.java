@@ -52,7 +52,7 @@ final class DivergedMembersTest {
             assertThat(run("dismiss-alarm" + via)).isOne();
             assertThat(run(command)).as(cli.err()).isZero();
 
-            assertThat(cli.out()).endsWith(" is replaced\n");
+            assertThat(cli.out()).contains(" is replaced\n", "do not continue the rollout");
             assertThat(c.machine(ACCOUNT).read(0L)).isEqualTo(100);
             assertThat(run("status --json --wait-to-stop " + a.self().address() + via))
                     .isZero();

@@ -22,9 +22,7 @@ public final class Alarms {
             return List.of();
         }
         List<Alarm> alarms = new ArrayList<>();
-        SortedSet<MemberId> outvoted = new TreeSet<>();
-        disputes.stream().filter(Dispute::isOutvoted).forEach(dispute -> outvoted.add(dispute.peer()));
-        for (MemberId member : outvoted) {
+        for (MemberId member : outvoted(disputes)) {
             List<Dispute> own = disputes.stream()
                     .filter(dispute -> dispute.outvotes(member))
                     .toList();
@@ -34,13 +32,26 @@ public final class Alarms {
             alarms.add(
                     new Alarm(Alarm.Kind.OUTVOTED, List.of(member), message, "pando replace-state " + member.brief()));
         }
-        List<Dispute> open = disputes.stream()
-                .filter(dispute -> !outvoted.contains(dispute.holder()) && !outvoted.contains(dispute.peer()))
-                .toList();
+        List<Dispute> open = undecided(disputes);
         if (!open.isEmpty()) {
             alarms.add(disputed(open, machines));
         }
         return alarms;
+    }
+
+    private static Set<MemberId> outvoted(List<Dispute> disputes) {
+        return disputes.stream()
+                .filter(Dispute::isOutvoted)
+                .map(Dispute::peer)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns the disputes in which neither member is outvoted. */
+    public static List<Dispute> undecided(List<Dispute> disputes) {
+        Set<MemberId> outvoted = outvoted(disputes);
+        return disputes.stream()
+                .filter(dispute -> !outvoted.contains(dispute.holder()) && !outvoted.contains(dispute.peer()))
+                .toList();
     }
 
     public static long countMachines(List<Dispute> disputes) {

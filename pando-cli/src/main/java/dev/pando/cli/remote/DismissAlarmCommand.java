@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
         name = "dismiss-alarm",
         description = {
             "Ends the alarm about a disputed result, and keeps every member's state. The next result that differs"
-                    + " raises the alarm again. Fails if a member is outvoted, which needs `pando replace-state`.",
+                    + " raises the alarm again. It does not end the alarm about an outvoted member, which needs `pando replace-state`.",
             "With --json: one object with dismissed (true)."
         })
 public final class DismissAlarmCommand extends RemoteCommand {
@@ -23,9 +23,12 @@ public final class DismissAlarmCommand extends RemoteCommand {
 
     @Override
     void run() {
+        boolean hadAlarm;
         try (PandoClient connected = connect()) {
+            hadAlarm = !connected.status().alarms().isEmpty();
             runOnMachine(connected::dismissAlarm);
         }
-        environment.println(json ? Json.line(Json.object().put("dismissed", true)) : "the alarm is dismissed");
+        String text = hadAlarm ? "the dispute is dismissed, and every member keeps its state" : "there is no alarm";
+        environment.println(json ? Json.line(Json.object().put("dismissed", true)) : text);
     }
 }

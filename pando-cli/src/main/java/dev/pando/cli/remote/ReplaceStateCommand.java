@@ -9,6 +9,7 @@ import dev.pando.cli.options.MemberSelector;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ExitCode;
 import dev.pando.core.membership.MemberId;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -53,6 +54,11 @@ public final class ReplaceStateCommand extends RemoteCommand {
             Status status = connected.status();
             MemberSelector member = MemberSelector.find(name, Members.of(status));
             boolean replaces = isConfirmed || SafeStop.isOutvoted(status, member.id());
+            if (isIn(status, member.id(), Set.of("unreachable"))) {
+                throw new CommandException(
+                        ExitCode.UNREACHABLE,
+                        "member " + member + " does not respond; nothing was changed. Start it first.");
+            }
             if (replaces) {
                 replace(connected, member);
             }
@@ -65,6 +71,10 @@ public final class ReplaceStateCommand extends RemoteCommand {
                     : "nothing was changed, because no majority has outvoted member " + member
                             + "; add --yes to discard its state permanently";
             environment.println(json ? Json.line(result) : text);
+            if (replaces && !json) {
+                environment.println(
+                        "if that member still runs the release that diverged, roll it back now, and do not continue the rollout");
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import dev.pando.runtime.divergence.DivergenceAlarm;
 import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.statemachine.StateMachineRunner;
+import dev.pando.status.Alarms;
 import dev.pando.status.Dispute;
 import dev.pando.status.PeerReport;
 import dev.pando.transport.Packet;
@@ -50,6 +51,9 @@ public final class AlarmRequests {
     private @Nullable CompletableFuture<Void> replacement;
 
     private boolean isTransferring;
+
+    /** Whether a dismissal waits for other members, so that its retry must not be rejected for an outvoted member. */
+    private boolean isDismissing;
 
     public AlarmRequests(
             NodeContext node,
@@ -100,16 +104,19 @@ public final class AlarmRequests {
 
     private @Nullable Refusal dismissEverywhere(SettleAlarm request, Consumer<Packet> reply) {
         List<Dispute> disputes = alarm.disputes();
-        if (!disputes.isEmpty() && disputes.get(0).isOutvoted()) {
+        List<Dispute> undecided = Alarms.undecided(disputes);
+        if (!disputes.isEmpty() && undecided.isEmpty() && !isDismissing) {
             String member = disputes.get(0).peer().brief();
-            return invalid("The voters have outvoted member " + member + ", so its state is wrong. Replace that state"
-                    + " with replaceState() (pando replace-state " + member + "), or remove the member.");
+            return invalid(
+                    "The voters have outvoted member " + member + ", and that cannot be dismissed. Replace its state"
+                            + " with replaceState() (pando replace-state " + member + "), or remove the member.");
         }
-        List<MemberId> holders = disputes.stream()
+        List<MemberId> holders = undecided.stream()
                 .map(Dispute::holder)
                 .filter(holder -> !holder.equals(node.self()))
                 .distinct()
                 .toList();
+        isDismissing = !holders.isEmpty();
         if (holders.isEmpty()) {
             alarm.dismiss(() -> reply.accept(new Packet.Done(request.requestId())));
             return null;
@@ -173,11 +180,15 @@ public final class AlarmRequests {
                 || leader.get(PeerReport.WRONG_STATE)) {
             return busy("No other healthy voter leads, so there is no state to copy.");
         }
-        if (!alarm.mayReplaceFrom(leader)) {
-            return busy(
-                    "The leader's state may be wrong too, because it is in a dispute with another voter. Settle that dispute first, or transfer leadership to a member whose state is right.");
+        if (alarm.mayReplaceFrom(leader)) {
+            return null;
         }
-        return null;
+        String detail = "The leader's state may be wrong too, because it is in a dispute with another voter."
+                + " Settle that dispute first, or transfer leadership to a member whose state is right.";
+        boolean isAmongOthers = Alarms.undecided(leader.get(PeerReport.DISPUTES)).stream()
+                .anyMatch(each ->
+                        !each.holder().equals(node.self()) && !each.peer().equals(node.self()));
+        return isAmongOthers ? invalid(detail) : busy(detail); // the leader may not know yet that this one is outvoted
     }
 
     private CompletableFuture<Void> beginReplacement(StateMachineRunner runner) {

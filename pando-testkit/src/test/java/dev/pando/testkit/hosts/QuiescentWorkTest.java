@@ -136,7 +136,7 @@ final class QuiescentWorkTest {
     }
 
     @Test
-    void divergenceInAQuiescentGroupMovesTheLeadershipOnceAndIsRepaired() {
+    void divergenceInAQuiescentGroupMovesTheLeadershipOnceAndItsAlarmLetsTheGroupQuiesce() {
         AtomicLong instances = new AtomicLong();
         QuiescentGroup group = new QuiescentGroup(
                 3, 1, Raft.options().machine(ALARM, () -> new Constant(instances.incrementAndGet() == 1 ? 1 : 2)));
@@ -146,7 +146,17 @@ final class QuiescentWorkTest {
 
         assertThat(replica(group.leader).status().term()).isEqualTo(2);
         group.scenario.runFor(10_000);
+        assertThat(group.stepsDuring(10_000)).isZero();
+        assertThat(group.scenario.hosts())
+                .allSatisfy(host -> assertThat(replica(host).status().alarms()).hasSize(1));
+
+        group.scenario.await(replica(group.leader)
+                .replaceStateAsync(replica(group.leader).self().id()));
+        group.scenario.runFor(30_000);
+
         assertThat(replica(group.leader).readiness().isReady()).isTrue();
+        assertThat(group.scenario.hosts())
+                .allSatisfy(host -> assertThat(replica(host).status().alarms()).isEmpty());
         assertThat(group.stepsDuring(10_000)).isZero();
         assertThat(group.scenario.hosts())
                 .map(host -> replica(host).status().events().stream()

@@ -165,6 +165,27 @@ final class OutvotedAlarmTest extends BuildsScenario {
     }
 
     @Test
+    void disputeAmongTheOthersIsNamedAtOnceAndCanBeDismissed() {
+        outvoteThird();
+        cluster.restart(second, Build.DIVERGES);
+        cluster.runFor(5_000);
+        cluster.restart(second, Build.USUAL);
+        cluster.restart(third, Build.USUAL);
+        cluster.runFor(5_000);
+
+        CompletableFuture<Void> tooEarly = member(first).replaceStateAsync(id(third));
+        cluster.runFor(1_000);
+        assertThat(tooEarly).isDone();
+        assertThat(cluster.failureOf(tooEarly)).hasMessageContaining("Settle that dispute first");
+
+        cluster.await(member(second).dismissAlarmAsync());
+        cluster.runFor(2_000);
+        assertThirdIsOutvotedOn(all, id(third));
+        cluster.await(member(first).replaceStateAsync(id(third)));
+        assertThat(cluster.await(read(third, A))).isEqualTo("1");
+    }
+
+    @Test
     void healthyLeaderIsReplacedAfterATransfer() {
         cluster.await(submit(first, B, "22"));
 

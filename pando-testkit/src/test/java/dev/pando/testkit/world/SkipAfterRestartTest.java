@@ -177,25 +177,23 @@ final class SkipAfterRestartTest extends BuildsScenario {
         crashAndRun(third, Build.CORRECTED);
         cluster.await(member(third).transferLeadershipAsync(id(third)));
         cluster.await(submit(first, A, "1"));
-        cluster.runFor(12_000);
-        cluster.await(submit(first, A, "2")); // a second divergence waits 20 s for its repair
+        cluster.await(submit(first, A, "2"));
         cluster.runFor(3_000);
 
         // The corrected leader applies the poison command, and takes a snapshot that includes it.
         long index = haltWithPoison();
         cluster.await(member(third).compactAsync());
         cluster.runFor(3_000);
-        assertThat(status(replica).trouble()).contains("repairs itself");
+        assertThat(status(replica).trouble()).contains("has diverged");
 
         // The other voters skip the command while the leader is down and the replica is cut off.
         third.kill();
         cluster.cutOff(replica, List.of(first, second));
         cluster.runFor(5_000);
         cluster.await(member(first).skipAsync(index));
-        cluster.runFor(15_000); // the repair is due when the request arrives
         cluster.network().healAll();
 
-        cluster.runUntil(() -> status(replica).haltedIndex() == 0, 30_000, "the repair");
+        cluster.await(member(replica).replaceStateAsync(id(replica)));
 
         assertThat(cluster.await(read(replica, A))).isEqualTo("2");
     }
