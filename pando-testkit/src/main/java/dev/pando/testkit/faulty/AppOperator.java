@@ -267,10 +267,7 @@ public final class AppOperator implements OperatorFaults.Operator {
             case UPGRADE_ALL -> upgradeAll(random);
             case ROLL_BACK -> rollBack(node, random);
             case ROLL_OUT -> rollouts.begin(random);
-            case FORCE_ROLLOUT ->
-                deployment.nodes().stream()
-                        .filter(other -> deployment.process(other).release < deployment.latestRelease())
-                        .forEach(other -> procedures.deploy(other, deployment.latestRelease()));
+            case FORCE_ROLLOUT -> rollouts.force();
             case REPLACE_STATE -> replaceState(node, random);
             case DISMISS_ALARM -> procedures.dismissAlarm(node);
             case SETTLE_ALARM -> settleAlarm(random);

@@ -82,6 +82,10 @@ public final class Deployment implements Site.Application {
         return site.uncompromisedMembers().filter(member -> isCorrect() && !alarms.wasReplaced(member));
     }
 
+    void makeNextReleaseFaulty() {
+        faultyRelease = latestRelease + 1;
+    }
+
     boolean isFaulty(int release) {
         return release == faultyRelease;
     }
@@ -145,8 +149,9 @@ public final class Deployment implements Site.Application {
         if (faultyRelease > latestRelease) {
             faultyRelease = NEVER;
         }
-        factoryFixedIn = publishRelease();
-        return factoryFixedIn;
+        int release = publishRelease();
+        factoryFixedIn = Math.min(factoryFixedIn, release);
+        return release;
     }
 
     /** Returns whether a release's factory wrongly returns the same instance at every call. */

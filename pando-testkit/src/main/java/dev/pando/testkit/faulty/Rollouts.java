@@ -19,6 +19,9 @@ final class Rollouts {
     /** How long a rollout may take in a cluster without faults. */
     private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
+    /** The election timeouts in which a restarted member raises an alarm, and {@link AlarmChecks} sees it stand. */
+    private static final int STOP_TIMEOUTS = 7;
+
     private final Deployment deployment;
     private final Site site;
     private final Procedures procedures;
@@ -57,15 +60,37 @@ final class Rollouts {
                 end();
                 return;
             }
+            deployment.alarms.observe(); // the restart may destroy the evidence of a violation
             Node next = remaining.remove(random.nextInt(remaining.size()));
             procedures.deploy(next, release);
         }
         site.world.time().schedule(POLL_NANOS, () -> poll(rollout, release, remaining, random));
     }
 
+    /** Restarts the members that lack the latest release, without waiting for readiness. */
+    void force() {
+        int release = deployment.latestRelease();
+        deployment.nodes().stream()
+                .filter(node -> deployment.process(node).release < release)
+                .forEach(node -> procedures.deploy(node, release));
+    }
+
+    /** Rolls out a faulty release where no fault excuses Pando, and forces it on if it has a version to activate. */
+    void rollOutFaultyRelease(SeededRandom random, LongConsumer pass) {
+        int oldVersion = deployment.versionOf(deployment.latestRelease());
+        deployment.makeNextReleaseFaulty();
+        begin(random);
+        pass.accept(STOP_TIMEOUTS * site.electionTimeoutNanos);
+        end();
+        if (deployment.versionOf(deployment.latestRelease()) > oldVersion) {
+            force();
+            pass.accept(STOP_TIMEOUTS * site.electionTimeoutNanos);
+        }
+    }
+
     /** Checks that a correct release reaches all members of a healthy cluster, and that its version activates. */
-    void checkFinishes(LongConsumer pass) {
-        begin(site.world.newRandom("last rollout"));
+    void checkFinishes(SeededRandom random, LongConsumer pass) {
+        begin(random);
         int version = deployment.versionOf(deployment.latestRelease());
         long endNanos = site.world.nowNanos() + TIMEOUT_NANOS;
         while (isRunning || HealthChecks.activeVersion(deployment.nodes().get(0)) < version) {

@@ -10,6 +10,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.OperatorCheck;
 import dev.pando.testkit.recovery.Node;
 import dev.pando.testkit.recovery.Site;
+import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public final class WayOut {
     /** The round in which the operator resorts to the backup, if a wrong state may have reached a majority. */
     private static final int RESTORE_ROUND = 10;
 
+    private static final int FAULTY_PER_MILLE = 600;
     private static final int ELECTION_TIMEOUTS_PER_ROUND = 4;
 
     private final Deployment deployment;
@@ -43,7 +45,7 @@ public final class WayOut {
     private final LongConsumer pass;
 
     /** The release of the application that fixes all defects. */
-    private final int soundRelease;
+    private int soundRelease;
 
     /** @param pass advances virtual time by some nanoseconds */
     public WayOut(Deployment deployment, AppOperator operator, Traffic traffic, LongConsumer pass) {
@@ -53,18 +55,34 @@ public final class WayOut {
         this.rollouts = operator.rollouts;
         this.traffic = traffic;
         this.pass = pass;
-        this.soundRelease = deployment.publishSoundRelease();
     }
 
     public void follow() {
         repair();
         if (deployment.isAboutRollouts && !deployment.divergence.mayHavePrevailed()) {
-            rollouts.checkFinishes(pass);
+            rollOutLastRelease();
             repair();
         }
     }
 
+    /** The checks follow one wrong member in a run, so the release is faulty only if there has been none. */
+    private void rollOutLastRelease() {
+        SeededRandom random = site.world.newRandom("last rollout");
+        boolean isFaulty = random.happens(FAULTY_PER_MILLE) && !deployment.divergence.hasBegun();
+        if (!isFaulty) {
+            rollouts.checkFinishes(random, pass);
+            return;
+        }
+        for (Command.Kind kind : List.of(Command.Kind.REPORT, Command.Kind.DEPOSIT, Command.Kind.REPORT)) {
+            CompletableFuture<?> unused =
+                    traffic.submit(deployment.nodes().get(0), Ledger.MAIN, kind, Command.NO_MACHINES);
+        }
+        pass.accept(site.electionTimeoutNanos);
+        rollouts.rollOutFaultyRelease(random, pass);
+    }
+
     private void repair() {
+        soundRelease = deployment.publishSoundRelease();
         for (int round = 0; round < MAX_ROUNDS; round++) {
             boolean isHealthy = awaitHealthy();
             if (isHealthy) {
