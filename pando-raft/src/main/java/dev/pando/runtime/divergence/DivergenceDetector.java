@@ -222,7 +222,7 @@ public final class DivergenceDetector {
         }
         instances.divergences().forEach((machine, index) -> alarm.raise(machine, node.self(), index));
         if (isReplaying && mayCompare) {
-            isReplaying = (!isConfirmed && isAnyVoterReachable()) || (wasContradicted && alarm.isDisputed());
+            isReplaying = (!isConfirmed && hasOtherFullVoter()) || (wasContradicted && alarm.isDisputed());
         }
         boolean isDue = now - roundStartNanos >= ROUND_NANOS || (isReplaying && !isConfirmed);
         if (isRoundRunning || !isDue) {
@@ -248,8 +248,12 @@ public final class DivergenceDetector {
         });
     }
 
-    private boolean isAnyVoterReachable() {
-        return readyMembers().stream().anyMatch(id -> node.configuration().isVoter(id) && peers.isOpen(id));
+    /** A voter counts even if it is not connected. After a quick restart, it rejects this member's first connection. */
+    private boolean hasOtherFullVoter() {
+        Configuration configuration = node.configuration();
+        return configuration.level() >= FeatureLevel.DIVERGENCE_CHECKS
+                && configuration.voters().stream()
+                        .anyMatch(voter -> !voter.isWitness() && !voter.id().equals(node.self()));
     }
 
     /** Returns the members to compare with that can be sent checksums now. */
