@@ -25,32 +25,39 @@ final class DivergenceMutants {
                     "Checksums that were lost with a connection are never compared in an idle cluster.",
                     RAFT.edit("runtime/divergence/DivergenceDetector", "reconnected.add(member);", "")),
             Mutant.of(
-                    "alarm-copied-snapshot-ends-halt",
-                    "An outvoted member serves again after a copied snapshot and a restart, without an operator.",
-                    RAFT.edit("runtime/statemachine/MachineLoader", " || identity.isOutvoted(id)", "")),
+                            "alarm-copied-snapshot-ends-halt",
+                            "An outvoted member serves again after a copied snapshot and a restart, without an operator.",
+                            RAFT.edit("runtime/statemachine/MachineLoader", " || identity.isOutvoted(id)", ""))
+                    .simulatedIn(SimulationMode.FAULTY_APPS),
             Mutant.of(
-                    "alarm-is-not-stored",
-                    "A restart of all members ends a dispute.",
-                    RAFT.edit(
-                            "runtime/divergence/DivergenceAlarm",
-                            "stored.forEach(dispute -> lines.add(dispute.text()));",
-                            "")),
+                            "alarm-is-not-stored",
+                            "A restart of all members ends a dispute.",
+                            RAFT.edit(
+                                    "runtime/divergence/DivergenceAlarm",
+                                    "stored.forEach(dispute -> lines.add(dispute.text()));",
+                                    ""))
+                    .simulatedIn(SimulationMode.WITNESS_ROLLOUTS),
             Mutant.of(
                     "alarm-lets-log-be-compacted",
                     "A member that was down during a dispute installs its opponent's snapshot.",
                     RAFT.edit("runtime/snapshot/LogCompactor", "isDisputed.getAsBoolean()", "false")),
             Mutant.of(
-                    "alarm-lets-version-activate",
-                    "A version becomes active during a dispute, which ends rollback.",
-                    RAFT.edit("runtime/catalog/ActivationCheck", "if (hasAlarm.getAsBoolean()) {", "if (false) {")),
+                            "alarm-lets-version-activate",
+                            "A version becomes active during a dispute, which ends rollback.",
+                            RAFT.edit(
+                                    "runtime/catalog/ActivationCheck",
+                                    "if (hasAlarm.getAsBoolean()) {",
+                                    "if (false) {"))
+                    .simulatedIn(SimulationMode.WITNESS_ROLLOUTS),
             Mutant.of(
                     "alarm-comes-after-activation",
                     "A version becomes active before the last member's replay has been compared.",
                     RAFT.edit("runtime/catalog/ActivationCheck", "!isUnconfirmed.test(server.id())", "true")),
             Mutant.of(
-                    "alarm-comes-after-readiness",
-                    "A member with a faulty release is ready until the comparison, so the rollout goes on.",
-                    RAFT.edit("runtime/node/ReadinessCheck", "components.isReplaying() ?", "false ?")),
+                            "alarm-comes-after-readiness",
+                            "A member with a faulty release is ready until the comparison, so the rollout goes on.",
+                            RAFT.edit("runtime/node/ReadinessCheck", "components.isReplaying() ?", "false ?"))
+                    .simulatedIn(SimulationMode.WITNESS_ROLLOUTS),
             Mutant.of(
                     "alarm-replacement-copies-disputed-leader",
                     "An outvoted member copies the state of a leader that may be wrong too.",

@@ -49,7 +49,20 @@ final class FaultyAppMutants {
                     RAFT.edit(
                             "runtime/statemachine/StuckMonitor",
                             "= machine.writeStall();",
-                            "= machine.writeStall().filter(any -> false);")));
+                            "= machine.writeStall().filter(any -> false);")),
+            mutant(
+                            "faulty-quick-restart-is-not-compared",
+                            "A member is ready if it catches up before it has connected to another voter.",
+                            RAFT.edit(
+                                    "runtime/divergence/DivergenceDetector",
+                                    "voter -> !voter.isWitness() &&",
+                                    "voter -> peers.isOpen(voter.id()) && !voter.isWitness() &&"))
+                    .simulatedIn(SimulationMode.WITNESS_ROLLOUTS),
+            mutant(
+                            "faulty-replacement-keeps-the-alarm",
+                            "An alarm stands after the member's state has been replaced.",
+                            RAFT.edit("runtime/divergence/DivergenceAlarm", "replacedIndex = index;", ""))
+                    .simulatedIn(SimulationMode.WITNESS_ROLLOUTS));
 
     private static Mutant mutant(String name, String breaks, Edit edit) {
         return Mutant.of(name, breaks, edit).simulatedIn(SimulationMode.FAULTY_APPS);

@@ -8,7 +8,8 @@ enum SimulationMode {
     CLUSTER_OPERATOR,
     FLEET_OPERATOR,
     FAULTY_APPS,
-    WITNESS;
+    WITNESS,
+    WITNESS_ROLLOUTS;
 
     SimulationOptions options() {
         SimulationOptions usual = SimulationOptions.DEFAULT;
@@ -18,6 +19,7 @@ enum SimulationMode {
             case FLEET_OPERATOR -> usual.operator(true).groups(3).members(3, 5);
             case FAULTY_APPS -> usual.operator(true).faultyApps(true);
             case WITNESS -> usual.members(3, 3).witnesses(1).operationsPerSecond(40);
+            case WITNESS_ROLLOUTS -> FAULTY_APPS.options().members(3, 3).witnesses(1);
         };
     }
 }
