@@ -55,6 +55,7 @@ final class PeerWiring implements PeerConnections.Connector, PeerConnections.Lis
         if (components.divergence != null) {
             components.divergence.connected(member);
         }
+        components.requests.memberReachable(member);
         if (member.equals(node.core().leader())) {
             onLeaderReachable();
         }

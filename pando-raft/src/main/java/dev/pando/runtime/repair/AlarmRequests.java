@@ -19,6 +19,7 @@ import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import dev.pando.transport.Packet.SettleAlarm;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -194,11 +195,14 @@ public final class AlarmRequests {
     private CompletableFuture<Void> beginReplacement(StateMachineRunner runner) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         replacement = done;
-        runner.replaceState(index -> node.executeUnlessStopped(() -> alarm.onReplaced(index, () -> {
-            replacement = null;
-            pushReport.run(); // ahead of the response, so that the caller's member no longer shows the alarm
-            done.complete(null);
-        })));
+        long commitIndex = Objects.requireNonNull(poller.ofLeader()).status().commitIndex();
+        runner.replaceState(
+                commitIndex,
+                index -> node.executeUnlessStopped(() -> alarm.onReplaced(index, () -> {
+                    replacement = null;
+                    pushReport.run(); // ahead of the response, so that the caller's member no longer shows the alarm
+                    done.complete(null);
+                })));
         return done;
     }
 

@@ -31,6 +31,8 @@ final class DivergenceHalts {
     /** The index up to which that replacement discards the state; 0 until it has begun. */
     private long replacedIndex;
 
+    private volatile long minReplacedIndex;
+
     /**
      * @param restartFeed stops the flow of entries to the state machines, and starts it again unless a divergence is
      *     being recorded
@@ -86,8 +88,11 @@ final class DivergenceHalts {
     /**
      * Halts all state machines until the member has copied a new snapshot of its leader. The request is not stored, so
      * a restart gives up a replacement that cannot finish. Called on the node's loop, for one replacement at a time.
+     *
+     * @param minIndex the index up to which the state may be disputed, although a replay has not reached it yet
      */
-    void replace(LongConsumer then) {
+    void replace(long minIndex, LongConsumer then) {
+        minReplacedIndex = minIndex;
         onReplaced = then;
         resources.loops().machines.execute(restartFeed);
     }
@@ -103,7 +108,7 @@ final class DivergenceHalts {
             return;
         }
         if (replacedIndex == 0) {
-            replacedIndex = Math.max(state.index(), snapshots.latestIndex());
+            replacedIndex = Math.max(minReplacedIndex, Math.max(state.index(), snapshots.latestIndex()));
             haltForReplacement(replacedIndex);
         }
         if (!halts.isAnyStateWrong()) {

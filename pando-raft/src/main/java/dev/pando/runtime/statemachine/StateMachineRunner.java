@@ -326,8 +326,8 @@ public final class StateMachineRunner
     }
 
     /** Replaces the state by the leader's, and then passes on the last discarded index, on the state machine loop. */
-    public void replaceState(LongConsumer then) {
-        divergences.replace(then);
+    public void replaceState(long minIndex, LongConsumer then) {
+        divergences.replace(minIndex, then);
     }
 
     /** Returns whether an operator's {@link #replaceState} is in flight. */
