@@ -59,6 +59,18 @@ final class DivergenceMutants {
                             RAFT.edit("runtime/node/ReadinessCheck", "components.isReplaying() ?", "false ?"))
                     .simulatedIn(SimulationMode.WITNESS_ROLLOUTS),
             Mutant.of(
+                    "alarm-replay-is-confirmed-in-part",
+                    "A voter confirms a replay although it has never applied the command that differs.",
+                    RAFT.edit("runtime/divergence/PeerComparison", "startIndex <= index", "true")),
+            Mutant.of(
+                    "alarm-replaced-state-still-votes",
+                    "A state that an operator has replaced helps to outvote the member that it was replaced from.",
+                    RAFT.edit("runtime/divergence/MachineComparison", "if (isReplaced", "if (false")),
+            Mutant.of(
+                    "alarm-outlasts-replacement-in-a-replay",
+                    "A replacement that begins during a replay succeeds, but the alarm stays.",
+                    RAFT.edit("runtime/statemachine/DivergenceHalts", "minReplacedIndex = minIndex;", "")),
+            Mutant.of(
                     "alarm-replacement-copies-disputed-leader",
                     "An outvoted member copies the state of a leader that may be wrong too.",
                     RAFT.edit("runtime/divergence/DivergenceAlarm", "(differsFromLeader && !isOutvoted)", "true")),

@@ -36,6 +36,10 @@ final class CheckpointHistory {
         return checkpoints.size();
     }
 
+    Checkpoint first() {
+        return checkpoints.isEmpty() ? Checkpoint.ORIGIN : checkpoints.get(0);
+    }
+
     Checkpoint last() {
         return checkpoints.isEmpty() ? Checkpoint.ORIGIN : checkpoints.get(checkpoints.size() - 1);
     }

@@ -189,7 +189,8 @@ public final class DivergenceAlarm {
         return isPresent && dispute.index() > replacedIndexOf(member);
     }
 
-    private long replacedIndexOf(MemberId member) {
+    /** Returns the index up to which a member's state was last replaced; 0 if no replacement is known. */
+    long replacedIndexOf(MemberId member) {
         return isSelf(member) ? replacedIndex : PeerReport.valueIn(poller.of(member), PeerReport.REPLACED_INDEX);
     }
 

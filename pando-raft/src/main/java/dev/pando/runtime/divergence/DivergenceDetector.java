@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Exchanges checksums of command results with the other members, and reports mismatches. Voters compare with every
@@ -102,6 +103,7 @@ public final class DivergenceDetector {
             List<Addressed> received,
             List<MemberId> reconnected,
             List<MemberId> ready,
+            Map<MemberId, Long> replacedIndexes,
             boolean isOverdue) {}
 
     private record RoundOutput(
@@ -221,8 +223,8 @@ public final class DivergenceDetector {
             restartConfirmation();
         }
         instances.divergences().forEach((machine, index) -> alarm.raise(machine, node.self(), index));
-        if (isReplaying && mayCompare) {
-            isReplaying = (!isConfirmed && hasOtherFullVoter()) || (wasContradicted && alarm.isDisputed());
+        if (mayCompare) {
+            updateReplaying();
         }
         boolean isDue = now - roundStartNanos >= ROUND_NANOS || (isReplaying && !isConfirmed);
         if (isRoundRunning || !isDue) {
@@ -239,6 +241,7 @@ public final class DivergenceDetector {
                 List.copyOf(received),
                 List.copyOf(reconnected),
                 readyMembers(),
+                partners.stream().collect(Collectors.toMap(member -> member, alarm::replacedIndexOf)),
                 !isConfirmed && now - confirmByNanos >= 0);
         received.clear();
         reconnected.clear();
@@ -246,6 +249,12 @@ public final class DivergenceDetector {
             RoundOutput output = runRound(input);
             node.loop().execute(() -> finish(output, appliedIndex));
         });
+    }
+
+    private void updateReplaying() {
+        if (isReplaying) {
+            isReplaying = (!isConfirmed && hasOtherFullVoter()) || (wasContradicted && alarm.isDisputed());
+        }
     }
 
     /** A voter counts even if it is not connected. After a quick restart, it rejects this member's first connection. */
@@ -289,9 +298,7 @@ public final class DivergenceDetector {
             peers.sendIfSupported(next.member(), next.packet(), FeatureLevel.DIVERGENCE_CHECKS);
         }
         output.disputes().forEach(dispute -> alarm.raise(dispute.machine(), dispute.peer(), dispute.index()));
-        if (output.isSupported()) {
-            isReplaying = false;
-        }
+        updateReplaying();
         for (Divergence divergence : output.divergences()) {
             monitor.record(MemberEvent.Kind.DIVERGED, divergence.about(), divergence.describe());
         }
@@ -327,7 +334,7 @@ public final class DivergenceDetector {
             }
             partlyCompared += machine.isPartlyCompared() ? 1 : 0;
             hasUnreported |= machine.hasUnreported();
-            machine.markOutvotedPeers(input.configuration(), node.self());
+            machine.markWrongPeers(input.configuration(), node.self(), input.replacedIndexes());
             areAllConfirmed &= judge(machine, input);
         }
         return new RoundOutput(
@@ -337,7 +344,7 @@ public final class DivergenceDetector {
     /** Halts a state machine whose results are wrong. Returns whether a voter has confirmed them. */
     private boolean judge(MachineComparison machine, RoundInput input) {
         Configuration configuration = input.configuration();
-        boolean hasSupport = machine.isConfirmed(configuration);
+        boolean hasSupport = machine.isConfirmed(configuration, node.self());
         Mismatch wrong = machine.outvoted(
                 configuration, input.isOverdue() && !hasSupport && !configuration.isVoter(node.self()));
         if (wrong != null) {

@@ -158,12 +158,21 @@ final class MachineComparison {
         return own;
     }
 
-    /** Returns whether a voter has the same results for the commands from before the comparison began. */
-    boolean isConfirmed(Configuration configuration) {
-        return initialIndex == 0
-                || peers.entrySet().stream()
-                        .anyMatch(peer -> configuration.isVoter(peer.getKey())
-                                && peer.getValue().agreesUpTo(initialIndex));
+    /**
+     * Returns whether a voter has the same results for the commands from before the comparison began. A voter that has
+     * started from a later snapshot knows only some of them, so all other voters must then agree too.
+     */
+    boolean isConfirmed(Configuration configuration, MemberId self) {
+        boolean doAllAgree = true;
+        for (Server voter : configuration.voters()) {
+            PeerComparison peer = peers.get(voter.id());
+            if (peer == null || !peer.agreesUpTo(initialIndex)) {
+                doAllAgree &= voter.isWitness() || voter.id().equals(self);
+            } else if (peer.hasStartedBy(own.history().first().index())) {
+                return true;
+            }
+        }
+        return initialIndex == 0 || doAllAgree;
     }
 
     /**
@@ -185,17 +194,21 @@ final class MachineComparison {
     }
 
     /**
-     * Marks the peers that a majority of the voters contradicts. Otherwise such a peer could outvote this member later,
-     * together with a voter that replays the log with the same defect.
+     * Marks the peers that a majority of the voters contradicts, or whose state an operator has replaced. Otherwise such
+     * a peer could outvote this member later, together with a voter that replays the log with the same defect.
      */
-    void markOutvotedPeers(Configuration configuration, MemberId self) {
-        for (PeerComparison peer : peers.values()) {
+    void markWrongPeers(Configuration configuration, MemberId self, Map<MemberId, Long> replacedIndexes) {
+        peers.forEach((member, peer) -> {
             Mismatch range = peer.firstMismatch();
-            if (range != null
-                    && Quorum.isQuorumOfFullVoters(configuration, id -> id.equals(self) || agreesOn(id, range))) {
-                peer.markOutvoted();
+            if (range == null) {
+                return;
             }
-        }
+            boolean isReplaced = range.toIndex() <= replacedIndexes.getOrDefault(member, 0L);
+            if (isReplaced
+                    || Quorum.isQuorumOfFullVoters(configuration, id -> id.equals(self) || agreesOn(id, range))) {
+                peer.markWrong();
+            }
+        });
     }
 
     private boolean agreesOn(MemberId member, Mismatch range) {

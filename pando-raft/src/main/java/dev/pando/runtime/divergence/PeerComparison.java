@@ -29,6 +29,9 @@ final class PeerComparison {
     /** The peer's checkpoints that have not been compared yet, in index order. */
     private final List<Checkpoint> pending = new ArrayList<>();
 
+    /** The index of the first command that the peer's instance has applied. */
+    private long startIndex = Long.MAX_VALUE;
+
     private long receivedIndex;
     private long[] peerKeys = ChecksumReport.NO_KEYS;
 
@@ -67,8 +70,8 @@ final class PeerComparison {
     /** The latest differences in single results. */
     private final Set<Long> resultDifferences = new LinkedHashSet<>();
 
-    /** Whether a majority of the voters has contradicted the peer's instance. */
-    private boolean isOutvoted;
+    /** Whether a majority of the voters has contradicted the peer's instance, or an operator has replaced it. */
+    private boolean isWrong;
 
     PeerComparison(long peerInstance) {
         this.peerInstance = peerInstance;
@@ -84,6 +87,7 @@ final class PeerComparison {
         for (Checkpoint checkpoint : report.checkpoints()) {
             if (checkpoint.index() > receivedIndex) { // the peer repeats itself after it has reconnected
                 receivedIndex = checkpoint.index();
+                startIndex = Math.min(startIndex, receivedIndex);
                 pending.add(checkpoint);
                 maxPending = MAX_PENDING_BYTES / checkpoint.heapBytes();
             }
@@ -192,18 +196,22 @@ final class PeerComparison {
         }
     }
 
-    void markOutvoted() {
-        isOutvoted = true;
+    void markWrong() {
+        isWrong = true;
     }
 
     /** Returns whether the peer's results differ from this member's, and are not known to be wrong. */
     boolean isContradicting() {
-        return firstMismatch != null && !isOutvoted;
+        return firstMismatch != null && !isWrong;
     }
 
     @Nullable
     Mismatch firstMismatch() {
         return firstMismatch;
+    }
+
+    boolean hasStartedBy(long index) {
+        return startIndex <= index;
     }
 
     /** Returns whether the results have been compared up to an index, and none is known to differ. */
