@@ -248,7 +248,7 @@ public final class NodeComponents {
         stateRepair = machines == null ? null : new StateRepair(node, poller, machines, alarm);
         alarmRequests =
                 new AlarmRequests(node, peers, poller, health, requests, alarm, machines, () -> pushReport(node));
-        witnessSource = new WitnessSource(node, resources, health, machines, stateRepair);
+        witnessSource = new WitnessSource(node, resources, health, machines, alarm);
         skips = new SkipHandler(node, machines, requests, memberSession);
 
         quiescence = resources.environment().quiesces()

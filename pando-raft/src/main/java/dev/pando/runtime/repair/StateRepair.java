@@ -38,12 +38,12 @@ public final class StateRepair {
 
     /** Adds this member's part in a repair to its report. */
     public void addTo(PeerReport.Builder report) {
-        if (isDisputed()) {
+        if (alarm.isDisputed()) {
             suspectIndex = node.core().lastIndex();
         }
         report.set(PeerReport.NEEDED_SNAPSHOT, machines.neededSnapshotIndex());
         report.set(PeerReport.WRONG_STATE, machines.isSnapshotWrong());
-        report.set(PeerReport.DISPUTED, node.isLeader() && isDisputed());
+        report.set(PeerReport.DISPUTED, node.isLeader() && alarm.isDisputed());
         report.set(PeerReport.SUSPECT_INDEX, suspectIndex);
     }
 
@@ -75,9 +75,5 @@ public final class StateRepair {
         }
         boolean replacesState = machines.isSnapshotWrong() || machines.neededSnapshotIndex() != 0;
         return !replacesState || !PeerReport.valueIn(leader, PeerReport.DISPUTED);
-    }
-
-    boolean isDisputed() {
-        return alarm.isDisputed();
     }
 }

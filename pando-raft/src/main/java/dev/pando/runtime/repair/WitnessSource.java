@@ -5,6 +5,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.divergence.DivergenceAlarm;
 import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.status.PeerReport;
@@ -34,7 +35,7 @@ public final class WitnessSource {
     private final NodeResources resources;
     private final ClusterHealth health;
     private final @Nullable StateMachineRunner machines;
-    private final @Nullable StateRepair repair;
+    private final DivergenceAlarm alarm;
 
     /**
      * The highest index that each voter has reported. On a busy link, a voter's latest report may expire. That must not
@@ -65,12 +66,12 @@ public final class WitnessSource {
             NodeResources resources,
             ClusterHealth health,
             @Nullable StateMachineRunner machines,
-            @Nullable StateRepair repair) {
+            DivergenceAlarm alarm) {
         this.node = node;
         this.resources = resources;
         this.health = health;
         this.machines = machines;
-        this.repair = repair;
+        this.alarm = alarm;
     }
 
     /** Adds the offer, if there is one, to this member's report. */
@@ -80,7 +81,7 @@ public final class WitnessSource {
             return;
         }
         long baseIndex = node.core().baseIndex();
-        if (machines == null || repair == null) { // without state machines, there are no results to compare
+        if (machines == null) { // without state machines, there are no results to compare
             offer(report, node.appliedIndex(), baseIndex);
             return;
         }
@@ -88,7 +89,7 @@ public final class WitnessSource {
             term = NO_TERM;
             return;
         }
-        if (repair.isDisputed()) {
+        if (alarm.isDisputed()) {
             term = NO_TERM;
             comparedIndex = 0;
         } else {
