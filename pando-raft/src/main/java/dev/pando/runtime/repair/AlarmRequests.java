@@ -53,6 +53,9 @@ public final class AlarmRequests {
 
     private boolean isTransferring;
 
+    /** Delays the next transfer. Two members that are both to be replaced would otherwise pass leadership to and fro. */
+    private long nextTransferNanos;
+
     /** Whether a dismissal waits for other members, so that its retry must not be rejected for an outvoted member. */
     private boolean isDismissing;
 
@@ -73,6 +76,7 @@ public final class AlarmRequests {
         this.alarm = alarm;
         this.machines = machines;
         this.pushReport = pushReport;
+        this.nextTransferNanos = node.loop().nanoTime();
     }
 
     public void handle(SettleAlarm request, Consumer<Packet> reply) {
@@ -171,7 +175,9 @@ public final class AlarmRequests {
         if (!hasOtherVoter) {
             return invalid("No other voter has a state to copy.");
         }
-        if (node.isLeader() && !isTransferring) {
+        long now = node.loop().nanoTime();
+        if (node.isLeader() && !isTransferring && now - nextTransferNanos >= 0) {
+            nextTransferNanos = now + node.config().electionTimeoutNanos();
             isTransferring = true;
             requests.handle(new Packet.Transfer(node.nextRequestId(), null, false), response -> isTransferring = false);
         }
