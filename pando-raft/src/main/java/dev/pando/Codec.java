@@ -56,7 +56,8 @@ public interface Codec<T> {
      *   <li>{@link #longs} and the text of {@link #strings} must always be equal.
      *   <li>JSON objects and arrays are compared as values. Spelling, order and fields that only one member has do not
      *       count.
-     *   <li>Any other bytes must be equal on members that declare the same {@linkplain MachineType#withVersion version}.
+     *   <li>Any other bytes must be equal on members that declare the same {@linkplain MachineType#withVersion
+     *       version}.
      * </ul>
      *
      * <p>Override this method if equal results can differ in other ways within one release, for example in different

@@ -142,8 +142,8 @@ public interface Member extends AutoCloseable {
      * leadership to another voter.
      *
      * @param member the member whose state is wrong
-     * @throws NotDoneException if that member is unknown, unreachable, a witness or of a release before 0.5, or no other
-     *     healthy voter leads in time; nothing has changed
+     * @throws NotDoneException if that member is unknown, unreachable, a witness or of a release before 0.5, or no
+     *     other healthy voter leads in time; no state has changed, but leadership may have moved
      * @throws OutcomeUnknownException if the copy is not confirmed in time, the thread is interrupted (its interrupt
      *     status stays set), or this member is closed. A copy that has begun continues, and retrying is safe
      * @since 0.5
@@ -166,8 +166,8 @@ public interface Member extends AutoCloseable {
      * alarm. The next result that differs raises it again. A member that is down keeps its record, so dismiss the alarm
      * again when that member returns. Succeeds if there is no alarm.
      *
-     * @throws NotDoneException if the only alarms are about {@linkplain Alarm.Kind#OUTVOTED outvoted} members, which only
-     *     {@link #replaceState} or its removal ends; nothing has changed
+     * @throws NotDoneException if the only alarms are about {@linkplain Alarm.Kind#OUTVOTED outvoted} members, which
+     *     only {@link #replaceState} or its removal ends; nothing has changed
      * @throws NoLeaderException if no leader is reached in time; nothing has changed
      * @throws OutcomeUnknownException if the request was sent but is not confirmed in time, the thread is interrupted
      *     (its interrupt status stays set), or this member is closed; retry the call

@@ -10,9 +10,9 @@ import org.rocksdb.WalProcessingOption;
 import org.rocksdb.WriteBatch;
 
 /**
- * Finds the prepared transactions of an imported {@code TransactionDB}. Only the write-ahead log says that a transaction
- * is undecided, and a plain RocksDB skips the log files that precede the last flush. Depending on the write policy, it
- * would then lose the transaction, or show its writes as committed.
+ * Finds the prepared transactions of an imported {@code TransactionDB}. Only the write-ahead log says that a
+ * transaction is undecided, and a plain RocksDB skips the log files that precede the last flush. Depending on the write
+ * policy, it would then lose the transaction, or show its writes as committed.
  */
 final class PreparedTransactions extends AbstractWalFilter {
     /** More levels than a database uses, so that it opens without the application's tuning. */

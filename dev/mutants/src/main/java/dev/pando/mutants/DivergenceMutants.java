@@ -26,7 +26,8 @@ final class DivergenceMutants {
                     RAFT.edit("runtime/divergence/DivergenceDetector", "reconnected.add(member);", "")),
             Mutant.of(
                             "alarm-copied-snapshot-ends-halt",
-                            "An outvoted member serves again after a copied snapshot and a restart, without an operator.",
+                            "An outvoted member serves again after a copied snapshot and a restart,"
+                                    + " without an operator.",
                             RAFT.edit("runtime/statemachine/MachineLoader", " || identity.isOutvoted(id)", ""))
                     .simulatedIn(SimulationMode.FAULTY_APPS),
             Mutant.of(

@@ -10,7 +10,8 @@ import picocli.CommandLine.Option;
         name = "dismiss-alarm",
         description = {
             "Ends the alarm about a disputed result, and keeps every member's state. The next result that differs"
-                    + " raises the alarm again. It does not end the alarm about an outvoted member, which needs `pando replace-state`.",
+                    + " raises the alarm again. It does not end the alarm about an outvoted member,"
+                    + " which needs `pando replace-state`.",
             "With --json: one object with dismissed (true)."
         })
 public final class DismissAlarmCommand extends RemoteCommand {

@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
         name = "replace-state",
         description = {
             "Discards the state of a member's state machines, and copies the leader's. This settles the alarms about"
-                    + " that member. Remove the cause of the divergence first. Waits until the copy is complete, however"
+                    + " that member. Remove the cause of the divergence first. Waits until the copy"
+                    + " is complete, however"
                     + " long that takes. The member and the one at --via need release 0.5 or later.",
             "With --json: one object with member (the id), address and replaced (true or false)."
         })
@@ -72,8 +73,8 @@ public final class ReplaceStateCommand extends RemoteCommand {
                             + "; add --yes to discard its state permanently";
             environment.println(json ? Json.line(result) : text);
             if (replaces && !json) {
-                environment.println(
-                        "if that member still runs the release that diverged, roll it back now, and do not continue the rollout");
+                environment.println("if that member still runs the release that diverged, roll it back now, and"
+                        + " do not continue the rollout");
             }
         }
     }

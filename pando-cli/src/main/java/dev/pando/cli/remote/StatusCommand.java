@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
                     + " that responds.",
             "With --json: one object with clusterId, member (the reporting member), term, leader,"
                     + " commitIndex, appliedIndex, lastIndex, canCommit, obstacle (why commits are blocked),"
-                    + " spareVoters (voter failures tolerated), protocolLevel, alarms (each with kind, members, message and command),"
+                    + " spareVoters (voter failures tolerated), protocolLevel, alarms (each with"
+                    + " kind, members, message and command),"
                     + " members, machines (state machines,"
                     + " if any, each under details), vitals (metrics) and events (recent elections, membership changes and faults)."
                     + " Each member has id, address, role, state, matchIndex, lag (entries behind the leader),"

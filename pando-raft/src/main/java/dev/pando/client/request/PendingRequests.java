@@ -210,8 +210,7 @@ public final class PendingRequests {
         }
 
         @Override
-        @Nullable
-        RaftException rejectionError(Refusal rejection) {
+        @Nullable RaftException rejectionError(Refusal rejection) {
             return rejection.code() == Refusal.Code.INVALID
                     ? new NoLeaderException("The member rejected the request: " + rejection.detail())
                     : null;
@@ -300,8 +299,7 @@ public final class PendingRequests {
         }
 
         @Override
-        @Nullable
-        RaftException rejectionError(Refusal rejection) {
+        @Nullable RaftException rejectionError(Refusal rejection) {
             return state.onRejection(rejection, true);
         }
 

@@ -4,13 +4,13 @@ import dev.pando.internal.format.Checksums;
 import java.util.Arrays;
 
 /**
- * Running sums over the results of one state machine instance, with one sum for each field. They let two members compare
- * the fields that both have, over any range of commands, without keeping the results.
+ * Running sums over the results of one state machine instance, with one sum for each field. They let two members
+ * compare the fields that both have, over any range of commands, without keeping the results.
  *
- * <p>The lower 40 bits of a field's sum add up checksums of where the field has <em>occurred</em>: in which command, and
- * where in its result. The upper 24 bits add up checksums of its values. If a field's occurrences in a range are equal on
- * two members, then its values must be equal too. A field that only one member has, or has in other commands, is not
- * compared in that range.
+ * <p>The lower 40 bits of a field's sum add up checksums of where the field has <em>occurred</em>: in which command,
+ * and where in its result. The upper 24 bits add up checksums of its values. If a field's occurrences in a range are
+ * equal on two members, then its values must be equal too. A field that only one member has, or has in other commands,
+ * is not compared in that range.
  *
  * <p>The first sum, the <em>shape</em>, adds up the occurrences of all fields, even beyond {@link #MAX_SUMS}. Results
  * with equal shapes can be compared whole.

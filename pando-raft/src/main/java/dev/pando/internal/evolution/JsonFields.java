@@ -39,7 +39,9 @@ final class JsonFields {
         this.fields = fields;
     }
 
-    /** Returns the checksum of the whole result. Unless the result {@link #isValid}, the caller must discard the sums. */
+    /**
+     * Returns the checksum of the whole result. Unless the result {@link #isValid}, the caller must discard the sums.
+     */
     long addAll(long index) {
         int first = text.peekToken();
         rootType = first == '{' || first == '[' ? first : '"';

@@ -2,15 +2,15 @@ package dev.pando.internal.evolution;
 
 import dev.pando.MachineType;
 
-/** Compares two results of one command, by the rules by which members compare theirs. */
+/** Compares two results of one command in the same way as members do. */
 public final class ResultComparison {
     private static final long INDEX = 1;
 
     private ResultComparison() {}
 
     /**
-     * Returns whether members of these types would report these results as a divergence. A JSON codec finds the maps and
-     * floats by decoding, so it takes a record for a map where the declared type is {@code Object}.
+     * Returns whether members of these types would report these results as a divergence. A JSON codec finds the maps
+     * and floats by decoding, so it takes a record for a map where the declared type is {@code Object}.
      */
     public static boolean differ(MachineType<?, ?> a, byte[] resultA, MachineType<?, ?> b, byte[] resultB) {
         return encodingsDiffer(

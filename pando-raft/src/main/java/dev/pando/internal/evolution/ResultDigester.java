@@ -5,8 +5,8 @@ import dev.pando.internal.format.Checksums;
 
 /**
  * Turns the results of one state machine instance into what members compare: a checksum of each whole result, and the
- * {@link FieldSums}. A result that is not JSON counts as a single field. Members compare only the fields that both have,
- * so the key of that field decides with which members it is compared.
+ * {@link FieldSums}. A result that is not JSON counts as a single field. Members compare only the fields that both
+ * have, so the key of that field decides with which members it is compared.
  *
  * <p>A recipe has the same encoding on every member, so it needs no fields. Not thread-safe.
  */

@@ -1,4 +1,4 @@
-/** What keeps results the same across releases: versions, random numbers and the rules for comparing results. */
+/** What keeps results the same across releases: versions, random numbers and the comparison of results. */
 @NullMarked
 package dev.pando.internal.evolution;
 

@@ -3,9 +3,9 @@ package dev.pando.runtime.divergence;
 import dev.pando.internal.evolution.FieldSums;
 
 /**
- * Members detect diverged state machines by comparing checksums of the commands' results. A checkpoint holds the sums of
- * one state machine instance after one command. The difference between two checkpoints covers all commands between them.
- * It is unrelated to the checkpoints that snapshots consist of.
+ * Members detect diverged state machines by comparing checksums of the commands' results. A checkpoint holds the sums
+ * of one state machine instance after one command. The difference between two checkpoints covers all commands between
+ * them. It is unrelated to the checkpoints that snapshots consist of.
  *
  * @param index the command's log index
  * @param result the checksum of the command's index and result

@@ -44,8 +44,7 @@ final class CheckpointHistory {
         return checkpoints.isEmpty() ? Checkpoint.ORIGIN : checkpoints.get(checkpoints.size() - 1);
     }
 
-    @Nullable
-    Checkpoint find(long index) {
+    @Nullable Checkpoint find(long index) {
         int position = countUpTo(index) - 1;
         return position >= 0 && checkpoints.get(position).index() == index ? checkpoints.get(position) : null;
     }

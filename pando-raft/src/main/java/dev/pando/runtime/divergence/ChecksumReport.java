@@ -12,9 +12,9 @@ import java.util.List;
  * <p>A packet has the state machine's name, and rows of three numbers. Each checkpoint has one row. The sums of its
  * fields follow in rows with index 0, and the keys of those sums precede the first checkpoint in the same way.
  *
- * <p>Versions before 0.5 ignore rows with index 0, and judge the others by their own rules. They also ignore a packet for
- * a state machine that they do not know, so a suffix on the name hides a report from them. Unlike a new frame type, this
- * also works between new members whose protocol level is capped.
+ * <p>Versions before 0.5 ignore rows with index 0, and judge the others by their own rules. They also ignore a packet
+ * for a state machine that they do not know, so a suffix on the name hides a report from them. Unlike a new frame type,
+ * this also works between new members whose protocol level is capped.
  *
  * @param keys the keys of the {@link FieldSums}; empty for a recipe, and from a version before 0.5
  */

@@ -55,7 +55,9 @@ public final class DivergenceDetector {
     private long roundStartNanos;
     private boolean isRoundRunning;
 
-    /** Whether the member has started with a log, and is not ready yet. See {@link #isReplaying}. Read by any thread. */
+    /**
+     * Whether the member has started with a log, and is not ready yet. See {@link #isReplaying}. Read by any thread.
+     */
     private volatile boolean isReplaying;
 
     /** Whether a peer's results have differed since this member started. */
@@ -161,9 +163,9 @@ public final class DivergenceDetector {
     }
 
     /**
-     * A restarted member may run a faulty release, which would spread if a rollout continued. Such a member is therefore
-     * not ready until another voter has confirmed the results that it has replayed, or none could in time. If they
-     * differ, the member waits until the alarm is settled. Returns whether it still waits. Called by any thread.
+     * A restarted member may run a faulty release, which would spread if a rollout continued. Such a member is
+     * therefore not ready until another voter has confirmed the results that it has replayed, or none could in time. If
+     * they differ, the member waits until the alarm is settled. Returns whether it still waits. Called by any thread.
      */
     public boolean isReplaying() {
         return isReplaying;

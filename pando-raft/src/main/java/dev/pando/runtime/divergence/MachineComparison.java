@@ -110,8 +110,7 @@ final class MachineComparison {
      *
      * @param onMismatch receives each member with a new mismatch, and the index by which its results had differed
      */
-    @Nullable
-    Divergence compare(MemberId self, ObjLongConsumer<MemberId> onMismatch) {
+    @Nullable Divergence compare(MemberId self, ObjLongConsumer<MemberId> onMismatch) {
         for (Map.Entry<MemberId, PeerComparison> peer : peers.entrySet()) {
             boolean wasOlderWithLongs = peer.getValue().isOlderWithLongs();
             Mismatch mismatch = peer.getValue().compare(own);
@@ -180,8 +179,7 @@ final class MachineComparison {
      *
      * @param isOneEnough whether a single voter decides
      */
-    @Nullable
-    Mismatch outvoted(Configuration configuration, boolean isOneEnough) {
+    @Nullable Mismatch outvoted(Configuration configuration, boolean isOneEnough) {
         for (Server voter : configuration.voters()) {
             PeerComparison peer = peers.get(voter.id());
             if (peer != null
@@ -194,8 +192,8 @@ final class MachineComparison {
     }
 
     /**
-     * Marks the peers that a majority of the voters contradicts, or whose state an operator has replaced. Otherwise such
-     * a peer could outvote this member later, together with a voter that replays the log with the same defect.
+     * Marks the peers that a majority of the voters contradicts, or whose state an operator has replaced. Otherwise
+     * such a peer could outvote this member later, together with a voter that replays the log with the same defect.
      */
     void markWrongPeers(Configuration configuration, MemberId self, Map<MemberId, Long> replacedIndexes) {
         peers.forEach((member, peer) -> {

@@ -98,8 +98,7 @@ final class PeerComparison {
     }
 
     /** Compares the checkpoints that this member has reached, and returns the first new mismatch. */
-    @Nullable
-    Mismatch compare(ResultChecksums own) {
+    @Nullable Mismatch compare(ResultChecksums own) {
         Mismatch first = null;
         int count = 0;
         for (; count < pending.size() && pending.get(count).index() <= own.lastIndex(); count++) {
@@ -205,8 +204,7 @@ final class PeerComparison {
         return firstMismatch != null && !isWrong;
     }
 
-    @Nullable
-    Mismatch firstMismatch() {
+    @Nullable Mismatch firstMismatch() {
         return firstMismatch;
     }
 

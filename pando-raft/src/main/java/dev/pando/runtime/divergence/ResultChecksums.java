@@ -10,8 +10,8 @@ import dev.pando.internal.format.Checksums;
  * The rolling checksums of the results of one state machine instance, and their values at earlier commands. Runs on the
  * state machine loop.
  *
- * <p>Each checksum is a sum that starts at 0 with each instance, so no snapshot stores it. Two instances that started at
- * different indexes are compared by how much their sums grew between two commands that both have applied.
+ * <p>Each checksum is a sum that starts at 0 with each instance, so no snapshot stores it. Two instances that started
+ * at different indexes are compared by how much their sums grew between two commands that both have applied.
  */
 public final class ResultChecksums {
     /** The memory that the checkpoints may take, unless the lowest density of {@link CheckpointHistory} needs more. */

@@ -162,8 +162,7 @@ public final class ClusterHealth {
         }
     }
 
-    @Nullable
-    MachineHealth machines() {
+    @Nullable MachineHealth machines() {
         return machines.find();
     }
 
@@ -287,19 +286,16 @@ public final class ClusterHealth {
                 + Failures.sentence(String.valueOf(report.problem()));
     }
 
-    @Nullable
-    HealthReport of(MemberId member) {
+    @Nullable HealthReport of(MemberId member) {
         return parse(poller.of(member));
     }
 
-    @Nullable
-    HealthReport ofLeader() {
+    @Nullable HealthReport ofLeader() {
         return parse(poller.ofLeader());
     }
 
     /** Returns a member's report if that arrived after a time and covers an index. Otherwise polls, and returns null. */
-    @Nullable
-    HealthReport reportOrPoll(MemberId member, long index, long sinceNanos) {
+    @Nullable HealthReport reportOrPoll(MemberId member, long index, long sinceNanos) {
         HealthReport report = parse(poller.since(member, sinceNanos));
         if (report == null || report.checkedIndex() < index) {
             poller.pollSoon(member);

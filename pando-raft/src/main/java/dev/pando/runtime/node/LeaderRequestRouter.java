@@ -202,7 +202,9 @@ public final class LeaderRequestRouter implements LeaderRequests {
         byLease.retryAll();
     }
 
-    /** Like {@link #leaderReachable}, for a request to replace the state of a member, which has often just restarted. */
+    /**
+     * Like {@link #leaderReachable}, for a request to replace the state of a member, which has often just restarted.
+     */
     void memberReachable(MemberId member) {
         rejectWhere(
                 f -> f.request() instanceof Packet.SettleAlarm settle && member.equals(settle.replaced()),

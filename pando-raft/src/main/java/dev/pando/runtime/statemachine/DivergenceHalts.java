@@ -25,7 +25,9 @@ final class DivergenceHalts {
     private final SnapshotScheduler snapshots;
     private final Runnable restartFeed;
 
-    /** Receives {@link #replacedIndex} when the replacement that an operator has requested is done; null without one. */
+    /**
+     * Receives {@link #replacedIndex} when the replacement that an operator has requested is done; null without one.
+     */
     private volatile @Nullable LongConsumer onReplaced;
 
     /** The index up to which that replacement discards the state; 0 until it has begun. */

@@ -132,8 +132,7 @@ final class HostedMachines {
     }
 
     /** Returns the corruption of a file that the instances may have read; null if there is none. Called by any thread. */
-    @Nullable
-    CorruptLogException corruptFile() {
+    @Nullable CorruptLogException corruptFile() {
         CorruptLogException latest = store.sharedCorruption();
         return Objects.equals(latest, repaired) ? null : latest;
     }
@@ -418,8 +417,7 @@ final class HostedMachines {
     }
 
     /** Returns the instance with this id, or null if there is none. */
-    @Nullable
-    HostedMachine<?, ?> get(int id) {
+    @Nullable HostedMachine<?, ?> get(int id) {
         return byId.get(id);
     }
 
@@ -440,8 +438,7 @@ final class HostedMachines {
         return entry != null && entry.isRetired();
     }
 
-    @Nullable
-    CatalogEntry catalogEntry(int id) {
+    @Nullable CatalogEntry catalogEntry(int id) {
         return configuration.machines().stream()
                 .filter(entry -> MachineIds.of(entry.name()) == id)
                 .findAny()
@@ -471,8 +468,7 @@ final class HostedMachines {
     }
 
     /** The state at the last applied entry; null while loading, and after {@link #invalidate}. */
-    @Nullable
-    AppliedState state() {
+    @Nullable AppliedState state() {
         return state;
     }
 
@@ -492,8 +488,7 @@ final class HostedMachines {
     }
 
     /** Why the member stopped; null while it runs. Called by any thread. */
-    @Nullable
-    RaftException stopReason() {
+    @Nullable RaftException stopReason() {
         return stopReason;
     }
 

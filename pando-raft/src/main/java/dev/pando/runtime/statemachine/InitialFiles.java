@@ -96,8 +96,9 @@ final class InitialFiles {
     }
 
     /**
-     * Makes this member's files the cluster's start state. Returns whether there are any. Undeclared files are included,
-     * because a member of 0.4 halts if it has such files and finds that the cluster has started without a checkpoint.
+     * Makes this member's files the cluster's start state. Returns whether there are any. Undeclared files are
+     * included, because a member of 0.4 halts if it has such files and finds that the cluster has started without a
+     * checkpoint.
      */
     boolean keepAll(HostedMachines machines) {
         List.copyOf(pending).forEach(machine -> keep(machine, machines));

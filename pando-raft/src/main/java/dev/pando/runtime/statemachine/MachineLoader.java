@@ -50,8 +50,7 @@ final class MachineLoader {
      *
      * @param reader the current snapshot; null if there is none
      */
-    @Nullable
-    HostedMachine<?, ?> create(RegisteredMachine<?, ?> spec, @Nullable FileSnapshotReader reader) throws IOException {
+    @Nullable HostedMachine<?, ?> create(RegisteredMachine<?, ?> spec, @Nullable FileSnapshotReader reader) throws IOException {
         int id = spec.type().id();
         long snapshotIndex = reader == null ? 0 : reader.snapshot().point().index();
         if (isOutdated(spec.type(), snapshotIndex)) {

@@ -5,13 +5,14 @@ package dev.pando.runtime.statemachine;
  * the log, so two members could start from different states. An origin identifies the files from which a state has
  * grown.
  *
- * <p>Each call of a factory whose store declares such data creates a new random origin. A member that restores a checkpoint
- * takes on the checkpoint's origin. Members with the same known origin have therefore started from the same state.
+ * <p>Each call of a factory whose store declares such data creates a new random origin. A member that restores a
+ * checkpoint takes on the checkpoint's origin. Members with the same known origin have therefore started from the same
+ * state.
  */
 record Origin(long id) {
     /**
-     * The store does not say whether it has initial data. Unlike {@link #EMPTY}, this origin makes no member of 0.4 halt.
-     * Such a member takes any file for data, and copies the checkpoint of a leader with this origin.
+     * The store does not say whether it has initial data. Unlike {@link #EMPTY}, this origin makes no member of 0.4
+     * halt. Such a member takes any file for data, and copies the checkpoint of a leader with this origin.
      */
     static final Origin UNDECLARED = new Origin(-1);
 

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that a divergence stops a rollout, and stays until the operator ends it.
  *
- * <p>An <i>intervention</i> is anything by which the operator may end an alarm: replacing a state, dismissing the alarm,
- * emptying a directory or retiring a ledger. {@link HealthChecks} polls through {@link #observe}, on the simulation's
- * thread.
+ * <p>An <i>intervention</i> is anything by which the operator may end an alarm: replacing a state, dismissing the
+ * alarm, emptying a directory or retiring a ledger. {@link HealthChecks} polls through {@link #observe}, on the
+ * simulation's thread.
  */
 final class AlarmChecks {
     /** The election timeouts without a fault in which a member stores an alarm, and all others learn of it. */

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 /**
  * The simulated application of one run, on all nodes. The seed chooses its defects and habits, the {@link Trait}s.
  *
- * <p>Some runs, and all runs with a witness, are about rollouts. Their application has no defect, except that one release
- * may change what a command does. That release either declares no new version, or does not check which is active.
+ * <p>Some runs, and all runs with a witness, are about rollouts. Their application has no defect, except that one
+ * release may change what a command does. That release either declares no new version, or does not check which is
+ * active.
  *
  * <p>During the run, the operator publishes numbered releases of the application, and installs them on nodes. Each time
  * that a node starts, it calls {@link #register}, which creates an {@link AppProcess} of the installed release. This

@@ -21,7 +21,8 @@ import java.util.Optional;
  * single result, a {@link Statement}, shows the whole history to the checks.
  *
  * <p>The ledger misbehaves on purpose in three ways. It mishandles a {@link Command} that names its node and release,
- * it mishandles all deposits in a faulty release, and it throws from a {@link Hook} that its {@link AppProcess} has broken. Its member calls it on the simulation's thread.
+ * it mishandles all deposits in a faulty release, and it throws from a {@link Hook} that its {@link AppProcess} has
+ * broken. Its member calls it on the simulation's thread.
  */
 sealed class Ledger implements StateMachine<Command, Statement>, AutoCloseable permits StoredLedger {
     static final String MAIN = "ledger";

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When the faults of a run end, members may be down, and state machines may be halted. The status of each halt names
  * a {@link Remedy}. This class works in rounds: it waits for the cluster to become healthy, and otherwise follows the
- * remedies. The cluster is healthy if every node runs a ready voter, no alarm stands, and all serve the same state. Runs on the
- * simulation's thread.
+ * remedies. The cluster is healthy if every node runs a ready voter, no alarm stands, and all serve the same state.
+ * Runs on the simulation's thread.
  */
 public final class WayOut {
     private static final int MAX_ROUNDS = 16;

@@ -40,7 +40,8 @@ enum Check {
     CHECKSUM("CodecFailed", "Override Codec.resultChecksum, so that equal results have equal checksums."),
     CHANGED_BEHAVIOUR(
             "IncompatibleRelease",
-            "Raise the version of the MachineType if you have not, and keep the old behaviour while context.version() is lower."
+            "Raise the version of the MachineType if you have not, and keep the old behaviour while"
+                    + " context.version() is lower."
                     + "\nThe new codec must also decode the old commands."),
     OLD_SNAPSHOT(
             "IncompatibleRelease",

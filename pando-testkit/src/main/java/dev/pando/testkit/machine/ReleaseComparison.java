@@ -121,7 +121,9 @@ final class ReleaseComparison {
         return what + " is " + ValueText.contrast(expected, "in the old release", found, side) + ".";
     }
 
-    /** Gives the violation of a call the remedy of another check, because the difference of the releases is its cause. */
+    /**
+     * Gives the violation of a call the remedy of another check, because the difference of the releases is its cause.
+     */
     private static <T> T blaming(Check check, Supplier<String> context, Supplier<T> call) {
         try {
             return call.get();

@@ -59,7 +59,9 @@ public final class Subject<C, R> {
         this.results = new CheckedCodec<>(type.results(), "The result codec");
     }
 
-    /** Returns another release of this state machine, which gets its commands, queries and checkpoints from this one. */
+    /**
+     * Returns another release of this state machine, which gets its commands, queries and checkpoints from this one.
+     */
     public <D, S> Subject<D, S> release(MachineType<D, S> other, Supplier<? extends StateMachine<D, S>> otherFactory) {
         Function<RandomGenerator, D> decoded = random -> other.commands().decode(nextCommand(random));
         return new Subject<>(other, otherFactory, decoded, queries, directories);

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Pando then halts the state machine there.
  *
  * <p>One defect is active at a time. This class also acts as the operator who fixes the cause, restarts the member
- * and settles the alarm. {@link HealthRules} checks how the cluster treats the member meanwhile. Runs on the simulation's thread.
+ * and settles the alarm. {@link HealthRules} checks how the cluster treats the member meanwhile. Runs on the
+ * simulation's thread.
  */
 public final class LocalDefects {
     private static final long SUBMIT_INTERVAL_NANOS = 300_000_000;

@@ -11,8 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A join fails if the new member's results differ from the cluster's. Its wrong state must not become a voter's, even if
- * it joins again with a correct build.
+ * A join fails if the new member's results differ from the cluster's. Its wrong state must not become a voter's, even
+ * if it joins again with a correct build.
  *
  * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
  */

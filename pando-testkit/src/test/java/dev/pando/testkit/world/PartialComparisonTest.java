@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * releases may encode the same result differently, so the results can be compared only in part. The status must show
  * this. A divergence must be detected at once in a shared field, and otherwise after the upgrade.
  *
- * <p>A template describes a release's encoding: its "#" is replaced by the current sum, and its "?" by whether that is 150.
+ * <p>A template describes a release's encoding: its "#" is replaced by the current sum, and its "?" by whether that is
+ * 150.
  */
 @Tag("slow")
 final class PartialComparisonTest {

@@ -22,8 +22,8 @@ import java.util.function.LongFunction;
 
 /**
  * A member with a state machine for each kind of result. The application's second release has the same states as the
- * first, but encodes some results differently. Arguments: the release (1 or 2), the data directory, and to join a cluster
- * a member's address. Prints its address, and then for each request on standard input the number of
+ * first, but encodes some results differently. Arguments: the release (1 or 2), the data directory, and to join a
+ * cluster a member's address. Prints its address, and then for each request on standard input the number of
  * diverged state machines:
  *
  * <ul>
@@ -31,7 +31,8 @@ import java.util.function.LongFunction;
  *   <li>{@code compare} gives the members time to compare their results.
  *   <li>{@code count} does nothing else.
  *   <li>{@code go-wrong} changes this member's later longs, and {@code write-long} submits a command that returns one.
- *   <li>{@code await-report} waits until this member has found a divergence, and {@code await-halt} until it has halted.
+ *   <li>{@code await-report} waits until this member has found a divergence, and {@code await-halt} until it has
+ *       halted.
  * </ul>
  */
 public final class ResultsMember {
