@@ -140,6 +140,10 @@ public final class DivergenceAlarm {
         return List.copyOf(all);
     }
 
+    public boolean isOutvoted(MemberId member) {
+        return disputes().stream().anyMatch(dispute -> dispute.outvotes(member));
+    }
+
     public boolean isRaised() {
         return !disputes().isEmpty();
     }

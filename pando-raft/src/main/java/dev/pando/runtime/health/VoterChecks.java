@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class VoterChecks {
     private final NodeContext node;
     private final ClusterHealth health;
+    private final Predicate<MemberId> isOutvoted;
+
     /** The start of the promotion of each learner that has received the current configuration. */
     private final Map<MemberId, Start> promotions = new TreeMap<>();
 
@@ -41,7 +44,8 @@ public final class VoterChecks {
     /** The commit index and the time at which a change was first considered. Only later reports decide it. */
     public record Start(long index, long nanos) {}
 
-    public VoterChecks(NodeContext node, ClusterHealth health) {
+    public VoterChecks(NodeContext node, ClusterHealth health, Predicate<MemberId> isOutvoted) {
+        this.isOutvoted = isOutvoted;
         this.node = node;
         this.health = health;
     }
@@ -137,6 +141,12 @@ public final class VoterChecks {
         }
         if (leaving.isEmpty() || !health.hasMachines()) {
             return null;
+        }
+        boolean keepsOnlyWrongStates = staying.stream().anyMatch(isOutvoted)
+                && staying.stream().allMatch(id -> isOutvoted.test(id) || current.isWitness(id));
+        if (keepsOnlyWrongStates && !leaving.stream().allMatch(id -> isOutvoted.test(id) || current.isWitness(id))) {
+            return rejection("The change would leave no healthy voter, because the others have diverged. Replace their"
+                    + " state first (pando replace-state).");
         }
         return checkOneStaysHealthy(responsiveFullMembers(staying), responsiveFullMembers(leaving), start);
     }

@@ -185,7 +185,7 @@ public final class NodeComponents {
                 new ActivationCheck(node, usage, health, alarm::isRaised, member -> isReplaying(member, node.self()));
         versions = new MachineVersions(node, registry, registrations, activation, peers);
         catalog = new CatalogManager(node, registry, registrations, versions, usage, seedGate, this::agreeOnFiles);
-        voterChecks = new VoterChecks(node, health);
+        voterChecks = new VoterChecks(node, health, alarm::isOutvoted);
         readiness = new ReadinessCheck(node, this);
         level = new ProtocolLevelManager(node, peers, config.highestLevel(), catalog);
         validator =

@@ -148,12 +148,12 @@ record Halt(
 
     /** Returns the lowest index of a snapshot that ends the halt. The member may have a wrong one at the halt. */
     long minSnapshotIndex() {
-        return hasAppliedIndex() ? index + 1 : index;
+        return isWrongAtIndex() ? index + 1 : index;
     }
 
     /** Returns whether the state is wrong, so that a copy of another member's snapshot must replace it. */
     boolean awaitsSnapshot() {
-        return reason == Reason.LATE_SKIP || hasAppliedIndex();
+        return reason == Reason.LATE_SKIP || isWrongAtIndex();
     }
 
     /** Returns whether the member replaces the wrong state without waiting for an operator. */
@@ -166,8 +166,8 @@ record Halt(
         return reason != Reason.DIVERGED && minSnapshotIndex() <= snapshotIndex;
     }
 
-    /** Returns whether the state machine has applied the entry at the halt's index, and has a wrong state there. */
-    boolean hasAppliedIndex() {
+    /** Returns whether the state is wrong up to and including the halt's index. */
+    private boolean isWrongAtIndex() {
         return reason == Reason.DIVERGED || reason == Reason.REPLACING;
     }
 

@@ -54,7 +54,8 @@ public final class HaltController {
     }
 
     /** Returns a state machine's halt, or null if it is running. */
-    @Nullable Halt of(int machine) {
+    @Nullable
+    Halt of(int machine) {
         List<Halt> current = halts;
         for (int i = 0; i < current.size(); i++) {
             if (current.get(i).machine() == machine) {
@@ -203,14 +204,15 @@ public final class HaltController {
         }
         Map<Integer, Long> applied = new TreeMap<>();
         for (Halt halt : halts) {
-            long inEarlierRuns = Math.max(snapshotIndex, halt.hasAppliedIndex() ? halt.index() : 0);
+            long inEarlierRuns = Math.max(snapshotIndex, halt.reason() == Halt.Reason.DIVERGED ? halt.index() : 0);
             applied.put(halt.machine(), Math.max(inEarlierRuns, history.highestOf(halt.machine())));
         }
         return applied;
     }
 
     /** Returns the halt that the entry at an index has caused, or null if there is none. */
-    @Nullable Halt causedBy(long index) {
+    @Nullable
+    Halt causedBy(long index) {
         return halts.stream()
                 .filter(halt -> halt.index() == index && halt.endsOnRequest())
                 .findFirst()
@@ -218,7 +220,8 @@ public final class HaltController {
     }
 
     /** Returns why a skip or postponement would not end a halt at an index, or null if it would. */
-    @Nullable String whyUseless(Remedy remedy, long index) {
+    @Nullable
+    String whyUseless(Remedy remedy, long index) {
         Halt caused = causedBy(index);
         if (caused != null && caused.reason() == Halt.Reason.DEADLINE) {
             return remedy == Remedy.POSTPONE_DEADLINE

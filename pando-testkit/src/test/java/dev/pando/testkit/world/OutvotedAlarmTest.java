@@ -9,6 +9,7 @@ import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Alarm;
+import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
 import dev.pando.Readiness;
 import dev.pando.core.membership.MemberId;
@@ -182,6 +183,30 @@ final class OutvotedAlarmTest extends BuildsScenario {
         cluster.runFor(2_000);
         assertThirdIsOutvotedOn(all, id(third));
         cluster.await(member(first).replaceStateAsync(id(third)));
+        assertThat(cluster.await(read(third, A))).isEqualTo("1");
+    }
+
+    @Test
+    void lastVoterThatIsNotOutvotedCannotLeaveEvenIfItIsHalted() {
+        outvoteThird();
+        cluster.await(member(second).leaveAsync());
+        haltWithPoison();
+
+        assertThat(cluster.failureOf(member(first).leaveAsync())).hasMessageContaining("others have diverged");
+    }
+
+    @Test
+    void replacementDoesNotPreventTheSkipThatItsLeaderNeeds() {
+        cluster.runFor(1_000);
+        CompletableFuture<String> poison = submit(first, A, Build.POISON);
+        cluster.runUntil(() -> states(third).contains("a halted"), 1_000, "the halt");
+        CompletableFuture<Void> replacement = member(third).replaceStateAsync(id(third));
+        cluster.runFor(2_000);
+        assertThat(states(third)).as("the replacement has begun").contains("b halted");
+
+        cluster.await(member(first).skipAsync(((MachineHaltedException) cluster.failureOf(poison)).index()));
+
+        cluster.await(replacement);
         assertThat(cluster.await(read(third, A))).isEqualTo("1");
     }
 
