@@ -54,8 +54,7 @@ public final class HaltController {
     }
 
     /** Returns a state machine's halt, or null if it is running. */
-    @Nullable
-    Halt of(int machine) {
+    @Nullable Halt of(int machine) {
         List<Halt> current = halts;
         for (int i = 0; i < current.size(); i++) {
             if (current.get(i).machine() == machine) {
@@ -211,8 +210,7 @@ public final class HaltController {
     }
 
     /** Returns the halt that the entry at an index has caused, or null if there is none. */
-    @Nullable
-    Halt causedBy(long index) {
+    @Nullable Halt causedBy(long index) {
         return halts.stream()
                 .filter(halt -> halt.index() == index && halt.endsOnRequest())
                 .findFirst()
@@ -220,8 +218,7 @@ public final class HaltController {
     }
 
     /** Returns why a skip or postponement would not end a halt at an index, or null if it would. */
-    @Nullable
-    String whyUseless(Remedy remedy, long index) {
+    @Nullable String whyUseless(Remedy remedy, long index) {
         Halt caused = causedBy(index);
         if (caused != null && caused.reason() == Halt.Reason.DEADLINE) {
             return remedy == Remedy.POSTPONE_DEADLINE

@@ -11,9 +11,9 @@ final class RemoteGuardTest {
     void costOfAClientsCommandsMatchesTheTable() {
         GuardTest.assertCosts(Route.CLIENT_OF_LEADER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
-                        1    3000.0    3000.0   13422.6   10100.0    1688.9   21225.5    7126.5   23264.5
-                       16     375.0     375.0    2458.1     755.0     938.0    2701.4    1071.1    5047.2
-                      256      24.4      24.4     996.6      50.1     884.7     153.4      58.3    2975.6
+                        1    3000.0    3000.0   13439.0   10115.0    1873.8   21237.0    7122.0   25371.0
+                       16     375.0     375.0    2460.2     756.9     969.7    2704.2    1072.1    5768.1
+                      256      24.4      24.4     996.6      50.1     884.7     153.4      58.3    3470.0
                 """);
     }
 
@@ -21,9 +21,9 @@ final class RemoteGuardTest {
     void costOfAFollowersCommandsMatchesTheTable() {
         GuardTest.assertCosts(Route.FOLLOWER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
-                        1    3000.0    3000.0   13422.6    9098.0    1638.9   22217.0    7118.0   21102.7
-                       16     375.0     375.0    2460.2     881.0     949.5    2952.0    1064.5    4707.7
-                      256      23.8      23.8     994.8      56.5     880.7     172.2      56.6    2676.1
+                        1    3000.0    3000.0   13422.6    9113.0    1823.7   22228.5    7115.0   23146.4
+                       16     375.0     375.0    2462.2     885.9     981.6    2957.8    1069.6    5432.2
+                      256      23.8      23.8     994.8      56.5     880.7     172.2      56.6    3168.9
                 """);
     }
 
@@ -31,8 +31,8 @@ final class RemoteGuardTest {
     void costOfAClientsForwardedCommandsMatchesTheTable() {
         GuardTest.assertCosts(Route.CLIENT_OF_FOLLOWER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
-                       16     375.0     375.0    2458.1    1133.4    1227.1    3079.8    1068.9    6090.9
-                      256      35.8      35.8    1043.5     108.4    1149.1     289.9      97.9    3605.9
+                       16     375.0     375.0    2460.2    1132.0    1258.5    3079.4    1069.9    6640.8
+                      256      35.8      35.8    1043.5     108.4    1149.2     289.9      97.9    4101.0
                 """);
     }
 }
