@@ -1,6 +1,7 @@
 /**
  * Detects diverging state machines. Each instance keeps a rolling checksum of its command results, members send each
- * other recent values of it, and each member compares those with its own.
+ * other recent values of it, and each member compares those with its own. A difference raises an alarm, which
+ * stands until an operator settles it.
  */
 @NullMarked
 package dev.pando.runtime.divergence;

@@ -62,7 +62,7 @@ final class DisputedAlarmTest {
     }
 
     @Test
-    void nobodyHaltsButTheRestartedMemberStaysUnready() {
+    void noMemberHaltsButTheRestartedMemberStaysUnready() {
         assertDisputed();
         assertThat(states(first)).isEqualTo(states(second)).containsExactly("a running", "b running");
         assertThat(member(first).readiness()).isEqualTo(Readiness.READY);
