@@ -43,7 +43,7 @@ final class AlarmChecks {
 
     private long lastInterventionNanos;
 
-    /** Since when some member has shown an alarm at every poll, or {@link #NEVER}. */
+    /** Since when the leader has shown an alarm at every poll, or {@link #NEVER}. */
     private long shownSinceNanos = NEVER;
 
     /** When an alarm was found to have reached all members, or {@link #NEVER} if there was an intervention since. */
@@ -108,7 +108,10 @@ final class AlarmChecks {
     void observe() {
         List<Alarm> alarms = shown();
         long nowNanos = site.world.nowNanos();
-        shownSinceNanos = alarms.isEmpty() ? NEVER : Math.min(shownSinceNanos, nowNanos);
+        // A follower that has missed a replacement shows the alarm until it reaches the replaced member.
+        boolean isShownByLeader = site.nodes(node -> node.machine == site.leader()).stream()
+                .anyMatch(node -> !alarmsOf(node).isEmpty());
+        shownSinceNanos = isShownByLeader ? Math.min(shownSinceNanos, nowNanos) : NEVER;
         if (!alarms.isEmpty() && !deployment.divergence.hasBegun()) {
             fail(OperatorCheck.NO_NEEDLESS_STOP, "no state is wrong, but a member reports " + alarms);
         }

@@ -142,6 +142,11 @@ final class AppProcess {
         return hasReportedStall && site.world.nowNanos() < stalledUntilNanos;
     }
 
+    /** Returns whether the store has been stalling its writes at some time after the given one. */
+    boolean hasStalledAfter(long nanos) {
+        return stalledUntilNanos > Math.max(0, nanos);
+    }
+
     /** Records an applied command, and checks that this release supports the state machine version of the command. */
     void applied(Command command, int version) {
         deployment.skips.applied(node, command.id());

@@ -19,6 +19,9 @@ final class StallChecks {
     /** How long a member tolerates a stall. Its other limit, two election timeouts, is shorter in these runs. */
     private static final long TOLERATED_NANOS = 5_000_000_000L;
 
+    /** How long a voter counts as slow after a stall, and so does not take over from a stuck leader. */
+    private static final long SLOW_NANOS = 30_000_000_000L;
+
     /** How many election timeouts a member gets for each reaction. */
     private static final int REACTION_TIMEOUTS = 3;
 
@@ -65,7 +68,8 @@ final class StallChecks {
     }
 
     private boolean isHealthy(Node node) {
-        return HealthChecks.isReady(node) && !deployment.process(node).isKnownToStall();
+        boolean mayBeSlow = deployment.process(node).hasStalledAfter(site.world.nowNanos() - SLOW_NANOS);
+        return HealthChecks.isReady(node) && !mayBeSlow;
     }
 
     /** Starts or resets a node's timer for a condition, and returns for how long the condition has held. */
