@@ -159,7 +159,7 @@ final class MachineComparison {
 
     /**
      * Returns whether a voter has the same results for the commands from before the comparison began. A voter that has
-     * started from a later snapshot knows only some of them, so all other voters must then agree too.
+     * started from a later snapshot, or has another encoding, compares only a part, so all others must then agree too.
      */
     boolean isConfirmed(Configuration configuration, MemberId self) {
         boolean doAllAgree = true;
@@ -167,7 +167,8 @@ final class MachineComparison {
             PeerComparison peer = peers.get(voter.id());
             if (peer == null || !peer.agreesUpTo(initialIndex)) {
                 doAllAgree &= voter.isWitness() || voter.id().equals(self);
-            } else if (peer.hasStartedBy(own.history().first().index())) {
+            } else if (!peer.isPartlyCompared()
+                    && peer.hasStartedBy(own.history().first().index())) {
                 return true;
             }
         }
@@ -177,15 +178,19 @@ final class MachineComparison {
     /**
      * Returns where this member's results differ from those that a majority of the voters share; null if nowhere.
      *
-     * @param isOneEnough whether a single voter decides
+     * @param isOneEnough whether a single voter decides, unless another voter shares this member's results
      */
     @Nullable Mismatch outvoted(Configuration configuration, boolean isOneEnough) {
         for (Server voter : configuration.voters()) {
             PeerComparison peer = peers.get(voter.id());
-            if (peer != null
-                    && peer.isContradicting()
-                    && (isOneEnough || Quorum.isQuorumOfFullVoters(configuration, id -> sidesWith(id, peer)))) {
-                return peer.firstMismatch();
+            Mismatch range = peer == null || !peer.isContradicting() ? null : peer.firstMismatch();
+            if (peer == null || range == null) {
+                continue;
+            }
+            boolean decidesAlone =
+                    isOneEnough && configuration.voters().stream().noneMatch(other -> agreesOn(other.id(), range));
+            if (decidesAlone || Quorum.isQuorumOfFullVoters(configuration, id -> sidesWith(id, peer))) {
+                return range;
             }
         }
         return null;

@@ -9,8 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.CommandContext;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,25 @@ final class RareCommandAlarmTest extends BuildsScenario {
             cluster.runFor(10);
         }
         assertThat(member(first).status().alarms()).hasSize(1);
+    }
+
+    @Test
+    void oneVoterDoesNotOutvoteAJoinerWhoseResultAnotherVoterShares() {
+        cluster.await(member(third).leaveAsync());
+        submitOrdinary(1);
+        cluster.await(member(first).compactAsync());
+        cluster.restart(first, CORRECT);
+        cluster.restart(second, FAULTY);
+        cluster.runFor(5_000);
+        cluster.await(member(first).transferLeadershipAsync(id(second)));
+        cluster.await(submit(first, A, RARE));
+
+        SimulatedMachine joiner = cluster.machine();
+        joiner.tune(CORRECT);
+        joiner.start(MemberBootstrap.Intent.JOIN, List.of(second.address()));
+        cluster.runFor(10_000);
+
+        assertThat(JournalMachine.states(joiner)).containsExactly("a running");
     }
 
     @Test
