@@ -3,7 +3,6 @@ package dev.pando.testkit;
 import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.Status;
-import dev.pando.internal.format.Remedy;
 import dev.pando.testkit.fault.OperatorCheck;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,7 +21,8 @@ final class NeedlessStops {
         status.alarms().forEach(alarm -> fail.accept(alarm.message()));
         for (MachineStatus machine :
                 status.machines().map(MachinesStatus::details).orElse(List.of())) {
-            if (machine.state().equals("halted") && Remedy.ofText(machine.remedy()) != Remedy.SKIP) {
+            boolean isAtFailedCommand = machine.trouble().contains(" failed to apply entry ");
+            if (machine.state().equals("halted") && !isAtFailedCommand) {
                 fail.accept(machine.trouble());
             }
         }

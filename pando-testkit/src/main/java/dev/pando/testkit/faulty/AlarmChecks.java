@@ -157,6 +157,9 @@ final class AlarmChecks {
             return;
         }
         AppProcess process = deployment.process(node);
+        if (process.hasCauseToHalt(Ledger.MAIN)) {
+            return; // the commands that have waited behind a halt are compared like new ones
+        }
         boolean isContradicted = deployment.nodes().stream()
                 .filter(other -> other.hasServedSince(sinceNanos) && HealthChecks.isReady(other))
                 .anyMatch(other -> deployment.process(other).contradictsReplayOf(process));

@@ -2,8 +2,10 @@ package dev.pando.testkit.faulty;
 
 import dev.pando.Alarm;
 import dev.pando.Consistency;
+import dev.pando.JoinException;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.Failures;
 import dev.pando.internal.MemberRemedy;
 import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.local.LocalMember;
@@ -221,7 +223,9 @@ public final class WayOut {
     private void bringBack(Node node) {
         Throwable failure = node.failure;
         deployment.install(node, soundRelease);
-        if (failure != null && MemberRemedy.of(failure) == MemberRemedy.REJOIN) {
+        boolean hasDivergedInJoin =
+                failure instanceof JoinException && Failures.messageOf(failure).contains("has diverged,");
+        if (hasDivergedInJoin || (failure != null && MemberRemedy.of(failure) == MemberRemedy.REJOIN)) {
             procedures.replace(node);
         } else {
             node.start();
@@ -242,9 +246,16 @@ public final class WayOut {
             procedures.skip(node, halt.haltedIndex());
         } else if (areAllHaltedAlike && remedy == Remedy.POSTPONE_DEADLINE) {
             procedures.postponeDeadline(node, halt.haltedIndex(), Duration.ofHours(1));
+        } else if (remedy == Remedy.AWAIT_SNAPSHOT && hasLostItsSource(node)) {
+            procedures.restart(node); // gives up the replacement
         } else if (!awaitsSnapshot && remedy != Remedy.REPLACE_STATE) {
             procedures.deploy(node, soundRelease);
         }
+    }
+
+    /** Returns whether a member leads although its state is being replaced, so that there is no state to copy. */
+    private boolean hasLostItsSource(Node node) {
+        return site.leader() == node.machine && deployment.alarms.wasReplaced(node.serving());
     }
 
     private static boolean isHaltedAlike(Node node, MachineStatus halt) {
