@@ -131,8 +131,6 @@ public final class DivergenceDetector {
             DivergenceAlarm alarm,
             CatchUp catchUp) {
         this.alarm = alarm;
-        this.isReplaying =
-                resources.store().lastIndex() > 0 && resources.identity().hasHistory();
         this.catchUp = catchUp;
         this.node = node;
         this.peers = peers;
@@ -141,6 +139,9 @@ public final class DivergenceDetector {
         this.instances = instances;
         this.lastInstance = resources.incarnation();
         this.roundStartNanos = node.loop().nanoTime();
+        boolean isRestart =
+                resources.store().lastIndex() > 0 && resources.identity().hasHistory();
+        this.isReplaying = isRestart && hasOtherFullVoter();
         restartConfirmation();
     }
 
