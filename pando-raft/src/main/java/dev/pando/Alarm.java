@@ -31,6 +31,12 @@ public record Alarm(Kind kind, List<MemberId> members, String message, String co
          * The voters have contradicted a state machine's results on the members, so it is halted there.
          * {@link Member#replaceState} settles it.
          */
-        OUTVOTED
+        OUTVOTED,
+        /**
+         * A cluster was {@linkplain Recovery recovered} from the data of a member that also runs in the old cluster.
+         * Both clusters keep serving, and both have this alarm. {@link Member#giveUpOldCluster} on the new cluster
+         * settles it. To keep the old cluster instead, stop the new one, and call {@link Member#dismissAlarm}.
+         */
+        RECOVERY_CONFLICT
     }
 }

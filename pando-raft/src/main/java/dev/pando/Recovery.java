@@ -15,6 +15,10 @@ import java.util.Optional;
  * highest last term and, among those, the highest last index. The other survivors cannot reuse their data, because it
  * belongs to the old cluster; they must join as new members.
  *
+ * <p>The data does not show whether the old cluster is really lost, so declare that with {@link #giveUpOldCluster} or
+ * {@link #makeClone}. Without a declaration, old members that return stop, unless this member also runs among them. In
+ * that case both clusters keep running, and raise {@linkplain Alarm.Kind#RECOVERY_CONFLICT an alarm}.
+ *
  * @apiNote Application API.
  * @since 0.1
  */
@@ -81,6 +85,29 @@ public interface Recovery extends AutoCloseable {
      * @since 0.4
      */
     default void acceptDivergedState() {}
+
+    /**
+     * Declares that the old cluster is given up. Once the new cluster has started, each old member that meets it stops
+     * permanently, at any address and with any quorum, and keeps its data. {@link Member#giveUpOldCluster} makes the
+     * same declaration later.
+     *
+     * @throws IllegalStateException if {@link #makeClone} has been called
+     * @since 0.5
+     */
+    default void giveUpOldCluster() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement giveUpOldCluster().");
+    }
+
+    /**
+     * Declares that the data is a copy, from which {@link #run} makes an unrelated cluster, as for a rehearsal. The
+     * clone never contacts the old addresses, and neither cluster stops the other.
+     *
+     * @throws IllegalStateException if {@link #giveUpOldCluster} has been called
+     * @since 0.5
+     */
+    default void makeClone() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement makeClone().");
+    }
 
     /**
      * Copies the data to a sibling directory, then makes this member the only member of a cluster with a new id. If the

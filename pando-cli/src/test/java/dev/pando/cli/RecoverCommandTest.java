@@ -18,6 +18,10 @@ final class RecoverCommandTest {
                         member 1a2b3c4d000000000000000000000001 of cluster 00000000000000c100000000000000c2 has entries up to 12 of term 3
                         entries up to 10 are known to be committed; later entries may be uncommitted, but the new cluster includes them
                         any entries that the lost members committed after 12 are lost: recover from the member with the highest last term, then the highest last index
+                        is the old cluster lost, or is this a rehearsal on a copy?
+                          --give-up-old  it is lost: its members stop when they return, even with a quorum
+                          --clone        it stays in use: this becomes an unrelated cluster
+                          neither        old members that return stop, unless this member also runs among them; then both clusters raise an alarm
                         nothing was changed; add --yes to create a new cluster from this data
                         """);
     }
@@ -31,6 +35,24 @@ final class RecoverCommandTest {
                         the old data was saved in /d.before-recovery
                         this is now the only member of the new cluster 00000000000000d100000000000000d2: run `pando resume --data /d --listen [HOST]:PORT` or its usual `pando run` to start it, then join other members with empty data directories
                         """);
+    }
+
+    @Test
+    void declarationReachesTheRecoveryAndReplacesTheQuestion() {
+        assertThat(cli.run("recover", "--data", "/d", "--give-up-old", "--yes")).isZero();
+        assertThat(cli.out()).contains("gives up the old cluster").doesNotContain("?");
+        assertThat(cli.run("recover", "--data", "/d", "--clone", "--yes")).isZero();
+        assertThat(cli.out()).contains("unrelated clone").doesNotContain("?", "usual");
+        assertThat(cluster.calls)
+                .containsExactly("recover /d", "give up", "run", "close", "recover /d", "clone", "run", "close");
+    }
+
+    @Test
+    void contradictingDeclarationsChangeNothing() {
+        assertThat(cli.run("recover", "--data", "/d", "--give-up-old", "--clone", "--yes"))
+                .isEqualTo(2);
+        assertThat(cli.err()).contains("either --give-up-old or --clone");
+        assertThat(cluster.calls).isEmpty();
     }
 
     @Test

@@ -90,6 +90,18 @@ public final class RecoverCommand implements Callable<Integer> {
             description = "Recover one member or group although its state has diverged from that of the other members.")
     private boolean acceptsDiverged;
 
+    @Option(
+            names = "--give-up-old",
+            description = "Declare that the old cluster is given up. Its members stop when they meet the new cluster,"
+                    + " even if they have a quorum.")
+    private boolean givesUpOld;
+
+    @Option(
+            names = "--clone",
+            description = "Declare that the directory is a copy, as in a rehearsal. It becomes an unrelated cluster,"
+                    + " which never contacts the old addresses.")
+    private boolean isClone;
+
     @Option(names = "--dry-run", description = "Only print the plan, which is the default without --yes.")
     private boolean isDryRun;
 
@@ -107,6 +119,10 @@ public final class RecoverCommand implements Callable<Integer> {
     public Integer call() {
         if (isDryRun) {
             isConfirmed = false;
+        }
+        if (givesUpOld && isClone) {
+            throw new CommandException(
+                    ExitCode.USAGE, "a clone leaves the old cluster running; give either --give-up-old or --clone");
         }
         boolean isWholeHost = OfflineHost.isHost(data) && replica.group() == null;
         if (isWholeHost && lost.isEmpty()) {
@@ -203,6 +219,12 @@ public final class RecoverCommand implements Callable<Integer> {
             if (acceptsDiverged) {
                 recovery.acceptDivergedState();
             }
+            if (givesUpOld) {
+                recovery.giveUpOldCluster();
+            }
+            if (isClone) {
+                recovery.makeClone();
+            }
             Recovered done = isConfirmed ? recovery.run() : null;
             if (json) {
                 environment.println(Json.line(json(recovery, done)));
@@ -258,13 +280,31 @@ public final class RecoverCommand implements Callable<Integer> {
                     + " missing");
             environment.println("the recovery turns this directory into that of a full member");
         }
+        if (isClone) {
+            environment.println("makes an unrelated clone, which neither contacts nor stops the old cluster");
+        } else {
+            printReplacement(recovery);
+        }
+        environment.out().flush();
+    }
+
+    private void printReplacement(Recovery recovery) {
         for (Peer peer : recovery.givenUp()) {
             environment.println("gives up member " + peer + ", which can return only as a new member");
         }
         recovery.displacedBy()
                 .ifPresent(other -> environment.println("gives up cluster " + other
                         + ", which has displaced this member and may have newer data: stop its members first"));
-        environment.out().flush();
+        if (givesUpOld) {
+            environment.println("gives up the old cluster: its members stop when they meet the new one,"
+                    + " even if they have a quorum");
+        } else {
+            environment.println("is the old cluster lost, or is this a rehearsal on a copy?");
+            environment.println("  --give-up-old  it is lost: its members stop when they return, even with a quorum");
+            environment.println("  --clone        it stays in use: this becomes an unrelated cluster");
+            environment.println("  neither        old members that return stop, unless this member also runs among"
+                    + " them; then both clusters raise an alarm");
+        }
     }
 
     private void printResult(@Nullable Recovered done, boolean wasWitness) {
@@ -283,6 +323,10 @@ public final class RecoverCommand implements Callable<Integer> {
                     + " then join the other full members and a witness with empty data directories";
         }
         String group = replica.group();
+        if (group == null && isClone) {
+            return "run `pando resume --data " + data + " --listen [HOST]:PORT` with an address of its own to start it,"
+                    + " then join other members with empty data directories; give it no address of the old cluster";
+        }
         return group == null
                 ? "run `pando resume --data " + data + " --listen [HOST]:PORT` or its usual `pando run` to start it,"
                         + " then join other members with empty data directories"

@@ -16,10 +16,11 @@ import java.util.Map;
  * in its handshakes, so that a returning member of a predecessor learns that its cluster was replaced.
  *
  * <p>The operator may also have recovered a copy of the data, as a rehearsal. The member whose data was copied, the
- * <i>original</i>, then still runs in the predecessor, and that cluster must not be replaced.
+ * <i>original</i>, then still runs in the predecessor, and disputes the replacement until an operator gives up the
+ * predecessor.
  *
  * @param predecessors the replaced clusters, oldest first; only the latest {@value #MAX_PREDECESSORS} are kept
- * @param originals by predecessor, the member whose data was recovered; absent once that data is known to be no copy
+ * @param originals by predecessor, the member whose data was recovered; absent once the predecessor is given up
  * @param addresses where the predecessors had members, latest first; only as many are kept as fit into a handshake
  * @apiNote Extension point.
  * @since 0.4

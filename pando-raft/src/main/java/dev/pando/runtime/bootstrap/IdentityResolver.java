@@ -7,6 +7,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.FailureCause;
+import dev.pando.internal.UnknownAddress;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
@@ -153,7 +154,7 @@ final class IdentityResolver {
                 .configuration()
                 .server(identity.member())
                 .map(Server::address)
-                .filter(address -> !address.equals(identity.advertised()))
+                .filter(address -> !address.equals(identity.advertised()) && !UnknownAddress.is(address))
                 .orElse(null);
     }
 }

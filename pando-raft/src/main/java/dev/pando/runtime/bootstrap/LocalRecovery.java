@@ -20,6 +20,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.Failures;
+import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.evolution.CommandRandom;
@@ -74,6 +75,8 @@ public final class LocalRecovery implements Recovery {
     private @Nullable LogStore store;
 
     private boolean acceptsDivergedState;
+    private boolean givesUpOldCluster;
+    private boolean isClone;
     private boolean isClosed;
 
     private interface Opener {
@@ -298,6 +301,25 @@ public final class LocalRecovery implements Recovery {
         acceptsDivergedState = true;
     }
 
+    @Override
+    public void giveUpOldCluster() {
+        checkOnlyDeclaration(isClone);
+        givesUpOldCluster = true;
+    }
+
+    @Override
+    public void makeClone() {
+        checkOnlyDeclaration(givesUpOldCluster);
+        isClone = true;
+    }
+
+    private static void checkOnlyDeclaration(boolean hasOther) {
+        if (hasOther) {
+            throw new IllegalStateException(
+                    "A clone leaves the old cluster running. Call either giveUpOldCluster() or makeClone(), not both.");
+        }
+    }
+
     void checkStateIsAccepted() {
         if (!divergedMachines.isEmpty() && !acceptsDivergedState) {
             throw new InvalidDataException(
@@ -361,13 +383,27 @@ public final class LocalRecovery implements Recovery {
     }
 
     private Identity recoveredIdentity(ClusterId cluster, List<String> lostAddresses) {
-        Server recovered = new Server(member(), formerAddress());
         return identity.withCluster(cluster)
                 .withState(Identity.State.ESTABLISHED)
                 .withAdmission(Admission.NONE)
                 .withWrongSnapshots(Map.of())
                 .withAlarms(List.of())
-                .withAncestry(identity.ancestry().afterRecoveryOf(identity.cluster(), recovered, lostAddresses));
+                .withAncestry(recoveredAncestry(lostAddresses));
+    }
+
+    private Ancestry recoveredAncestry(List<String> lostAddresses) {
+        if (isClone) {
+            return Ancestry.NONE;
+        }
+        Ancestry before = identity.ancestry();
+        Ancestry after = before.afterRecoveryOf(cluster(), new Server(member(), formerAddress()), lostAddresses);
+        if (!givesUpOldCluster) {
+            return after;
+        }
+        // If a running predecessor has stopped this member, the operator gives it up although it runs.
+        boolean overrulesCheck =
+                displacedBy().filter(before.descent()::includes).isPresent();
+        return overrulesCheck ? after.givenUp().checked() : after.givenUp();
     }
 
     /** Builds the write of a configuration with only this member, in a new term. */
@@ -383,9 +419,10 @@ public final class LocalRecovery implements Recovery {
         List<CatalogEntry> machines = known.isEmpty()
                 ? List.of()
                 : known.get(known.size() - 1).configuration().machines();
-        Configuration alone = Configuration.of(new Server(identity.member(), identity.advertised()))
-                .atLevel(level)
-                .withMachines(CommandRandom.reseed(machines, cluster));
+        // A member that starts at a new address probes its former one, which a clone must not do.
+        Server self = isClone ? UnknownAddress.of(member()) : new Server(member(), identity.advertised());
+        Configuration alone =
+                Configuration.of(self).atLevel(level).withMachines(CommandRandom.reseed(machines, cluster));
         LogEntry entry = LogEntry.encode(
                 NodeConfig.GROUP,
                 store.lastIndex() + 1,

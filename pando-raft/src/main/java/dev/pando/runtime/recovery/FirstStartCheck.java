@@ -52,7 +52,7 @@ public final class FirstStartCheck {
         @Override
         public void onSurveyed() {
             if (!node.isStopped()) {
-                resources.identity().setAncestry(ancestry.startedAt(node.advertised()), onSuccess);
+                resources.identity().setAncestry(ancestry.checked(), onSuccess);
             }
         }
     }

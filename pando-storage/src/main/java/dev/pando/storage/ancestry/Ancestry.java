@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param descent the part that all members of the cluster share
  * @param formerAddress on the recovered member, its address in the latest predecessor; empty on every other member
  * @param lostAddresses on the recovered member, the addresses that were declared lost; empty on every other member
- * @param unchecked the number of recoveries since the member last ran, for which {@link #startedAt} has yet to check
- *     whether they were made on a copy. Not maintained on hosts
+ * @param unchecked the number of recoveries since the member last ran, for which it has yet to check whether the
+ *     predecessor still runs. Not maintained on hosts
  * @param displacedBy the cluster that continues instead of the member's own; null unless the member has stopped for
  *     that reason
  */
@@ -90,16 +90,15 @@ public record Ancestry(
                 /* displacedBy= */ null);
     }
 
-    /**
-     * Returns the ancestry after the first start that follows a recovery. If the member starts at its former address,
-     * no original can be running there, so the new predecessors lose their {@linkplain Descent#originals originals}.
-     */
-    public Ancestry startedAt(String address) {
-        Map<ClusterId, MemberId> originals = new LinkedHashMap<>(descent.originals());
-        if (address.equalsIgnoreCase(formerAddress)) {
-            uncheckedPredecessors().forEach(originals::remove);
-        }
-        return withDescent(new Descent(predecessors(), originals, descent.addresses()));
+    /** Returns a copy in which no recovery is unchecked. */
+    public Ancestry checked() {
+        return withDescent(descent);
+    }
+
+    /** Returns a copy in which an operator has given up all predecessors, so that no original can dispute them. */
+    public Ancestry givenUp() {
+        Descent undisputed = new Descent(predecessors(), Map.of(), descent.addresses());
+        return new Ancestry(undisputed, formerAddress, lostAddresses, unchecked, displacedBy);
     }
 
     /** Returns a copy with the descent of a running cluster, in which no recovery is unchecked. */
