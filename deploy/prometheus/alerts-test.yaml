@@ -243,6 +243,28 @@ tests:
         alertname: StateMachinesDiverged
         exp_alerts: []
 
+  - name: an alarm that is not about a divergence is a conflict over a recovery
+    interval: 1m
+    input_series:
+      - series: 'pando_alarms{cluster="a", group="0", member="m1"}'
+        values: 0 1 0
+      - series: 'pando_machines_diverged{cluster="a", group="0", member="m1"}'
+        values: 0 0 0
+      - series: 'pando_alarms{cluster="b", group="0", member="m2"}'
+        values: 0 1 0
+      - series: 'pando_machines_diverged{cluster="b", group="0", member="m2"}'
+        values: 0 1 0
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: RecoveryConflict
+        exp_alerts:
+          - exp_labels: {cluster: a, group: "0", severity: critical}
+            exp_annotations:
+              summary: An old and a recovered cluster both run, and cluster a is one of them. `pando status` shows the alarm, and the command that settles it.
+      - eval_time: 2m
+        alertname: RecoveryConflict
+        exp_alerts: []
+
   - name: an election on a host is no outage, and an outage is not also reported as unready
     interval: 1m
     input_series:

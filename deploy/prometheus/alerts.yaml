@@ -86,6 +86,12 @@ groups:
         annotations:
           summary: "Command results differ between members of cluster {{ $labels.cluster }}. `pando status` shows the alarm. Remove the cause, and run `pando replace-state MEMBER`."
 
+      - alert: RecoveryConflict
+        expr: max by (cluster, group) (pando_alarms) > 0 unless max by (cluster, group) (pando_machines_diverged) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "An old and a recovered cluster both run, and cluster {{ $labels.cluster }} is one of them. `pando status` shows the alarm, and the command that settles it."
+
   # These rules count groups. `pando groups list` names them. Give each set of hosts a scrape job of its own.
   - name: pando-hosts
     rules:

@@ -166,6 +166,9 @@ public interface Member extends AutoCloseable {
      * alarm. The next result that differs raises it again. A member that is down keeps its record, so dismiss the alarm
      * again when that member returns. Succeeds if there is no alarm.
      *
+     * <p>The call also ends the alarm about a {@linkplain Alarm.Kind#RECOVERY_CONFLICT conflict over a recovery}, until
+     * the two clusters meet again.
+     *
      * @throws NotDoneException if the only alarms are about {@linkplain Alarm.Kind#OUTVOTED outvoted} members, which
      *     only {@link #replaceState} or its removal ends; nothing has changed
      * @throws NoLeaderException if no leader is reached in time; nothing has changed
@@ -184,6 +187,30 @@ public interface Member extends AutoCloseable {
      */
     default CompletableFuture<Void> dismissAlarmAsync() {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement dismissAlarmAsync().");
+    }
+
+    /**
+     * Gives up the old cluster from which this cluster was {@linkplain Recovery recovered}, and any before that one.
+     * Each old member then stops permanently when it meets this cluster, with any quorum, and keeps its data. This ends
+     * the {@linkplain Alarm.Kind#RECOVERY_CONFLICT alarm about a conflict}. The call needs no quorum, does not wait for
+     * the old members, and cannot be undone. Succeeds if the old cluster is given up already.
+     *
+     * @throws NotDoneException if this cluster was not recovered, is a clone, or is a group on hosts
+     * @throws OutcomeUnknownException if the request is not confirmed in time, the thread is interrupted (its interrupt
+     *     status stays set), or this member is closed; retry the call
+     * @since 0.5
+     */
+    default void giveUpOldCluster() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement giveUpOldCluster().");
+    }
+
+    /**
+     * Asynchronous form of {@link #giveUpOldCluster}. Cancelling the future stops the wait, not the operation.
+     *
+     * @since 0.5
+     */
+    default CompletableFuture<Void> giveUpOldClusterAsync() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement giveUpOldClusterAsync().");
     }
 
     /**

@@ -482,6 +482,24 @@ public interface PandoClient extends AutoCloseable {
     }
 
     /**
+     * Like {@link Member#giveUpOldCluster}. The connected member needs release 0.5 or later.
+     *
+     * @since 0.5
+     */
+    default void giveUpOldCluster() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement giveUpOldCluster().");
+    }
+
+    /**
+     * Asynchronous form of {@link #giveUpOldCluster}. Cancelling the future stops the wait, not the operation.
+     *
+     * @since 0.5
+     */
+    default CompletableFuture<Void> giveUpOldClusterAsync() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement giveUpOldClusterAsync().");
+    }
+
+    /**
      * Retires a state machine permanently, and waits until the change is committed. All members discard its state and
      * reject its commands and queries, and they no longer have to register it. Its name cannot be used again. Succeeds
      * if the state machine is already retired.

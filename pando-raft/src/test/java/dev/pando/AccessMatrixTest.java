@@ -200,7 +200,7 @@ final class AccessMatrixTest {
         rows.put(new Packet.Reconfigure(1, Reconfiguration.of(new Change.Remove(NO_MEMBER)), false), ADMIN);
         rows.put(new Packet.Reconfigure(1, Reconfiguration.of(new Change.Remove(NO_MEMBER)), true), ADMIN);
         rows.put(new Packet.Transfer(1, NO_MEMBER, false), ADMIN);
-        rows.put(new Packet.SettleAlarm(1, null, false), ADMIN);
+        rows.put(new Packet.SettleAlarm(1, null, false, false), ADMIN);
         rows.put(new Packet.Retire(1, "absent", false), ADMIN);
         rows.put(new Packet.Skip(1, 1), ADMIN);
         rows.put(new Packet.ForceSkip(1, 1), ADMIN);

@@ -27,6 +27,7 @@ import dev.pando.cli.remote.AppendCommand;
 import dev.pando.cli.remote.BackupCommand;
 import dev.pando.cli.remote.CompactCommand;
 import dev.pando.cli.remote.DismissAlarmCommand;
+import dev.pando.cli.remote.GiveUpOldCommand;
 import dev.pando.cli.remote.LeaveCommand;
 import dev.pando.cli.remote.MembersCommand;
 import dev.pando.cli.remote.PostponeDeadlineCommand;
@@ -63,7 +64,7 @@ final class Commands {
     private static final List<String> NAMES = List.of("""
         run start resume join host append tail get put delete list watch quota lock locks unlock elect queue
         counter status members leave remove transfer reconfigure skip postpone-deadline
-        retire replace-state dismiss-alarm groups replace recover backup
+        retire replace-state dismiss-alarm groups replace recover give-up-old backup
         compact verify dump export repair certs access shell completion version help
         """.split("\\s"));
 
@@ -155,6 +156,7 @@ final class Commands {
             case "postpone-deadline" -> new PostponeDeadlineCommand(environment);
             case "retire" -> new RetireCommand(environment);
             case "replace-state" -> new ReplaceStateCommand(environment);
+            case "give-up-old" -> new GiveUpOldCommand(environment);
             case "dismiss-alarm" -> new DismissAlarmCommand(environment);
             case "groups" -> new GroupsCommand();
             case "replace" -> new MemberCommand.Replace(environment);

@@ -54,7 +54,7 @@ final class Overview {
           postpone-deadline  Postpone the deadline that halted a state machine
           retire       Retire a state machine permanently
           replace-state  Replace the state of a member that has diverged
-          dismiss-alarm  Dismiss the alarm about a disputed result
+          dismiss-alarm  Dismiss the alarm about a disputed result or a recovery
           groups       List, create, delete, rebalance and drain the groups of hosts
           certs        Create a certificate authority and TLS certificates
           access       Test an access file, or create a token for it
@@ -64,6 +64,7 @@ final class Overview {
           export       Write the data to a backup file
           repair       Run crash recovery
           recover      Create a new cluster after a quorum is permanently lost
+          give-up-old  Stop the old cluster that a recovery has replaced
         """;
 
     private Overview() {}

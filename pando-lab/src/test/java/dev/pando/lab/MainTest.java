@@ -40,6 +40,7 @@ final class MainTest {
             "retire",
             "replace-state",
             "dismiss-alarm",
+            "give-up-old",
             "compact",
             "verify",
             "dump",

@@ -97,13 +97,20 @@ public record AdminOperation(
     }
 
     public static AdminOperation stateReplacement(MemberId member) {
-        String failure = "The state of member " + member.brief() + " was not replaced";
-        return new AdminOperation(failure, true, false, false, id -> new Packet.SettleAlarm(id, member, false));
+        return settlement("The state of member " + member.brief() + " was not replaced", member, false);
     }
 
     public static AdminOperation alarmDismissal() {
+        return settlement("The alarm was not dismissed", null, false);
+    }
+
+    public static AdminOperation givingUpOldCluster() {
+        return settlement("No cluster was given up", null, true);
+    }
+
+    private static AdminOperation settlement(String failure, @Nullable MemberId replaced, boolean givesUpOld) {
         return new AdminOperation(
-                "The alarm was not dismissed", true, false, false, id -> new Packet.SettleAlarm(id, null, false));
+                failure, true, false, false, id -> new Packet.SettleAlarm(id, replaced, givesUpOld, false));
     }
 
     /** Returns the protocol level that a connection needs for a request. */

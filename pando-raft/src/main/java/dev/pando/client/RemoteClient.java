@@ -359,6 +359,16 @@ public final class RemoteClient implements PandoClient {
     }
 
     @Override
+    public void giveUpOldCluster() {
+        awaitAdminOperation(AdminOperation.givingUpOldCluster());
+    }
+
+    @Override
+    public CompletableFuture<Void> giveUpOldClusterAsync() {
+        return runAdmin(AdminOperation.givingUpOldCluster());
+    }
+
+    @Override
     public void retire(String machine) {
         guards.machineCalls.check();
         awaitAdminOperation(AdminOperation.retirement(machine));

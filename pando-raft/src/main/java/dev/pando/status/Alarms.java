@@ -12,16 +12,21 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Presents {@link Dispute}s as alarms: one for each outvoted member, and one for all other disputes. Stateless. */
+/**
+ * Presents {@link RecoveryConflict}s and {@link Dispute}s as alarms: one for each conflict, one for each outvoted
+ * member, and one for all other disputes. Stateless.
+ */
 public final class Alarms {
     private Alarms() {}
 
     /** @param machines supplies the names of the state machines */
-    public static List<Alarm> of(List<Dispute> disputes, Optional<MachinesStatus> machines) {
-        if (disputes.isEmpty()) {
+    public static List<Alarm> of(
+            List<RecoveryConflict> conflicts, List<Dispute> disputes, Optional<MachinesStatus> machines) {
+        if (conflicts.isEmpty() && disputes.isEmpty()) {
             return List.of();
         }
         List<Alarm> alarms = new ArrayList<>();
+        conflicts.stream().filter(RecoveryConflict::isRaised).map(Alarms::of).forEach(alarms::add);
         for (MemberId member : outvoted(disputes)) {
             List<Dispute> own = disputes.stream()
                     .filter(dispute -> dispute.outvotes(member))
@@ -37,6 +42,22 @@ public final class Alarms {
             alarms.add(disputed(open, machines));
         }
         return alarms;
+    }
+
+    private static Alarm of(RecoveryConflict conflict) {
+        List<MemberId> members = List.of(conflict.original());
+        String original = conflict.original().brief();
+        if (conflict.isRivalRecovered()) {
+            String message = "Cluster " + conflict.rival() + " was recovered from the data of member " + original
+                    + ", which also runs in this cluster. Both clusters may accept writes. To keep the recovered"
+                    + " cluster, run `pando give-up-old` through one of its members. To keep this one, stop the"
+                    + " recovered cluster's members, and then dismiss the alarm.";
+            return new Alarm(Alarm.Kind.RECOVERY_CONFLICT, members, message, "pando dismiss-alarm");
+        }
+        String message = "This cluster was recovered from the data of member " + original + ", which also runs in the"
+                + " old cluster " + conflict.rival() + ". Both clusters may accept writes. If this cluster is only a"
+                + " rehearsal, stop its members. Otherwise give up the old cluster.";
+        return new Alarm(Alarm.Kind.RECOVERY_CONFLICT, members, message, "pando give-up-old");
     }
 
     private static Set<MemberId> outvoted(List<Dispute> disputes) {

@@ -113,6 +113,18 @@ public final class PeerReport {
     /** Since 0.5. No voter has confirmed the results that the sender has replayed. Absent: nothing waits for that. */
     public static final ReportField<Boolean> REPLAYING = declare(flag("health.replaying"));
 
+    // Recovery
+
+    /** Since 0.5. The sender's raised and dismissed conflicts over a recovery. Absent: it knows of none. */
+    public static final ReportField<List<RecoveryConflict>> CONFLICTS = declare(list(
+            "alarm.conflict.",
+            32,
+            each -> Map.entry(String.join(".", each.key()), each.changes()),
+            RecoveryConflict::of));
+
+    /** Since 0.5. The sender's cluster has given up all its predecessors. Absent: the handshake's descent counts. */
+    public static final ReportField<Boolean> OLD_GIVEN_UP = declare(flag("recovery.oldGivenUp"));
+
     // A leader's offer of a snapshot to its witnesses
 
     /** Since 0.4. The index of the leader's snapshot; 0 if it has none. Absent: there is no offer. */

@@ -171,7 +171,7 @@ public final class StatusPackets {
                 spareVoters(report),
                 AccessReports.ofSender(reply),
                 AccessReports.ofPeers(reply),
-                Alarms.of(report.get(PeerReport.DISPUTES), s.machines()));
+                Alarms.of(report.get(PeerReport.CONFLICTS), report.get(PeerReport.DISPUTES), s.machines()));
     }
 
     /** Converts a packet, estimating the spare voters from its members. */

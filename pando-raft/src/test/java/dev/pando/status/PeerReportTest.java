@@ -55,6 +55,12 @@ final class PeerReportTest {
                     List.of(new Dispute(3, new MemberId(0, 0xab), new MemberId(0, 0xcd), 4)),
                     "alarm.dispute.3." + MEMBER + ".000000000000000000000000000000cd",
                     4),
+            sample(
+                    PeerReport.CONFLICTS,
+                    List.of(new RecoveryConflict(new ClusterId(0, 0xcd), true, new MemberId(0, 0xab), 3)),
+                    "alarm.conflict.000000000000000000000000000000cd.new." + MEMBER,
+                    3),
+            sample(PeerReport.OLD_GIVEN_UP, true, "recovery.oldGivenUp", 1),
             sample(PeerReport.DISPUTED, true, "health.disputed", 1),
             sample(PeerReport.SUSPECT_INDEX, 8L, "health.suspectIndex", 8),
             sample(PeerReport.OFFERED_SNAPSHOT, 0L, "health.offeredSnapshot", 0),

@@ -390,14 +390,16 @@ public sealed interface Packet {
     record Retire(long requestId, String machine, boolean forwarded) implements Packet {}
 
     /**
-     * Replaces a member's state by the leader's, or dismisses the alarm about a divergence. Safe to retry. Answered by
+     * Settles an alarm: replaces a member's state, gives up an old cluster, or dismisses. Safe to retry. Answered by
      * {@link Done} or {@link Refused}. It needs no protocol level, because an alarm must also be settled in a cluster
      * that is held at an old one. The sender first checks in the receiver's status that it supports the request.
      *
-     * @param replaced the member whose state is wrong; null to dismiss the alarm
+     * @param replaced the member whose state is wrong; null for the other two operations
+     * @param givesUpOld whether to give up the clusters from which the receiver's cluster was recovered
      * @since 0.5
      */
-    record SettleAlarm(long requestId, @Nullable MemberId replaced, boolean forwarded) implements Packet {}
+    record SettleAlarm(long requestId, @Nullable MemberId replaced, boolean givesUpOld, boolean forwarded)
+            implements Packet {}
 
     /** Confirms that a request has taken effect. Needs protocol level 2. */
     record Done(long requestId) implements Packet {}

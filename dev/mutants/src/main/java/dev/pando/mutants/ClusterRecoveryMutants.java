@@ -32,12 +32,9 @@ final class ClusterRecoveryMutants {
                     "A recovered member starts although a majority of its old cluster runs.",
                     RAFT.edit("runtime/recovery/FirstStartCheck", "if (!hasServed(node)) {", "if (false) {")),
             mutant(
-                    "recovery-copy-keeps-serving",
-                    "A recovered copy that started alone goes on beside its original.",
-                    RAFT.edit(
-                            "runtime/recovery/PredecessorWatch",
-                            "if (hasQuorum && survey.hasOriginal(predecessor)) {",
-                            "if (false) {")),
+                    "recovery-conflict-has-no-alarm",
+                    "A recovered cluster raises no alarm although its original runs.",
+                    RAFT.edit("runtime/recovery/PredecessorWatch", "alarm.raise(predecessor, original, address);", "")),
             mutant(
                     "recovery-client-takes-first-cluster",
                     "A new client uses whichever cluster responds first.",

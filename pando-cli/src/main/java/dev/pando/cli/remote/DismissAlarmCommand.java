@@ -12,6 +12,7 @@ import picocli.CommandLine.Option;
             "Ends the alarm about a disputed result, and keeps every member's state. The next result that differs"
                     + " raises the alarm again. It does not end the alarm about an outvoted member,"
                     + " which needs `pando replace-state`.",
+            "Also ends the alarm about a conflict with a recovered cluster, until the two clusters meet again.",
             "With --json: one object with dismissed (true)."
         })
 public final class DismissAlarmCommand extends RemoteCommand {
@@ -29,7 +30,7 @@ public final class DismissAlarmCommand extends RemoteCommand {
             hadAlarm = !connected.status().alarms().isEmpty();
             runOnMachine(connected::dismissAlarm);
         }
-        String text = hadAlarm ? "the dispute is dismissed, and every member keeps its state" : "there is no alarm";
+        String text = hadAlarm ? "the alarm is dismissed, and every member keeps its state" : "there is no alarm";
         environment.println(json ? Json.line(Json.object().put("dismissed", true)) : text);
     }
 }

@@ -1,6 +1,7 @@
 package dev.pando.cli.remote;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Alarm;
 import dev.pando.Members;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.PandoClient;
@@ -101,8 +102,9 @@ public final class ReplaceStateCommand extends RemoteCommand {
         while (pollsLeft > 0) {
             boolean unused = new CountDownLatch(1).await(POLL_MS, TimeUnit.MILLISECONDS);
             Status status = connected.status();
-            boolean isNamed =
-                    status.alarms().stream().anyMatch(alarm -> alarm.members().contains(id));
+            boolean isNamed = status.alarms().stream()
+                    .filter(alarm -> alarm.kind() != Alarm.Kind.RECOVERY_CONFLICT)
+                    .anyMatch(alarm -> alarm.members().contains(id));
             if (isIn(status, id, Set.of("unreachable"))) {
                 return false;
             }

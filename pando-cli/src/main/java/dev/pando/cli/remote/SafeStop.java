@@ -114,8 +114,10 @@ final class SafeStop {
         List<MemberStatus> remaining = status.members().stream()
                 .filter(member -> Roles.isVoter(member.role()) && !member.id().equals(stopping))
                 .toList();
+        boolean hasDivergence =
+                status.alarms().stream().anyMatch(alarm -> alarm.kind() != Alarm.Kind.RECOVERY_CONFLICT);
         return isHealthy(status, stopping)
-                && (!remaining.isEmpty() || !status.alarms().isEmpty())
+                && (!remaining.isEmpty() || hasDivergence)
                 && remaining.stream().allMatch(MemberStatus::isWitness);
     }
 

@@ -132,14 +132,24 @@ function haltRemedy(machine) {
   return "Remove the cause, and restart the member.";
 }
 
+/** By kind of alarm: its title, and what to do before running its command. */
+const ALARM_TEXTS = {
+  outvoted: ["a member has diverged", "Remove the cause"],
+  disputed: ["the members' results differ", "Remove the cause, choose the member whose state is wrong"],
+  recovery_conflict: ["an old and a recovered cluster both run", "Decide which cluster continues"],
+};
+
 /** A leader of an older version reports no alarms, so the member that serves the page adds its own. */
 function alarms(status, own) {
-  return (status.alarms?.length ? status.alarms : (own.alarms ?? [])).map((alarm) => ({
-    level: "bad",
-    title: `Alarm: ${alarm.kind === "outvoted" ? "a member has diverged" : "the members' results differ"}`,
-    detail: printable(alarm.message),
-    remedy: `${alarm.kind === "outvoted" ? "Remove the cause" : "Remove the cause, choose the member whose state is wrong"}, and run: ${printable(alarm.command)}`,
-  }));
+  return (status.alarms?.length ? status.alarms : (own.alarms ?? [])).map((alarm) => {
+    const [title, preparation] = ALARM_TEXTS[alarm.kind];
+    return {
+      level: "bad",
+      title: `Alarm: ${title}`,
+      detail: printable(alarm.message),
+      remedy: `${preparation}, and run: ${printable(alarm.command)}`,
+    };
+  });
 }
 
 /** Reports the members whose halt the leader knows of, but whose details only their own consoles have. */

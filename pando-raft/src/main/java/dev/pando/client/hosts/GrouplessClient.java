@@ -172,6 +172,16 @@ abstract class GrouplessClient implements PandoClient {
     }
 
     @Override
+    public final void giveUpOldCluster() {
+        throw noGroup();
+    }
+
+    @Override
+    public final CompletableFuture<Void> giveUpOldClusterAsync() {
+        return CompletableFuture.failedFuture(noGroup());
+    }
+
+    @Override
     public final void retire(String machine) {
         throw noGroup();
     }

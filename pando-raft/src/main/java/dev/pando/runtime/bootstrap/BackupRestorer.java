@@ -68,6 +68,11 @@ public final class BackupRestorer implements AutoCloseable {
         }
     }
 
+    /** Returns the cluster from which the backup was taken. */
+    ClusterId sourceCluster() {
+        return summary.cluster();
+    }
+
     /** @throws InvalidDataException if a state machine's code is older than its version in the backup */
     BackupRestorer checkVersions(RaftOptions options) {
         String outdated = MachineRegistry.outdated(summary.machines(), new MachineRegistry(options.machines()).refs());

@@ -15,6 +15,7 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.argument.PeerList;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
+import dev.pando.internal.descent.RestoredIds;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.catalog.StartupCheck;
@@ -343,6 +344,9 @@ public final class MemberBootstrap {
             MemberId member = new MemberId(environment.random(), environment.random());
             ClusterId cluster = environment.newCluster();
             try (BackupRestorer restorer = new BackupRestorer(directory, backup, config.highestLevel())) {
+                if (environment.groupName() == null) { // a host has chosen the id of its group
+                    cluster = RestoredIds.of(cluster, restorer.sourceCluster());
+                }
                 restorer.checkVersions(options)
                         .advancing(advanceBy, options, environment)
                         .run(member, cluster, advertised);

@@ -2,7 +2,6 @@ package dev.pando.runtime.context;
 
 import dev.pando.Raft;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
@@ -12,9 +11,11 @@ import dev.pando.storage.ancestry.Ancestry;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.event.Level;
 
 /**
@@ -91,13 +92,13 @@ public final class IdentityStore {
         }
     }
 
-    Descent descent() {
-        return identity.ancestry().descent();
+    public Ancestry ancestry() {
+        return identity.ancestry();
     }
 
-    /** Saves the record of recoveries, and then runs a task. If the disk is full, the next start renews the record. */
+    /** Saves the record of recoveries, and then runs a task on the node's loop. On a full disk, it does, and retries. */
     public void setAncestry(Ancestry ancestry, Runnable then) {
-        save(identity.withAncestry(ancestry), then, full -> then.run());
+        saveOrRetry(identity.withAncestry(ancestry), then);
     }
 
     /** Records that the member's cluster has given way to another one, and returns the new identity. */
@@ -158,9 +159,16 @@ public final class IdentityStore {
                 .anyMatch(each -> each != null && each.machine() == machine && each.outvotes(member()));
     }
 
-    /** Saves the alarms, and then runs a task on the node's loop. On a full disk, it runs the task, and retries. */
-    public void setAlarms(List<String> lines, Runnable then) {
-        save(identity.withAlarms(lines), then, full -> {
+    /** Replaces some lines of the alarms, and saves them like {@link #setAncestry}. */
+    public void replaceAlarms(Predicate<String> isReplaced, List<String> lines, Runnable then) {
+        List<String> all = new ArrayList<>(alarms());
+        all.removeIf(isReplaced);
+        all.addAll(lines);
+        saveOrRetry(identity.withAlarms(all), then);
+    }
+
+    private void saveOrRetry(Identity changed, Runnable then) {
+        save(changed, then, full -> {
             saveLater();
             then.run();
         });

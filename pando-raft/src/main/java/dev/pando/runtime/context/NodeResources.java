@@ -49,6 +49,6 @@ public record NodeResources(
 
     /** Returns the record that the member sends in its handshakes. A host's replica sends none. Any thread. */
     public Descent descent() {
-        return environment.groupName() == null ? identity.descent() : Descent.NONE;
+        return environment.groupName() == null ? identity.ancestry().descent() : Descent.NONE;
     }
 }

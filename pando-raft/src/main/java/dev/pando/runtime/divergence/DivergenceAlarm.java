@@ -123,7 +123,7 @@ public final class DivergenceAlarm {
         if (replacedIndex != 0) {
             lines.add(REPLACED + replacedIndex);
         }
-        identity.setAlarms(lines, then);
+        identity.replaceAlarms(line -> line.startsWith(REPLACED) || Dispute.parse(line) != null, lines, then);
     }
 
     /** Returns the open disputes that this member has stored or was sent. */

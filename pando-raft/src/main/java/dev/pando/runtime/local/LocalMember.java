@@ -226,6 +226,17 @@ public final class LocalMember implements Member, AccessControlled {
     }
 
     @Override
+    public void giveUpOldCluster() {
+        loops.guard.check();
+        AdminCall.await(giveUpOldClusterAsync(), timeoutMs);
+    }
+
+    @Override
+    public CompletableFuture<Void> giveUpOldClusterAsync() {
+        return runAdmin(AdminOperation.givingUpOldCluster(), timeoutMs);
+    }
+
+    @Override
     public void retire(String machine) {
         loops.guard.check();
         AdminCall.await(retireAsync(machine), timeoutMs);

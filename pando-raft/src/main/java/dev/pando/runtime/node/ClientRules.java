@@ -117,6 +117,9 @@ final class ClientRules {
     }
 
     private static String describe(SettleAlarm request) {
+        if (request.givesUpOld()) {
+            return "give up old cluster";
+        }
         return request.replaced() == null ? "dismiss alarm" : "replace state of member " + request.replaced();
     }
 

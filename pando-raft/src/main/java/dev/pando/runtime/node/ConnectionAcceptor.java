@@ -5,7 +5,6 @@ import dev.pando.access.Caller;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.channel.ClientShare;
 import dev.pando.internal.channel.ClientShare.Resource;
@@ -86,10 +85,11 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
     private static Verdict.@Nullable Refusal check(RaftNode target, Hello hello) {
         ClusterId cluster = target.cluster();
         MemberId sender = hello.sender();
-        Descent descent = target.descent();
-        if (descent.includes(hello.cluster())) {
+        if (target.descent().includes(hello.cluster())) {
+            // A client that is told that its cluster is superseded never uses that cluster again.
+            boolean isInConflict = target.components().conflictAlarm.isRival(hello.cluster());
             return new Verdict.Refusal(
-                    descent.supersedes(hello.cluster()) ? Verdict.Code.SUPERSEDED : Verdict.Code.OTHER_CLUSTER,
+                    isInConflict ? Verdict.Code.OTHER_CLUSTER : Verdict.Code.SUPERSEDED,
                     "Member " + target.self().brief() + " belongs to cluster " + cluster + ", not to cluster "
                             + hello.cluster() + ", from which that was recovered.");
         }

@@ -312,6 +312,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
         }
         return new PeerReport.Builder()
                 .set(PeerReport.DISPUTES, components.alarm.disputes())
+                .set(PeerReport.CONFLICTS, components.conflictAlarm.conflicts())
                 .addTo(status);
     }
 

@@ -41,6 +41,7 @@ import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.runtime.quiescence.Quiescence;
+import dev.pando.runtime.recovery.ConflictAlarm;
 import dev.pando.runtime.recovery.RecoveryGuard;
 import dev.pando.runtime.repair.AlarmRequests;
 import dev.pando.runtime.repair.HaltedCompaction;
@@ -105,6 +106,8 @@ public final class NodeComponents {
 
     /** Null if the member is a host's replica. */
     final @Nullable RecoveryGuard recoveryGuard;
+
+    final ConflictAlarm conflictAlarm;
 
     final LogUsage usage;
     final SeedWriteGate seedGate;
@@ -191,8 +194,10 @@ public final class NodeComponents {
         validator =
                 new CommandValidator(node, registry, registrations, usage, health, level, versions, loops.codecCalls);
         dialer = new PeerDialer(node, resources, level);
-        recoveryGuard =
-                resources.environment().groupName() == null ? new RecoveryGuard(node, resources, dialer, peers) : null;
+        conflictAlarm = new ConflictAlarm(node, resources, () -> pushReport(node));
+        recoveryGuard = resources.environment().groupName() == null
+                ? new RecoveryGuard(node, resources, dialer, peers, conflictAlarm)
+                : null;
         repairCoordinator = new RepairCoordinator(node, resources, monitor, dialer, pipeline, this::machines);
         applier = new Applier(loops.node, loops.reader, store, node.core()::durableIndex, pipeline, repairCoordinator);
         priorityMonitor = new LeaderPriorityMonitor(node, peers, health, catalog::lacksUsedMachine);
@@ -246,8 +251,8 @@ public final class NodeComponents {
                 ? null
                 : new DivergenceDetector(node, resources, peers, monitor, machines, alarm, readiness::hasCaughtUpOnce);
         stateRepair = machines == null ? null : new StateRepair(node, poller, machines, alarm);
-        alarmRequests =
-                new AlarmRequests(node, peers, poller, health, requests, alarm, machines, () -> pushReport(node));
+        alarmRequests = new AlarmRequests(
+                node, peers, poller, health, requests, alarm, conflictAlarm, machines, () -> pushReport(node));
         witnessSource = new WitnessSource(node, resources, health, machines, alarm);
         skips = new SkipHandler(node, machines, requests, memberSession);
 

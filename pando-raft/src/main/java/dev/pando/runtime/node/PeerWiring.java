@@ -15,6 +15,7 @@ import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +90,7 @@ final class PeerWiring implements PeerConnections.Connector, PeerConnections.Lis
     /** Continues the decisions that depend on another member's status. */
     private void onStatusOf(MemberId member) {
         components.alarm.onStatusOf(member);
+        components.conflictAlarm.onReport(Objects.requireNonNull(components.poller.of(member)));
         components.voterChecks.update();
         components.configChanges.retry();
         if (components.stateRepair != null) {

@@ -88,6 +88,12 @@ final class StateChangeNotifier {
      */
     private void connect() {
         List<Server> now = core.acquaintances();
+        boolean isListed = now.stream().anyMatch(server -> server.id().equals(node.self()));
+        if (!isListed && knownServers.isEmpty()) {
+            // A joining member is replaying old configurations. After a restore or in a clone, those list the
+            // addresses of another cluster. The leader's own connection is enough to catch up.
+            return;
+        }
         List<Server> both = new ArrayList<>(now);
         for (Server server : knownServers) {
             if (now.stream().noneMatch(other -> other.id().equals(server.id()))) {

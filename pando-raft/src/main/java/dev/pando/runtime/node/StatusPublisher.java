@@ -26,6 +26,7 @@ import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.status.Alarms;
 import dev.pando.status.Dispute;
 import dev.pando.status.PeerReport;
+import dev.pando.status.RecoveryConflict;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
 import java.util.List;
@@ -76,6 +77,7 @@ public final class StatusPublisher {
             long waitingAppends,
             Map<String, Versions> versions,
             Map<MemberId, AccessStatus> peerAccess,
+            List<RecoveryConflict> conflicts,
             List<Dispute> disputes) {}
 
     StatusPublisher(NodeContext node, NodeComponents components, Notifier notifier, AccessControl access) {
@@ -144,7 +146,7 @@ public final class StatusPublisher {
                 seen.spareVoters,
                 access.status(),
                 isComplete ? seen.peerAccess : Map.of(),
-                Alarms.of(seen.disputes, machines));
+                Alarms.of(seen.conflicts, seen.disputes, machines));
     }
 
     /** May be called from any thread. */
@@ -295,6 +297,7 @@ public final class StatusPublisher {
                 0,
                 last.versions,
                 Map.of(),
+                last.conflicts,
                 last.disputes);
         readiness.stopped(obstacle);
         leadership.update();
@@ -343,6 +346,7 @@ public final class StatusPublisher {
                 Quorum.isQuorum(node.configuration(), id -> id.equals(node.self()) || components.peers.isOpen(id)));
         components.witnessSource.addTo(report);
         components.alarm.addTo(report);
+        components.conflictAlarm.addTo(report);
         report.set(PeerReport.REPLAYING, components.isReplaying());
         if (components.stateRepair != null) {
             components.stateRepair.addTo(report);
@@ -377,6 +381,7 @@ public final class StatusPublisher {
                 components.memberSession.size(),
                 components.versions.status(),
                 peerAccess(),
+                components.conflictAlarm.conflicts(),
                 disputes);
     }
 

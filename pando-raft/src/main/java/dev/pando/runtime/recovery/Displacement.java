@@ -6,6 +6,7 @@ import dev.pando.internal.FailureCause;
 import dev.pando.internal.MemberRemedy;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.storage.ancestry.Ancestry;
 import dev.pando.storage.directory.Identity;
 import java.nio.file.Path;
 
@@ -27,11 +28,15 @@ public final class Displacement {
 
     /** Returns the failure with which the member stops, and with which each later start fails. */
     public static InvalidDataException failure(Identity displaced, Path directory) {
+        Ancestry ancestry = displaced.ancestry();
+        boolean hasMetPredecessor = ancestry.predecessors().contains(ancestry.displacedBy());
+        String alternative = hasMetPredecessor
+                ? " To keep this data instead, run `pando recover` on the directory again: with --clone for a"
+                        + " rehearsal, or with --give-up-old to stop the other cluster."
+                : " But if the other cluster is the wrong one, such as a rehearsal on a copy, keep the directory: stop"
+                        + " that cluster's members, and run `pando recover` on this cluster's member with the latest log.";
         return FailureCause.invalidData(
                 FailureCause.Kind.DISPLACED,
-                displaced.refusal(directory) + " " + MemberRemedy.REJOIN.text()
-                        + " But if the other cluster is the wrong one, such as a rehearsal on a copy, keep the"
-                        + " directory: stop that cluster's members, and run `pando recover` on this cluster's member"
-                        + " with the latest log.");
+                displaced.refusal(directory) + " " + MemberRemedy.REJOIN.text() + alternative);
     }
 }

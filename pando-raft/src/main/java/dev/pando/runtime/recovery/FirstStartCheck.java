@@ -4,6 +4,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.storage.ancestry.Ancestry;
+import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,7 +33,8 @@ public final class FirstStartCheck {
     private record Decision(NodeContext node, NodeResources resources, Ancestry ancestry, Runnable onSuccess)
             implements PredecessorSurvey.Observer {
         @Override
-        public void onFound(PredecessorSurvey survey, String address, ClusterId predecessor) {
+        public void onFound(PredecessorSurvey survey, String address, Packet.StatusReply status) {
+            ClusterId predecessor = status.cluster();
             // Only the recoveries since this member last ran count. Their predecessors are the "unchecked" ones.
             if (isAlive(survey, predecessor) && ancestry.uncheckedPredecessors().contains(predecessor)) {
                 Displacement.stop(node, resources, predecessor);
@@ -40,13 +42,13 @@ public final class FirstStartCheck {
         }
 
         private boolean isAlive(PredecessorSurvey survey, ClusterId predecessor) {
-            if (survey.hasMajority(predecessor) || survey.hasOriginal(predecessor)) {
+            if (survey.statuses().hasMajority(predecessor) || survey.hasOriginal(predecessor)) {
                 return true;
             }
             // One member's report of a quorum can be an election timeout old. It counts only if this member has a new
             // address, which suggests that its data is a copy.
             boolean mayBeCopy = !node.advertised().equalsIgnoreCase(ancestry.formerAddress());
-            return mayBeCopy && survey.canCommit(predecessor);
+            return mayBeCopy && survey.statuses().canCommit(predecessor);
         }
 
         @Override

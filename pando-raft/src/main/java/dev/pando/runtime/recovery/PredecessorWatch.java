@@ -2,11 +2,14 @@ package dev.pando.runtime.recovery;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
+import dev.pando.core.membership.MemberId;
+import dev.pando.internal.descent.Statuses;
 import dev.pando.internal.loop.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.storage.ancestry.Ancestry;
+import dev.pando.transport.Packet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -16,10 +19,8 @@ import java.util.Set;
  * therefore polls the old addresses. It sends its handshake to each member that it finds, which makes that member's
  * {@link SuccessorCheck} run.
  *
- * <p>The poll may instead find the original: the very member from whose data this cluster was recovered. If the
- * original's cluster has a quorum, this cluster was made from a copy, and this member stops. An original without a
- * quorum stops nothing, because it may be a lost host that returns long after the recovery. Runs on the node's event
- * loop.
+ * <p>The poll may also find the original: the very member from whose data this cluster was recovered. Unless the
+ * predecessor is given up, that raises the {@link ConflictAlarm}. Runs on the node's event loop.
  */
 public final class PredecessorWatch {
     /** The number of rounds, one per election timeout, after which polling slows down if it has found nothing. */
@@ -31,6 +32,7 @@ public final class PredecessorWatch {
     private final NodeContext node;
     private final NodeResources resources;
     private final PeerDialer dialer;
+    private final ConflictAlarm alarm;
     private final LogThrottle throttle;
 
     /** Where members of other clusters were seen since the last round. */
@@ -38,10 +40,11 @@ public final class PredecessorWatch {
 
     private long roundsWithoutFinding;
 
-    public PredecessorWatch(NodeContext node, NodeResources resources, PeerDialer dialer) {
+    public PredecessorWatch(NodeContext node, NodeResources resources, PeerDialer dialer, ConflictAlarm alarm) {
         this.node = node;
         this.resources = resources;
         this.dialer = dialer;
+        this.alarm = alarm;
         this.throttle = new LogThrottle(node.loop());
     }
 
@@ -51,10 +54,12 @@ public final class PredecessorWatch {
         }
     }
 
-    /** Stores the list of predecessors that another member of this cluster has sent, unless this member has one. */
+    /** Stores what another member of this cluster knows of the predecessors, if that is new to this member. */
     public void adopt(Descent descent) {
         if (resources.descent().isEmpty()) {
             resources.identity().setAncestry(Ancestry.NONE.withDescent(descent), this::start);
+        } else if (ConflictAlarm.isGivenUp(descent)) {
+            alarm.onGivenUpElsewhere();
         }
     }
 
@@ -81,12 +86,18 @@ public final class PredecessorWatch {
 
     private final class Round implements PredecessorSurvey.Observer {
         @Override
-        public void onFound(PredecessorSurvey survey, String address, ClusterId predecessor) {
+        public void onFound(PredecessorSurvey survey, String address, Packet.StatusReply status) {
             roundsWithoutFinding = 0;
-            boolean hasQuorum = survey.canCommit(predecessor) || survey.hasMajority(predecessor);
-            if (hasQuorum && survey.hasOriginal(predecessor)) {
-                Displacement.stop(node, resources, predecessor);
+            ClusterId predecessor = status.cluster();
+            MemberId original = resources.descent().originals().get(predecessor);
+            if (original != null
+                    && (original.equals(status.self()) || Statuses.reportsConflict(status, node.cluster()))) {
+                alarm.raise(predecessor, original, address);
+                dialer.announce(address);
                 return;
+            }
+            if (alarm.isRival(predecessor)) {
+                return; // that member does not know of the conflict yet, and would stop if the original is down
             }
             dialer.announce(address);
             if (throttle.isDue()) {

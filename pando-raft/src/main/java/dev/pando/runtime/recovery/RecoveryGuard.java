@@ -24,11 +24,12 @@ public final class RecoveryGuard {
     private final SuccessorCheck successors;
     private final RemovalInquiry removal;
 
-    public RecoveryGuard(NodeContext node, NodeResources resources, PeerDialer dialer, PeerLinks peers) {
+    public RecoveryGuard(
+            NodeContext node, NodeResources resources, PeerDialer dialer, PeerLinks peers, ConflictAlarm alarm) {
         this.node = node;
         this.resources = resources;
-        this.predecessors = new PredecessorWatch(node, resources, dialer);
-        this.successors = new SuccessorCheck(node, resources, dialer, peers);
+        this.predecessors = new PredecessorWatch(node, resources, dialer, alarm);
+        this.successors = new SuccessorCheck(node, resources, dialer, peers, alarm);
         this.removal = new RemovalInquiry(node, resources.environment().transport(), dialer);
     }
 
@@ -49,7 +50,7 @@ public final class RecoveryGuard {
         if (isFromPredecessor) {
             node.executeUnlessStopped(() -> predecessors.suspect(hello.address()));
         } else if (isFromSuccessor) {
-            node.executeUnlessStopped(() -> successors.met(hello.cluster(), descent));
+            node.executeUnlessStopped(() -> successors.met(hello.cluster(), descent, hello.address()));
         } else if (!descent.isEmpty() && hello.cluster().equals(node.cluster())) {
             node.executeUnlessStopped(() -> predecessors.adopt(descent));
         }

@@ -5,7 +5,6 @@ import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.descent.AddressSweep;
-import dev.pando.internal.loop.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.PeerLinks;
@@ -20,9 +19,10 @@ import java.util.Set;
  * While this member was away, an operator may have {@linkplain dev.pando.runtime.recovery recovered} a new cluster, the
  * successor, from another member's data. This class stops this member when it meets that successor.
  *
- * <p>If the recovered member started at a new address, its data may be just a copy, as in a rehearsal. This member then
- * first looks in its own cluster for the original, the member whose data was used. If the original still runs, this
- * member only logs a warning. Runs on the node's event loop.
+ * <p>Unless the operator has given up this cluster, the recovered data may be just a copy, as in a rehearsal. This
+ * member therefore first looks in its own cluster for the original, the member whose data was used. If the original
+ * runs, or has run since the recovery, this member raises the {@link ConflictAlarm} and continues. Runs on the node's
+ * event loop.
  */
 public final class SuccessorCheck {
     /** The number of probes, spread over one election timeout, sent to a process that is still starting. */
@@ -32,16 +32,20 @@ public final class SuccessorCheck {
     private final NodeResources resources;
     private final PeerDialer dialer;
     private final PeerLinks peers;
-    private final LogThrottle throttle;
+    private final ConflictAlarm alarm;
     private final Set<String> addressesBeingInspected = new HashSet<>();
-    private final Set<MemberId> originalsBeingSought = new HashSet<>();
+    private final Set<ClusterId> successorsInDoubt = new HashSet<>();
 
-    public SuccessorCheck(NodeContext node, NodeResources resources, PeerDialer dialer, PeerLinks peers) {
+    /** A successor that was met at an address, and the member of this cluster from whose data it was recovered. */
+    private record Successor(ClusterId cluster, String address, MemberId original) {}
+
+    public SuccessorCheck(
+            NodeContext node, NodeResources resources, PeerDialer dialer, PeerLinks peers, ConflictAlarm alarm) {
         this.node = node;
         this.resources = resources;
         this.dialer = dialer;
         this.peers = peers;
-        this.throttle = new LogThrottle(node.loop());
+        this.alarm = alarm;
     }
 
     /** Finds out whether the cluster that has rejected this member at an address is a successor. */
@@ -53,7 +57,7 @@ public final class SuccessorCheck {
         AddressSweep.Listener listener = new AddressSweep.Listener() {
             @Override
             public void onMember(String at, Verdict.Welcome welcome) {
-                met(welcome.cluster(), welcome.descent());
+                met(welcome.cluster(), welcome.descent(), at);
             }
 
             @Override
@@ -68,53 +72,43 @@ public final class SuccessorCheck {
     }
 
     /** Handles the list of predecessors in the handshake of another cluster's member. */
-    public void met(ClusterId other, Descent descent) {
+    public void met(ClusterId other, Descent descent, String address) {
         if (!descent.includes(node.cluster())) {
             return;
         }
         MemberId original = descent.originals().get(node.cluster());
-        if (original == null) { // the recovered data cannot be a copy
+        if (original == null) { // the operator has given up this cluster
             Displacement.stop(node, resources, other);
-        } else if (original.equals(node.self())) {
-            warnOfCopy(other, original);
-        } else if (!originalsBeingSought.contains(original)
-                && node.configuration().contains(node.self())) {
+        } else if (original.equals(node.self()) || alarm.isRival(other)) {
+            alarm.raise(other, original, address);
+        } else if (!successorsInDoubt.contains(other) && node.configuration().contains(node.self())) {
             // A member that is still joining decides nothing, because it may not know the original yet.
-            seek(original, other, ATTEMPTS);
+            seekOriginal(new Successor(other, address, original), ATTEMPTS);
         }
     }
 
-    private void seek(MemberId original, ClusterId other, int attemptsLeft) {
-        Server server = node.configuration().server(original).orElse(null);
+    private void seekOriginal(Successor successor, int attemptsLeft) {
+        Server server = node.configuration().server(successor.original()).orElse(null);
         if (server == null) {
-            Displacement.stop(node, resources, other);
+            Displacement.stop(node, resources, successor.cluster());
             return;
         }
-        originalsBeingSought.add(original);
-        dialer.probe(server, answer -> onProbed(original, other, attemptsLeft, answer));
+        successorsInDoubt.add(successor.cluster());
+        dialer.probe(server, answer -> onProbed(successor, attemptsLeft, answer));
     }
 
-    private void onProbed(MemberId original, ClusterId other, int attemptsLeft, AddressProbe.Answer answer) {
-        boolean isRunning = answer.incarnation() != null || peers.isOpen(original);
+    private void onProbed(Successor successor, int attemptsLeft, AddressProbe.Answer answer) {
+        boolean isRunning = answer.incarnation() != null
+                || peers.isOpen(successor.original())
+                || alarm.isRival(successor.cluster()); // a peer has found the original meanwhile
         if (isRunning) {
-            originalsBeingSought.remove(original);
-            warnOfCopy(other, original);
+            successorsInDoubt.remove(successor.cluster());
+            alarm.raise(successor.cluster(), successor.original(), successor.address());
         } else if (answer.isOnlyStarting() && attemptsLeft > 1) {
             long delayNanos = node.config().electionTimeoutNanos() / ATTEMPTS;
-            node.loop().schedule(delayNanos, () -> seek(original, other, attemptsLeft - 1));
+            node.loop().schedule(delayNanos, () -> seekOriginal(successor, attemptsLeft - 1));
         } else {
-            Displacement.stop(node, resources, other);
-        }
-    }
-
-    private void warnOfCopy(ClusterId other, MemberId original) {
-        if (throttle.isDue()) {
-            node.log()
-                    .warn(
-                            "Cluster {} was recovered from a copy of member {}, which still runs in this cluster. That"
-                                    + " cluster stops once this one has a quorum. To keep it instead, stop that member.",
-                            other,
-                            original.brief());
+            Displacement.stop(node, resources, successor.cluster());
         }
     }
 }

@@ -4,8 +4,9 @@
  * record of its predecessors and their addresses. If the data was a copy, the member that it was copied from, the
  * <em>original</em>, may still run in the predecessor.
  *
- * <p>The two clusters must not both serve. This package finds out when both run, and decides which one stops. It is not
- * used on hosts.
+ * <p>This package finds out when both clusters run. It stops the predecessor's members if an operator has <em>given
+ * up</em> that cluster, or if the original does not run there. Otherwise the clusters are <em>rivals</em>, and both raise
+ * an alarm. It is not used on hosts.
  */
 @NullMarked
 package dev.pando.runtime.recovery;

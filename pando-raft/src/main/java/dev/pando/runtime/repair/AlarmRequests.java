@@ -11,6 +11,7 @@ import dev.pando.runtime.context.PeerLinks;
 import dev.pando.runtime.divergence.DivergenceAlarm;
 import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.metrics.StatusPoller;
+import dev.pando.runtime.recovery.ConflictAlarm;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.status.Alarms;
 import dev.pando.status.Dispute;
@@ -25,8 +26,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the two admin operations that settle a {@link DivergenceAlarm}. A request that cannot finish yet is rejected
- * as busy, and its caller retries it. Runs on the node's event loop.
+ * Handles the admin operations that settle a {@link DivergenceAlarm} or a {@link ConflictAlarm}. A request that cannot
+ * finish yet is rejected as busy, and its caller retries it. Runs on the node's event loop.
  *
  * <p>Two operators may replace two members at once, and one of those may hold the only right state. A member therefore
  * gives up its state only as the follower of a leader that has reported in the same term that it keeps its own.
@@ -41,6 +42,7 @@ public final class AlarmRequests {
     private final ClusterHealth health;
     private final LeaderRequests requests;
     private final DivergenceAlarm alarm;
+    private final ConflictAlarm conflicts;
 
     /** Null on a witness, and in a cluster without state machines. */
     private final @Nullable StateMachineRunner machines;
@@ -66,6 +68,7 @@ public final class AlarmRequests {
             ClusterHealth health,
             LeaderRequests requests,
             DivergenceAlarm alarm,
+            ConflictAlarm conflicts,
             @Nullable StateMachineRunner machines,
             Runnable pushReport) {
         this.node = node;
@@ -74,20 +77,45 @@ public final class AlarmRequests {
         this.health = health;
         this.requests = requests;
         this.alarm = alarm;
+        this.conflicts = conflicts;
         this.machines = machines;
         this.pushReport = pushReport;
         this.nextTransferNanos = node.loop().nanoTime();
     }
 
     public void handle(SettleAlarm request, Consumer<Packet> reply) {
-        MemberId replaced = request.replaced();
-        Refusal rejection = replaced == null ? dismiss(request, reply) : replace(replaced, request, reply);
+        Refusal rejection = settle(request, reply);
         if (rejection != null) {
             reply.accept(new Packet.Refused(request.requestId(), rejection));
         }
     }
 
     // The methods below return a rejection, or null if they have arranged for the response.
+
+    private @Nullable Refusal settle(SettleAlarm request, Consumer<Packet> reply) {
+        if (request.givesUpOld()) {
+            return giveUpOld(request, reply);
+        }
+        MemberId replaced = request.replaced();
+        return replaced == null ? dismiss(request, reply) : replace(replaced, request, reply);
+    }
+
+    /** Needs no leader. If there is one, it stores the declaration too, because the caller may read its status next. */
+    private @Nullable Refusal giveUpOld(SettleAlarm request, Consumer<Packet> reply) {
+        if (!conflicts.hasPredecessor()) {
+            return invalid("Cluster " + node.cluster() + " does not replace another cluster. Connect to a member of the"
+                    + " recovered cluster instead. For a group on hosts, use `pando groups give-up-old`.");
+        }
+        conflicts.giveUpPredecessors(() -> {
+            MemberId leader = node.core().leader();
+            if (leader != null && !node.isLeader() && !request.forwarded() && settlesAlarms(leader)) {
+                forward(leader, request, response -> reply.accept(new Packet.Done(request.requestId())));
+            } else {
+                reply.accept(new Packet.Done(request.requestId()));
+            }
+        });
+        return null;
+    }
 
     private @Nullable Refusal dismiss(SettleAlarm request, Consumer<Packet> reply) {
         MemberId leader = node.core().leader();
@@ -110,7 +138,7 @@ public final class AlarmRequests {
     private @Nullable Refusal dismissEverywhere(SettleAlarm request, Consumer<Packet> reply) {
         List<Dispute> disputes = alarm.disputes();
         List<Dispute> undecided = Alarms.undecided(disputes);
-        if (!disputes.isEmpty() && undecided.isEmpty() && !isDismissing) {
+        if (!disputes.isEmpty() && undecided.isEmpty() && !isDismissing && !conflicts.isRaised()) {
             String member = disputes.get(0).peer().brief();
             return invalid(
                     "The voters have outvoted member " + member + ", and that cannot be dismissed. Replace its state"
@@ -123,10 +151,10 @@ public final class AlarmRequests {
                 .toList();
         isDismissing = !holders.isEmpty();
         if (holders.isEmpty()) {
-            alarm.dismiss(() -> reply.accept(new Packet.Done(request.requestId())));
+            conflicts.dismiss(() -> alarm.dismiss(() -> reply.accept(new Packet.Done(request.requestId()))));
             return null;
         }
-        holders.forEach(holder -> peers.send(holder, new SettleAlarm(NO_RESPONSE, null, true)));
+        holders.forEach(holder -> peers.send(holder, new SettleAlarm(NO_RESPONSE, null, false, true)));
         return busy("Member " + holders.get(0).brief() + " still reports differing results.");
     }
 
@@ -219,6 +247,10 @@ public final class AlarmRequests {
     }
 
     private void forward(MemberId member, SettleAlarm request, Consumer<Packet> reply) {
-        requests.sendTo(member, request.requestId(), id -> new SettleAlarm(id, request.replaced(), true), reply);
+        requests.sendTo(
+                member,
+                request.requestId(),
+                id -> new SettleAlarm(id, request.replaced(), request.givesUpOld(), true),
+                reply);
     }
 }

@@ -52,7 +52,7 @@ final class ClientRulesTest {
             new Case(new Packet.ExportRead(1), AccessRole.READ, Scope.ALL),
             new Case(new Packet.ExportEntries(1, 1, 1), AccessRole.READ, Scope.ALL),
             new Case(new Packet.Append(3, 1, 1, false, 0, List.of(new byte[1])), AccessRole.WRITE, Scope.ALL),
-            new Case(new Packet.SettleAlarm(1, null, false), AccessRole.ADMIN, Scope.ALL),
+            new Case(new Packet.SettleAlarm(1, null, false, false), AccessRole.ADMIN, Scope.ALL),
             new Case(new Packet.Retire(1, "own", true), AccessRole.ADMIN, Scope.OWN),
             new Case(new Packet.Retire(1, "other", false), AccessRole.ADMIN, Scope.ALL),
             new Case(

@@ -97,11 +97,12 @@ final class MachineFrames {
     private static void write(Packet.SettleAlarm request, Output out) throws IOException {
         out.u64(request.requestId());
         out.optionalMember(request.replaced());
+        out.flag(request.givesUpOld());
         out.flag(request.forwarded());
     }
 
     private static Packet.SettleAlarm settleAlarm(Input in) throws WireFormatException {
-        return new Packet.SettleAlarm(in.i64(), in.optionalMember(), in.flag());
+        return new Packet.SettleAlarm(in.i64(), in.optionalMember(), in.flag(), in.flag());
     }
 
     private static void write(Packet.Retire retire, Output out) throws IOException {

@@ -55,7 +55,7 @@ public final class Samples {
     public static Map<String, Packet> packets() {
         Map<String, Packet> samples = levelOnePackets();
         samples.putAll(levelTwoPackets());
-        samples.put("SettleAlarm", new Packet.SettleAlarm(21, new MemberId(1, 2), true));
+        samples.put("SettleAlarm", new Packet.SettleAlarm(21, new MemberId(1, 2), false, true));
         samples.put("ForceSkip", new Packet.ForceSkip(21, 14));
         samples.put("PostponeDeadline", new Packet.PostponeDeadline(21, 14, 1_000));
         return samples;

@@ -1,0 +1,52 @@
+package dev.pando.cli.remote;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.PandoClient;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CliContext;
+import dev.pando.core.membership.ClusterId;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "give-up-old",
+        description = {
+            "Gives up the old cluster from which the cluster at --via was recovered. The old members stop permanently"
+                    + " when they meet the new cluster, even if they have a quorum, and keep their data. This settles"
+                    + " the alarm about a conflict between the two. Without --yes, only prints the plan.",
+            "With --json: one object with cluster (the one that continues) and givenUp (true or false)."
+        })
+public final class GiveUpOldCommand extends RemoteCommand {
+    @Option(names = "--yes", description = "Give up the old cluster.")
+    private boolean isConfirmed;
+
+    @Option(names = "--json", description = "Print one JSON object.")
+    private boolean json;
+
+    public GiveUpOldCommand(CliContext environment) {
+        super(environment);
+    }
+
+    @Override
+    void run() {
+        ClusterId cluster;
+        try (PandoClient connected = connect()) {
+            cluster = connected.status().cluster();
+            if (isConfirmed) {
+                runOnMachine(connected::giveUpOldCluster);
+            }
+        }
+        if (json) {
+            ObjectNode result = Json.object().put("cluster", cluster.toString()).put("givenUp", isConfirmed);
+            environment.println(Json.line(result));
+        } else if (isConfirmed) {
+            environment.println(
+                    "the old cluster is given up; its members stop as soon as they meet cluster " + cluster);
+        } else {
+            environment.println("keeps cluster " + cluster + ", and permanently stops the old cluster from which it was"
+                    + " recovered; the writes that only the old cluster has are no longer served");
+            environment.println("if this cluster is only a rehearsal, do not continue: stop its members instead");
+            environment.println("nothing was changed; add --yes to give up the old cluster");
+        }
+    }
+}
