@@ -36,6 +36,27 @@ final class RecoveryTest {
     }
 
     @Test
+    void aJoinThatBeganInTheOldClusterContinuesInTheRecoveredOne() {
+        String address = ports.address();
+        Member survivor = options("1").start(address);
+        options("2").join(":0", List.of(address)).close();
+        survivor.close();
+        survivor = options("1").resume(address); // has no quorum
+        RaftOptions joiner = options("3");
+        assertThatThrownBy(() -> joiner.joinTimeout(Duration.ofSeconds(3)).join(":0", List.of(address)))
+                .isInstanceOf(JoinException.class);
+        survivor.close();
+        try (Recovery recovery = options("1").recovery()) {
+            recovery.run();
+        }
+
+        try (Member recovered = options("1").resume(address);
+                Member joined = joiner.join(":0", List.of(address))) {
+            assertThat(joined.roster().voters()).containsExactlyInAnyOrder(recovered.self(), joined.self());
+        }
+    }
+
+    @Test
     void survivorBecomesANewClusterThatExcludesFormerMembers() throws Exception {
         Member first = options("1").start(ports.address());
         String address = first.self().address();

@@ -9,13 +9,16 @@ import dev.pando.core.membership.Server;
 import dev.pando.internal.FailureCause;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.recovery.Displacement;
+import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
+import dev.pando.storage.offline.TrialStart;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,6 +51,9 @@ final class IdentityResolver {
         if (found.mayRejoin() && options.leavesOnClose()) {
             WitnessChecks.checkStoredRole(options, found, directory.path());
             return rejoin(directory, found, intent, advertised, via);
+        }
+        if (found.isDisplaced() && intent == Intent.JOIN && hasNoEntries(directory)) {
+            return joinAgain(directory, found, advertised, via);
         }
         if (found.isDisplaced()) {
             throw Displacement.failure(found, directory.path());
@@ -90,6 +96,33 @@ final class IdentityResolver {
                         + " once the join has succeeded.",
                 left.member(),
                 copy);
+        return successor;
+    }
+
+    /** Returns false if the log cannot be read. A custom log store is bound to its member's id, so it is never reused. */
+    private boolean hasNoEntries(DataDirectory directory) {
+        if (options.logStore() != null) {
+            return false;
+        }
+        try (DataDirectory overlay =
+                TrialStart.openOverlay(environment.disk(), directory.path(), LogOptions.defaults())) {
+            return overlay.openGroup(NodeConfig.GROUP).lastIndex() == 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Replaces a member whose cluster was recovered before the member had received an entry. Nothing is lost. */
+    private Identity joinAgain(DataDirectory directory, Identity displaced, String advertised, List<String> via)
+            throws IOException {
+        Admission before = displaced.admission();
+        // The member that it was to replace is not in the recovered cluster.
+        Admission kept = new Admission(before.via(), before.isReplica(), /* replaced= */ null, before.isWitness());
+        MemberId id = new MemberId(environment.random(), environment.random());
+        Identity successor =
+                new Identity(id, environment.cluster(), Identity.State.JOINING, advertised, admission(via, kept));
+        directory.save(successor);
+        log.info("Member {} had no data when its cluster was replaced, and joins as a new member.", displaced.member());
         return successor;
     }
 

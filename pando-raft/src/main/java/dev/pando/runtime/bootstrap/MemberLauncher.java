@@ -247,11 +247,20 @@ public final class MemberLauncher implements AutoCloseable {
             RaftException failure =
                     intent == MemberBootstrap.Intent.JOIN ? abandonJoin(e, started.member(), options) : e;
             closeAfter(failure, started.member());
+            if (intent == MemberBootstrap.Intent.JOIN && wasDisplacedWithoutData(failure, started.member())) {
+                return launch(intent, timeoutMs, begin);
+            }
             throw failure;
         } catch (Throwable e) {
             closeAfter(e, started.member());
             throw e;
         }
+    }
+
+    /** Returns whether a recovery has replaced the cluster that an empty member had begun to join. */
+    private static boolean wasDisplacedWithoutData(RaftException failure, LocalMember member) {
+        return FailureCause.is(failure, FailureCause.Kind.DISPLACED)
+                && member.status().lastIndex() == 0;
     }
 
     /** Keeps a member whose join has failed from remaining a voter. Returns the exception for the caller. */

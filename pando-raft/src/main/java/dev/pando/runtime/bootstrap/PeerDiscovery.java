@@ -39,9 +39,9 @@ import org.slf4j.event.Level;
  * Polls the peers of a member that has no data, until it knows whether to join or to bootstrap. Runs on its own event
  * loop, and writes nothing.
  *
- * <p>The member joins once a peer reports a leader. Only the full member whose address sorts first may bootstrap, and
- * only if all others were {@linkplain EmptyPeers empty at once}. No listed peer had data at that moment, and none can get any
- * except from this cluster.
+ * <p>The member joins once a peer leads, or is in contact with a leader. Only the full member whose address sorts first
+ * may bootstrap, and only if all others were {@linkplain EmptyPeers empty at once}. No listed peer had data at that
+ * moment, and none can get any except from this cluster.
  *
  * <p>A cluster may also live on in unlisted members. They are polled too, once they dial this member or appear in a
  * status. Every peer must have been empty for long enough to be dialled before the cluster is bootstrapped.
@@ -282,7 +282,7 @@ public final class PeerDiscovery {
     private void follow(String source, Packet.StatusReply status) {
         List<String> members =
                 status.members().stream().map(Packet.MemberStatus::address).toList();
-        if (status.leader() == null || !(others.contains(source) || mayJoinThroughUnlisted(status.cluster()))) {
+        if (!hasLiveLeader(status) || !(others.contains(source) || mayJoinThroughUnlisted(status.cluster()))) {
             members.forEach(member -> learn(member, status.cluster()));
             return;
         }
@@ -296,6 +296,11 @@ public final class PeerDiscovery {
             }
         });
         decide(Intent.JOIN, List.copyOf(via));
+    }
+
+    /** A member that never campaigns, such as a read replica, keeps naming its last leader after that one is lost. */
+    private static boolean hasLiveLeader(Packet.StatusReply status) {
+        return status.canCommit() || status.self().equals(status.leader());
     }
 
     /**
@@ -314,7 +319,8 @@ public final class PeerDiscovery {
         Packet.StatusReply status = result.status();
         if (status != null) {
             return status.configurationIndex() == 0
-                    ? "It has begun to form or join a cluster. If that cluster is lost, empty its data directory."
+                    ? "It has begun to form or join a cluster. If no member of that cluster is left, move its data"
+                            + " directory away."
                     : "It has data of cluster " + status.cluster() + ", which has no leader. Start more of that"
                             + " cluster's members; if most are lost, recover the cluster (pando recover).";
         }

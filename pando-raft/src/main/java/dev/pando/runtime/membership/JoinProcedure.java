@@ -155,10 +155,11 @@ final class JoinProcedure {
         }
         ClusterId own = node.cluster();
         if (!own.equals(ClusterId.UNKNOWN) && !own.equals(status.cluster())) {
+            lifecycle.rejectedAt(address, Verdict.Code.OTHER_CLUSTER);
             failed(
                     address,
                     "It belongs to cluster " + status.cluster() + ", but this member began to join cluster " + own
-                            + ". If that cluster is lost, empty this member's data directory.",
+                            + ". If that cluster is lost, move this member's data directory away.",
                     null);
             return;
         }
@@ -376,6 +377,10 @@ final class JoinProcedure {
                 lastErrors.put(address, reason.detail());
                 lifecycle.joinRejected(lastErrors());
             } else {
+                Verdict.Code code = reason.refusal();
+                if (code != null && !isFinished) {
+                    lifecycle.rejectedAt(address, code);
+                }
                 fail(reason.detail(), null);
             }
         }

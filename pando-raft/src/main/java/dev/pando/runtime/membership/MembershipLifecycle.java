@@ -18,6 +18,7 @@ import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.storage.directory.Admission;
+import dev.pando.transport.Verdict;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -140,6 +141,11 @@ public final class MembershipLifecycle {
         return problem.state() == Readiness.State.RESTORING
                 ? " " + reason + " If restoring takes this long, raise the join timeout."
                 : " Only a healthy member can become a voter. " + reason + " Fix that first.";
+    }
+
+    /** Reports a rejected handshake. The cluster at that address may have replaced the one that this member joins. */
+    void rejectedAt(String address, Verdict.Code code) {
+        peers.rejectedAt(address, code);
     }
 
     void joinRejected(String detail) {

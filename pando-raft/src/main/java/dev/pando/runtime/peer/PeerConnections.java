@@ -94,6 +94,11 @@ public final class PeerConnections implements PeerLinks {
         this.commitUpdates = new CommitIndexCoalescer(node.loop(), node.config().electionTimeoutNanos(), this::sendNow);
     }
 
+    /** Reports that the process at an address has rejected a connection that another component opened. */
+    public void rejectedAt(String address, Verdict.Code code) {
+        listener.onRejected(address, code);
+    }
+
     /** Keeps connections to exactly these servers. */
     public void connectTo(List<Server> wanted) {
         outbound.values().removeIf(peer -> {

@@ -26,6 +26,20 @@ public final class Displacement {
         }
     }
 
+    /**
+     * Stops a joining member that has received no entry, and so has nothing to lose. Its next join starts with a new
+     * member id, and chooses the cluster again. Called on the node's event loop.
+     */
+    static void stopEmptyJoiner(NodeContext node, NodeResources resources, ClusterId other) {
+        if (!node.isStopped()) {
+            Identity unused = resources.identity().displacedBy(other);
+            node.fail(FailureCause.invalidData(
+                    FailureCause.Kind.DISPLACED,
+                    "This member began to join cluster " + node.cluster() + ", from which cluster " + other
+                            + " has since been recovered. It has no data, and must begin its join again."));
+        }
+    }
+
     /** Returns the failure with which the member stops, and with which each later start fails. */
     public static InvalidDataException failure(Identity displaced, Path directory) {
         Ancestry ancestry = displaced.ancestry();

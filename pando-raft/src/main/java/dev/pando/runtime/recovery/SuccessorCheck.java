@@ -76,6 +76,10 @@ public final class SuccessorCheck {
         if (!descent.includes(node.cluster())) {
             return;
         }
+        if (node.core().lastIndex() == 0 && !resources.identity().hasHistory()) {
+            Displacement.stopEmptyJoiner(node, resources, other);
+            return;
+        }
         MemberId original = descent.originals().get(node.cluster());
         if (original == null) { // the operator has given up this cluster
             Displacement.stop(node, resources, other);

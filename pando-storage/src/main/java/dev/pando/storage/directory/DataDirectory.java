@@ -313,14 +313,14 @@ public final class DataDirectory implements AutoCloseable {
      * overwrite the old one in place, and a crash during that write can leave neither.
      *
      * @throws IllegalArgumentException if the identity belongs to another member, unless it restarts an unfinished join
-     *     in the other role
+     *     in the other role, or after a recovery. The caller must then have checked that the log is empty
      * @throws StorageFullException if the disk is full; the old identity is still present, unless it lacks a divergence
      * @throws StorageException if the write failed; either the old or the new identity may be present
      */
     public void save(Identity newIdentity) throws IOException {
         if (identity != null
                 && !identity.member().equals(newIdentity.member())
-                && !correctsRole(identity, newIdentity)) {
+                && !restartsJoin(identity, newIdentity)) {
             throw new IllegalArgumentException("The data directory belongs to member " + identity.member()
                     + " and cannot be assigned to member " + newIdentity.member() + ".");
         }
@@ -342,10 +342,10 @@ public final class DataDirectory implements AutoCloseable {
         identity = newIdentity;
     }
 
-    private static boolean correctsRole(Identity before, Identity after) {
-        return before.state() == Identity.State.JOINING
-                && after.state() == Identity.State.JOINING
+    private static boolean restartsJoin(Identity before, Identity after) {
+        boolean correctsRole = before.state() == Identity.State.JOINING
                 && before.admission().isWitness() != after.admission().isWitness();
+        return after.state() == Identity.State.JOINING && (correctsRole || before.isDisplaced());
     }
 
     private void saveOnFullDisk(Identity newIdentity, DiskFullException full) throws IOException {
