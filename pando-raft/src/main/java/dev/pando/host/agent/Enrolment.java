@@ -176,7 +176,7 @@ final class Enrolment {
     /** Returns the addresses at which other hosts may know of this host's fleet, or of its successor. */
     List<String> otherHosts() {
         Stream<String> disputing = copies.fence().map(HostFence::otherHost).stream();
-        Stream<String> current = remoteQuorum.neighbours();
+        Stream<String> current = remoteQuorum.addresses();
         return Stream.of(seeds.stream(), contacts().stream(), Stream.of(formerAddress()), disputing, current)
                 .flatMap(addresses -> addresses)
                 .filter(address -> !address.isEmpty() && !address.equals(resources.address()))

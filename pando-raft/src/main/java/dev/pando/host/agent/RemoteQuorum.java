@@ -52,9 +52,13 @@ final class RemoteQuorum {
         return other != null && other.details().isController();
     }
 
-    /** Returns the addresses that the remembered host lists. */
-    Stream<String> neighbours() {
-        return Stream.ofNullable(hostWithQuorum).flatMap(other -> other.neighbours().stream());
+    /**
+     * Returns the address of the remembered host, and those that it lists. A host that is not enrolled does not list
+     * itself, but must be asked again, or its report of a quorum would outlast the quorum.
+     */
+    Stream<String> addresses() {
+        return Stream.ofNullable(hostWithQuorum)
+                .flatMap(other -> Stream.concat(other.neighbours().stream(), Stream.of(other.address())));
     }
 
     /** Returns whether the metadata group has a quorum elsewhere, and does not list this host. */
