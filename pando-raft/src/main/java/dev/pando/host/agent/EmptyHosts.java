@@ -54,13 +54,16 @@ final class EmptyHosts {
     void claim(Collection<String> addresses) {
         Set<String> missing = new TreeSet<>(addresses);
         missing.remove(resources.address());
-        missing.removeAll(dialling);
         resources.mux().connectedHosts().forEach(missing::remove);
         for (String address : missing) {
-            dialling.add(address);
-            hosts.call(address, new Request.Describe())
-                    .thenCompose(other -> enrolIfEmpty(address, other))
-                    .whenComplete((done, failure) -> dialling.remove(address));
+            boolean isNew = dialling.add(address);
+            if (isNew) {
+                hosts.call(address, new Request.Describe())
+                        .thenCompose(other -> enrolIfEmpty(address, other))
+                        .whenComplete((done, failure) -> dialling.remove(address));
+            } else {
+                resources.mux().redial(address);
+            }
         }
     }
 

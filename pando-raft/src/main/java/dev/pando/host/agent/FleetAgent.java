@@ -397,13 +397,11 @@ public final class FleetAgent implements Hosts {
         if (!enrolment.hasFleet() || hasMoved() || copies.fence().isPresent()) {
             return;
         }
-        Metadata state = state();
         Collection<String> watched = group().flatMap(MetadataGroup::controller)
                 .filter(address -> !address.equals(resources.address()))
                 .<Collection<String>>map(List::of)
                 .orElseGet(this::hosts);
-        emptyHosts.claim(
-                watched.stream().filter(address -> !state.isDrained(address)).toList());
+        emptyHosts.claim(watched);
     }
 
     private CompletableFuture<?> reviewFence() {

@@ -69,6 +69,8 @@ final class LostPeerDialler {
         if (isNew) {
             Async.start(() -> calls.call(address, new Request.Describe()))
                     .whenComplete((host, failure) -> dialling.remove(address));
+        } else {
+            calls.resources().mux().redial(address);
         }
     }
 }

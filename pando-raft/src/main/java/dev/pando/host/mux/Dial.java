@@ -19,6 +19,12 @@ final class Dial implements ConnectionHandler {
     /** Guarded by {@link Links}. */
     final Set<LinkChannel> waiting = new LinkedHashSet<>();
 
+    /**
+     * The latest further attempt while this one had no response, or null. It has no channels: if it finds the host,
+     * that host's announcement ends this attempt. Guarded by {@link Links}.
+     */
+    @Nullable Dial spare;
+
     private final MuxContext context;
     private final Links links;
     private volatile @Nullable Connection connection;
@@ -50,7 +56,8 @@ final class Dial implements ConnectionHandler {
     }
 
     /** Returns the host that has responded at the address, if any. */
-    @Nullable HostProcess peer() {
+    @Nullable
+    HostProcess peer() {
         Link opened = link;
         return opened == null ? null : opened.peer();
     }

@@ -95,6 +95,24 @@ final class Links {
         return null;
     }
 
+    /** See {@link Multiplexer#redial}. */
+    void redial(String address) {
+        Dial spare = new Dial(context, this, address);
+        Dial previous;
+        synchronized (this) {
+            Dial pending = dials.get(address);
+            if (pending == null || pending.peer() != null) {
+                return;
+            }
+            previous = pending.spare;
+            pending.spare = spare;
+        }
+        if (previous != null && previous.peer() == null) {
+            previous.abandon();
+        }
+        spare.start();
+    }
+
     /** Forgets a channel that has ended. Its dial continues, because the peer may already have selected it. */
     synchronized void cancel(LinkChannel channel) {
         Dial dial = dials.get(channel.remoteAddress());

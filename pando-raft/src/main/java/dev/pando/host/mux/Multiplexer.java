@@ -113,6 +113,14 @@ public final class Multiplexer implements AutoCloseable {
         return links.connectedHosts();
     }
 
+    /**
+     * Opens a further connection to an address whose dial has had no response. A machine that is switched off refuses
+     * nothing, so that dial may notice the machine's return only seconds later. It continues, in case the host is slow.
+     */
+    public void redial(String address) {
+        links.redial(address);
+    }
+
     /** Closes all channels and links, and stops listening. The network transport stays open. Idempotent. */
     @Override
     public void close() {

@@ -189,6 +189,31 @@ final class LinkSetupTest {
     }
 
     @Test
+    void aRedialFindsAHostBeforeTheDialFromTheOutageTimesOut() {
+        b.serve("g");
+        world.network.cutBoth("a", "b");
+        End end = a.connect("g", "b:1");
+        world.runMs(500);
+        world.network.healAll();
+        a.mux.redial("b:1");
+        assertThat(world.runUntil(() -> end.isOpen)).isLessThan(20);
+    }
+
+    @Test
+    void redialsDoNotKeepADialFromReachingASlowHost() {
+        b.serve("g");
+        world.network.delays("a", "b", 200_000_000, 200_000_000);
+        world.network.delays("b", "a", 200_000_000, 200_000_000);
+        End end = a.connect("g", "b:1");
+        for (int round = 0; round < 30; round++) {
+            world.runMs(100);
+            a.mux.redial("b:1");
+        }
+        assertThat(end.isOpen).isTrue();
+        assertThat(List.of(a.openConnections(), b.openConnections())).containsExactly(1L, 1L);
+    }
+
+    @Test
     void aChannelThatOpensOnAStaleLinkTriesANewOne() {
         world.pair(a, b, "g");
         b.crash();

@@ -158,10 +158,15 @@ final class ScriptedFleet {
     }
 
     void passUntil(BooleanSupplier condition) {
+        passUntil(condition, Site.SECOND / 2);
+    }
+
+    /** @param stepNanos how often the condition is checked */
+    void passUntil(BooleanSupplier condition, long stepNanos) {
         long endNanos = site.now() + TIMEOUT_NANOS;
         while (!condition.getAsBoolean()) {
             assertThat(site.now()).as(() -> String.join("\n", events)).isLessThan(endNanos);
-            site.pass(Site.SECOND / 2);
+            site.pass(stepNanos);
         }
     }
 

@@ -83,7 +83,7 @@ final class Invitations {
             }
             return absorb(host, dissolution(host));
         }
-        boolean isEmptyReplacement = host.replicas() == 0 && !recorded.isDrained();
+        boolean isEmptyReplacement = host.replicas() == 0;
         if (isExpected || host.hasFleet() || isEmptyReplacement) {
             return enrol(address, self);
         }
