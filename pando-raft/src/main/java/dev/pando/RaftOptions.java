@@ -9,6 +9,7 @@ import dev.pando.host.runtime.LocalHost;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.argument.PeerList;
 import dev.pando.internal.argument.Timeouts;
+import dev.pando.runtime.bootstrap.DuplicateOverride;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.MemberLauncher;
@@ -229,6 +230,20 @@ public final class RaftOptions {
      */
     public Recovery recovery() {
         return LocalRecovery.open(this);
+    }
+
+    /**
+     * Lets a stopped member's directory start again after it was refused as a duplicate. First stop the process that
+     * runs on the other copy, and never start that copy again. Call this once, at an operator's request: an application
+     * that calls it before each start can lose acknowledged writes.
+     *
+     * @return whether the directory had been refused; if not, nothing has changed
+     * @throws IllegalStateException if {@link #dataDir} is not set
+     * @throws InvalidDataException if the directory holds no member, is in use or cannot be written
+     * @since 0.5
+     */
+    public boolean overrideDuplicate() {
+        return DuplicateOverride.run(this);
     }
 
     // Setters. Each checks its own argument, and OptionValues checks the combination.

@@ -134,7 +134,7 @@ final class AddressChangeTest {
     }
 
     @Test
-    void copyOfARunningMembersDirectoryIsRejected() {
+    void copyOfARunningMembersDirectoryIsRejectedUntilThatIsOverridden() {
         base = TestOptions.realClock(); // the copy waits one election timeout for the original to respond
         List<Member> members = cluster(2);
         Member original = members.get(1);
@@ -144,12 +144,19 @@ final class AddressChangeTest {
         assertThatThrownBy(() -> options(7).resume(":0"))
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining("Member " + original.self().id() + " is already running at "
-                        + original.self().address()
-                        + ". A data directory must not be used twice or copied.");
+                        + original.self().address())
+                .hasMessageContaining("A data directory must not be used twice or copied.");
         assertThatThrownBy(() ->
                         options(7).join(":0", List.of(members.get(0).self().address())))
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining("must not be used twice");
+
+        members.get(1).close();
+        assertThatThrownBy(() -> options(7).resume(":0")).hasMessageContaining("was refused as a duplicate");
+        assertThat(options(1).overrideDuplicate()).isFalse();
+        assertThat(options(7).overrideDuplicate()).isTrue();
+        members.set(1, options(7).resume(ports.address()));
+        assertThatThrownBy(() -> options(7).overrideDuplicate()).isInstanceOf(InvalidDataException.class);
         assertReplicatesAndClose(members);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.cli.output.Json;
+import dev.pando.cli.support.ErrorReport;
 import dev.pando.core.HardState;
 import dev.pando.core.Ready;
 import dev.pando.core.entry.LogEntry;
@@ -14,12 +15,14 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
+import dev.pando.runtime.context.Quarantines;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
+import dev.pando.storage.directory.Quarantine;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code verify}, {@code dump} and {@code repair} on directories that are intact, corrupt, in use or missing. */
@@ -78,6 +82,44 @@ final class OfflineCommandsTest {
             file.seek(offset);
             file.write(before ^ 1);
         }
+    }
+
+    private Identity quarantine(Quarantine reason) throws IOException {
+        try (DataDirectory directory = DataDirectory.open(new FileDisk(), data, options())) {
+            Identity marked = directory.identity().orElseThrow().withQuarantine(reason);
+            directory.save(marked);
+            return marked;
+        }
+    }
+
+    @Test
+    void refusedDuplicateIsReportedAndReadableUntilItIsOverridden() throws IOException {
+        quarantine(Quarantine.DUPLICATE);
+        assertThat(Files.readString(data.resolve("identity")))
+                .startsWith("pando-identity 2\n") // older versions must not start
+                .contains("\nquarantine DUPLICATE\n");
+
+        assertThat(cli.run("repair", data.toString())).isEqualTo(1);
+        assertThat(cli.err()).contains("pando repair " + data + " --override-duplicate");
+        assertThat(cli.run("verify", data.toString())).isEqualTo(1);
+        assertThat(cli.run("dump", data.toString())).as(cli.err()).isZero();
+
+        assertThat(cli.run("repair", data.toString(), "--override-duplicate", "--json"))
+                .isZero();
+        assertThat(Json.parse(cli.out()).path("overridden").asBoolean()).isTrue();
+        assertThat(cli.run("verify", data.toString())).as(cli.err()).isZero();
+        assertThat(Files.readString(data.resolve("identity"))).startsWith("pando-identity 1\n");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DUPLICATE", "SECOND_HISTORY"})
+    void systemdDoesNotRestartAMemberInQuarantine(Quarantine reason) throws IOException {
+        int code = ErrorReport.of(Quarantines.failure(quarantine(reason), data))
+                .exitCode()
+                .code();
+
+        assertThat(Files.readString(Path.of("../deploy/systemd/pando.service")))
+                .containsPattern("\nRestartPreventExitStatus=.*\\b" + code + "\\b");
     }
 
     @Test

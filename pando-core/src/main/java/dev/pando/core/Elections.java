@@ -203,9 +203,13 @@ final class Elections {
     /**
      * Returns whether the candidate's log is up to date (§3.6.1) and it is not known to be removed. Never vote for a
      * server whose removal is committed: a quorum has the removal entry, so that server is not needed as a leader, and
-     * lost-vote recovery assumes that it cannot be elected.
+     * lost-vote recovery assumes that it cannot be elected. Never vote for a log that contradicts the committed
+     * entries either, although a {@linkplain HistoryCheck second history} may end in a later term.
      */
     private boolean mayLead(VoteRequest request) {
+        if (state.log.contradictsCommitted(request.lastIndex(), request.lastTerm())) {
+            return false;
+        }
         return state.log.isUpToDate(request.lastIndex(), request.lastTerm()) && !state.log.wasRemoved(request.from());
     }
 

@@ -17,13 +17,19 @@ import java.util.List;
 final class Following {
     private final MemberState state;
     private final Roles roles;
+    private final HistoryCheck history;
 
     Following(MemberState state, Roles roles) {
         this.state = state;
         this.roles = roles;
+        this.history = new HistoryCheck(state);
     }
 
     void onAppendRequest(AppendRequest request) {
+        boolean isAdmitted = history.admit(request);
+        if (!isAdmitted) {
+            return;
+        }
         if (request.term() < state.term()) {
             reject(request, 0); // tells the sender that its term is stale
             return;
@@ -39,11 +45,6 @@ final class Following {
             return;
         }
         int existing = countExisting(request);
-        if (conflictsWithSnapshot(request, existing)) {
-            roles.adoptTerm(state.term() + 1);
-            reject(request, 0);
-            return;
-        }
         boolean isNew = accept(request, existing);
         follower.verifiedIndex = Math.max(follower.verifiedIndex, request.lastIndex());
         state.log.commitTo(Math.max(state.log.commitIndex(), Math.min(request.commitIndex(), request.lastIndex())));
@@ -75,15 +76,6 @@ final class Following {
             existing++;
         }
         return existing;
-    }
-
-    /**
-     * Returns whether the request conflicts with entries that a snapshot has shown to be committed. If so, a later
-     * leader committed them and the sender does not yet know that its term is stale.
-     */
-    private boolean conflictsWithSnapshot(AppendRequest request, int existing) {
-        return existing < request.entries().size()
-                && request.entries().get(existing).index() <= state.installedIndex;
     }
 
     /**
@@ -139,7 +131,8 @@ final class Following {
      */
     void onSnapshotFetched(SnapshotPoint point) {
         RaftLog log = state.log;
-        if (point.index() <= log.commitIndex()) {
+        boolean isAdmitted = history.admit(point);
+        if (!isAdmitted || point.index() <= log.commitIndex()) {
             return;
         }
         if (point.term() > state.term()) {
@@ -150,7 +143,6 @@ final class Following {
         } else {
             restart(point);
         }
-        state.installedIndex = point.index();
     }
 
     private void restart(SnapshotPoint point) {

@@ -26,11 +26,8 @@ final class MemberState extends ByValue {
     /** Whether another member has reported this one as removed, although its own log may not show it. */
     boolean isToldOfRemoval;
 
-    /**
-     * The index of a snapshot received in this term, or 0. A later leader may have committed the entries it covers
-     * without the knowledge of this term's leader.
-     */
-    long installedIndex;
+    /** The latest contradiction of the committed entries, or null. Once it is proven, the core handles no event. */
+    @Nullable HistoryConflict conflict;
 
     /** The index up to which this member acknowledged entries that it no longer has, or 0 if none are lost. */
     long lackingIndex;
@@ -52,7 +49,6 @@ final class MemberState extends ByValue {
         timer = new ElectionTimer(options.electionTicks(), random);
         outbox = new Outbox();
         role = new FollowerState();
-        installedIndex = stored.snapshot().index(); // the snapshot may have arrived in this term
         if (hardState.term() < log.lastTerm()) {
             throw new InvariantViolation("The stored term is out of date: the log ends with an entry of term "
                     + log.lastTerm() + ", but the stored state is " + hardState + ".");
@@ -70,7 +66,7 @@ final class MemberState extends ByValue {
         outbox = other.outbox.copy();
         role = other.role.copy();
         isToldOfRemoval = other.isToldOfRemoval;
-        installedIndex = other.installedIndex;
+        conflict = other.conflict;
         lackingIndex = other.lackingIndex;
         termGap = other.termGap;
         clockNanos = other.clockNanos;
@@ -126,8 +122,8 @@ final class MemberState extends ByValue {
     }
 
     @Override
-    Object[] values() {
-        return new Object[] {
+    @Nullable Object[] values() {
+        return new @Nullable Object[] {
             options,
             group,
             self,
@@ -138,7 +134,7 @@ final class MemberState extends ByValue {
             outbox,
             role,
             isToldOfRemoval,
-            installedIndex,
+            conflict,
             lackingIndex,
             termGap,
             clockNanos

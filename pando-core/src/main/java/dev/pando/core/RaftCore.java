@@ -107,6 +107,9 @@ public final class RaftCore {
 
     /** Processes one event. Its output is part of the next {@link #ready()}. */
     public void step(Event event) {
+        if (state.conflict != null && state.conflict.isProven()) {
+            return;
+        }
         if (event instanceof Event.Received received) {
             receive(received.message());
         } else if (event instanceof Event.Propose propose) {
@@ -393,6 +396,11 @@ public final class RaftCore {
      */
     public long lackingIndex() {
         return state.lackingIndex;
+    }
+
+    /** Returns the latest contradiction of the committed entries, or null. If it is proven, the member must stop. */
+    public @Nullable HistoryConflict conflict() {
+        return state.conflict;
     }
 
     /**

@@ -148,6 +148,17 @@ final class RaftLog extends ByValue {
         return terms.matches(index, term);
     }
 
+    /**
+     * Returns whether a log that has an entry with this index and term must differ from the entries committed here.
+     * Terms never decrease along a log, so this also judges a compacted index, and one beyond the commit index.
+     */
+    boolean contradictsCommitted(long index, long term) {
+        if (index > commitIndex) {
+            return term < termAt(commitIndex);
+        }
+        return index < baseIndex() ? term > termAt(baseIndex()) : term != termAt(index);
+    }
+
     /** See {@link TermRuns#lastIndexWithin}. */
     long lastIndexWithin(long index, long term) {
         return terms.lastIndexWithin(index, term);
@@ -240,9 +251,7 @@ final class RaftLog extends ByValue {
         if (from <= commitIndex) {
             throw new InvariantViolation(
                     "The leader of term %d conflicts with this log at index %d, but the commit index is %d."
-                                    .formatted(term, from, commitIndex)
-                            + " The data of other members may have been restored from older copies. Keep this member's"
-                            + " data, because it may have writes that they lack.");
+                            .formatted(term, from, commitIndex));
         }
         if (from <= requestedIndex) {
             truncateFrom = truncateFrom == 0 ? from : Math.min(truncateFrom, from);

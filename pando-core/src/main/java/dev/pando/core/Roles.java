@@ -30,13 +30,8 @@ final class Roles {
 
     /** Becomes a follower in a later term, whose leader is not known yet (§3.3). */
     void adoptTerm(long term) {
-        enterTerm(term);
-        becomeFollower();
-    }
-
-    private void enterTerm(long term) {
         state.ballot.adopt(term);
-        state.installedIndex = 0;
+        becomeFollower();
     }
 
     /** Becomes a follower with no known leader, ending any leadership or candidacy. */
@@ -92,7 +87,7 @@ final class Roles {
 
     /** Advances the term and votes for this member (§3.4). */
     CandidateState becomeCandidate(@Nullable Bootstrap bootstrap) {
-        enterTerm(state.term() + 1 + state.termGap);
+        state.ballot.adopt(state.term() + 1 + state.termGap);
         state.termGap = 0;
         state.ballot.voteFor(state.self);
         return becomeCandidate(false, bootstrap);

@@ -80,7 +80,7 @@ final class TermRuns extends ByValue {
         return run < 0 ? baseTerm : terms[run];
     }
 
-    /** Entries before the base always match: they are committed, so every leader has them (§3.6). */
+    /** Entries before the base always match: they are committed (§3.6). {@link HistoryCheck} finds the exceptions. */
     boolean matches(long index, long term) {
         return index >= 0 && index <= lastIndex && (index < baseIndex || termAt(index) == term);
     }

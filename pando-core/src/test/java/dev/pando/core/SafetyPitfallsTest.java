@@ -308,16 +308,6 @@ class SafetyPitfallsTest {
     }
 
     @Test
-    void s15_aConflictBelowTheCommitIndexStopsTheMember() {
-        Member member = Member.following(A, B, C);
-        member.receive(append(B, A, 2, 1, 1, 2, data(2, 2)));
-        assertThatThrownBy(() -> member.receive(append(C, A, 3, 1, 1, 0, data(2, 3))))
-                .isInstanceOf(InvariantViolation.class)
-                .hasMessageStartingWith(
-                        "The leader of term 3 conflicts with this log at index 2, but the commit index is 2.");
-    }
-
-    @Test
     void s16_acknowledgesNoMoreThanTheRequestCovered() {
         // durable up to 4, of which the leader's request has verified 2
         Member member = Member.withLog(A, voters(A, B, C), 1, 2, 2, 2);

@@ -104,10 +104,11 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void consistencyCheckRejectsAnotherTermAtTheBase() {
+        void consistencyCheckFailsForAnotherTermAtTheBase() {
             Member member = Member.of(A, new HardState(4, null), point(9, 3, ABC));
-            member.receive(append(B, A, 4, 9, 2, 9));
-            member.assertReady(ready(9).send(rejected(A, B, 4, 9, 9, 3)));
+            member.receive(append(B, A, 4, 9, 2, 8, data(10, 4)));
+            assertThat(member.core.hasReady()).isFalse();
+            assertThat(member.core.lastIndex()).isEqualTo(9);
         }
 
         @Test
@@ -721,10 +722,12 @@ class SnapshotPaperTest {
     class Section3_6_3_aLaterLeaderHasCommittedIt {
         @Test
         void leaderThatConflictsWithASnapshotStepsDownAndRaisesItsTerm() {
-            Member member = Member.leading(A, B, C);
+            Member member = Member.of(A, new HardState(1, null), 1, config(1, 1, ABC));
+            member.elect();
             member.propose("3");
             member.drain();
             member.persisted();
+            member.drain();
             member.fetched(point(3, 1, ABC));
             member.assertReady(ready(3).persist(restart(new HardState(3, null), point(3, 1, ABC))));
             assertThat(member.core.role()).isEqualTo(Role.FOLLOWER);
@@ -760,33 +763,6 @@ class SnapshotPaperTest {
             member.persisted();
             member.receive(append(B, A, 4, 3, 3, 1));
             member.assertReady(ready(3).send(rejected(A, B, 5, 3, 3, 2)));
-        }
-
-        @Test
-        void followerDeposesALeaderWhoseEntriesConflictWithASnapshot() {
-            Member member = Member.withLog(A, ABC, 1);
-            member.receive(append(B, A, 4, 9, 3, 1));
-            member.drain();
-            member.persisted();
-            member.fetched(point(3, 2, ABC));
-            member.drain();
-            member.persisted();
-            member.receive(append(B, A, 4, 1, 1, 1, data(2, 3), data(3, 3)));
-            member.assertReady(
-                    ready(3).persist(persist(new HardState(5, null), 3)).sendAfterPersist(rejected(A, B, 5, 1, 3, 2)));
-        }
-
-        @Test
-        void conflictWithALeaderOfALaterTermStopsTheMember() {
-            Member member = laggingFollower();
-            member.fetched(point(9, 3, ABC));
-            member.drain();
-            member.persisted();
-            member.receive(append(C, A, 5, 9, 3, 9));
-            assertThatThrownBy(() -> member.receive(append(C, A, 5, 8, 3, 9, data(9, 5))))
-                    .isInstanceOf(InvariantViolation.class)
-                    .hasMessageStartingWith(
-                            "The leader of term 5 conflicts with this log at index 9, but the commit index is 9.");
         }
     }
 
@@ -845,22 +821,12 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void s15_conflictAtTheBaseStopsTheMember() {
-            Member member = Member.of(A, new HardState(3, null), point(9, 3, ABC));
-            member.receive(append(B, A, 4, 9, 3, 9));
-            assertThatThrownBy(() -> member.receive(append(B, A, 4, 8, 3, 9, data(9, 4))))
-                    .isInstanceOf(InvariantViolation.class)
-                    .hasMessageStartingWith(
-                            "The leader of term 4 conflicts with this log at index 9, but the commit index is 9.");
-        }
-
-        @Test
         void s18_termIsKnownAtTheBaseAndNeverLookedUpBeforeIt() {
             Member member = Member.of(A, new HardState(3, null), point(9, 3, ABC));
             assertThat(member.core.termAt(9)).isEqualTo(3);
             assertThatThrownBy(() -> member.core.termAt(8)).isInstanceOf(InvariantViolation.class);
-            member.receive(append(B, A, 3, 9, 0, 9));
-            member.assertReady(ready(9).send(rejected(A, B, 3, 9, 9, 3)));
+            member.receive(append(B, A, 3, 10, 3, 9));
+            member.assertReady(ready(9).send(rejected(A, B, 3, 10, 9, 3)));
             member.receive(append(B, A, 3, -5, 0, 0), append(B, A, 2, 3, 1, 0));
             member.assertReady(ready(9).send(rejected(A, B, 3, -5, 9, 3), rejected(A, B, 3, 3, 9, 3)));
         }

@@ -15,8 +15,12 @@ public final class FailureCause extends Exception {
         MEMBER_REMOVED,
         /** After a recovery, the member's cluster has given way to another one. */
         DISPLACED,
-        /** The data directory is an earlier copy, a second copy, or that of another cluster. */
+        /** The data directory is an earlier copy, or that of another cluster. */
         UNUSABLE_DATA,
+        /** Another process has run as the same member, from another copy of the data directory. */
+        DUPLICATE,
+        /** The member's committed entries contradict those of the other members. */
+        SECOND_HISTORY,
         /** The given addresses lead to more than one cluster. */
         SEVERAL_CLUSTERS,
         /** A client and its servers do not accept each other's certificates. */

@@ -33,7 +33,7 @@ public enum MemberRemedy {
             return null;
         }
         return switch (cause.kind()) {
-            case MEMBER_REMOVED, DISPLACED, UNUSABLE_DATA -> REJOIN;
+            case MEMBER_REMOVED, DISPLACED, UNUSABLE_DATA, DUPLICATE, SECOND_HISTORY -> REJOIN;
             case SEVERAL_CLUSTERS -> CHOOSE_CLUSTER;
             default -> null;
         };

@@ -246,6 +246,10 @@ final class MembershipMutants {
                     "A follower's loss of acknowledged entries is ignored.",
                     CORE.edit("Replication", "progress.isLacking = true;", "if (true) {\nreturn;\n}")),
             Mutant.of(
+                    "refused-duplicate-starts-again",
+                    "A directory that was refused as a duplicate replaces the real member while that is down.",
+                    RAFT.edit("runtime/context/IdentityStore", "save(marked,", "save(identity,")),
+            Mutant.of(
                     "s5-late-refusal-is-taken-for-a-loss",
                     "A delayed rejection is mistaken for the loss of acknowledged entries.",
                     CORE.edit(

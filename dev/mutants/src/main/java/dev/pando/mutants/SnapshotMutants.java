@@ -37,7 +37,18 @@ final class SnapshotMutants {
             Mutant.of(
                     "s15-former-leader-cuts-what-a-snapshot-covers",
                     "A member accepts a deposed leader's entries that conflict with its snapshot.",
-                    CORE.edit("Following", "state.installedIndex = point.index();", "")),
+                    CORE.edit(
+                            "HistoryCheck",
+                            "if (conflict == null) {",
+                            "if (conflict == null || !conflict.isProven()) {")),
+            Mutant.of(
+                    "compaction-hides-a-second-history",
+                    "A member accepts a second history's entries at indexes that it has compacted.",
+                    CORE.edit("RaftLog", "? term > termAt(baseIndex()) :", "? false :")),
+            Mutant.of(
+                    "deposed-leader-proves-a-second-history",
+                    "A deposed leader's uncommitted entry stops a correct member.",
+                    CORE.edit("HistoryCheck", "differing <= otherCommitIndex", "true")),
             Mutant.of(
                     "s16-snapshot-counts-before-it-is-durable",
                     "A member acknowledges an installed snapshot before the reset of its log is durable.",

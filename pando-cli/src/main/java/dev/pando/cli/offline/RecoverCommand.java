@@ -19,6 +19,7 @@ import dev.pando.runtime.bootstrap.HostRecovery;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
+import dev.pando.storage.directory.Quarantine;
 import dev.pando.storage.offline.OfflineHost;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -258,6 +259,12 @@ public final class RecoverCommand implements Callable<Integer> {
         if (recovery instanceof LocalRecovery local && local.isAlreadyRecovered()) {
             environment.println("this directory was already recovered, and is its cluster's only member;"
                     + " another recovery creates yet another cluster");
+        }
+        if (recovery instanceof LocalRecovery local && local.quarantine() != Quarantine.NONE) {
+            environment.println(
+                    local.quarantine() == Quarantine.DUPLICATE
+                            ? "this directory was refused as a duplicate; the member's other copy may have newer data"
+                            : "this member has another history than its cluster; a recovery gives up the cluster's");
         }
         for (String machine : recovery.divergedMachines()) {
             environment.println("the state of " + TerminalText.escape(machine) + " has diverged on this member;"

@@ -8,6 +8,8 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Failures;
+import dev.pando.runtime.bootstrap.DuplicateOverride;
+import dev.pando.storage.FileDisk;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.offline.OfflineDirectory;
 import dev.pando.storage.offline.Repair;
@@ -42,12 +44,23 @@ public final class RepairCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Report what would be done without changing anything.")
     private boolean isDryRun;
 
+    @Option(
+            names = "--override-duplicate",
+            description = "Instead of a repair, let a directory that was refused as a duplicate start again. First stop"
+                    + " the process that runs on the other copy, and never start that copy again. With --json: one"
+                    + " object with overridden (true or false).")
+    private boolean overridesDuplicate;
+
     public RepairCommand(CliContext environment) {
         this.environment = environment;
     }
 
     @Override
     public Integer call() {
+        if (overridesDuplicate) {
+            overrideDuplicate();
+            return ExitCode.OK.code();
+        }
         Repair repair = repair();
         if (offline.json) {
             environment.out().println(Json.line(json(repair)));
@@ -56,6 +69,27 @@ public final class RepairCommand implements Callable<Integer> {
         }
         environment.out().flush();
         return ExitCode.OK.code();
+    }
+
+    private void overrideDuplicate() {
+        if (isDryRun) {
+            throw new CommandException(
+                    ExitCode.USAGE, "--override-duplicate has no dry run; `pando verify` reports a refusal");
+        }
+        boolean wasRefused;
+        try {
+            wasRefused = DuplicateOverride.run(new FileDisk(), offline.memberDirectory());
+        } catch (IOException e) {
+            throw offline.unreadable(e);
+        }
+        if (offline.json) {
+            environment.println(Json.line(Json.object().put("overridden", wasRefused)));
+        } else if (wasRefused) {
+            environment.println("the directory may start again; never start the other copy");
+        } else {
+            environment.println("the directory is not refused as a duplicate; nothing was changed");
+        }
+        environment.out().flush();
     }
 
     private Repair repair() {

@@ -75,6 +75,10 @@ public record ErrorReport(ExitCode exitCode, String message) {
         if (error instanceof RemovedException || FailureCause.is(error, FailureCause.Kind.MEMBER_REMOVED)) {
             return ExitCode.REMOVED;
         }
+        if (FailureCause.is(error, FailureCause.Kind.DUPLICATE)
+                || FailureCause.is(error, FailureCause.Kind.SECOND_HISTORY)) {
+            return ExitCode.QUARANTINED;
+        }
         if (error instanceof StorageFailedException) {
             return error.getCause() instanceof CorruptLogException ? ExitCode.DAMAGED : ExitCode.STORAGE;
         }

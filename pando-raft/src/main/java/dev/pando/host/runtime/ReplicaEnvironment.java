@@ -116,6 +116,11 @@ final class ReplicaEnvironment implements Environment {
     }
 
     @Override
+    public boolean fencesCopies() {
+        return !host.fleet.isStandalone();
+    }
+
+    @Override
     public Path machineDirectory(Path usual) throws IOException {
         return host.environment.machineDirectory(usual);
     }

@@ -10,6 +10,7 @@ import dev.pando.internal.FailureCause;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.context.Quarantines;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.recovery.Displacement;
@@ -57,6 +58,9 @@ final class IdentityResolver {
         }
         if (found.isDisplaced()) {
             throw Displacement.failure(found, directory.path());
+        }
+        if (found.isQuarantined()) {
+            throw Quarantines.failure(found, directory.path());
         }
         String refusal = found.refusal(directory.path());
         if (refusal != null) {

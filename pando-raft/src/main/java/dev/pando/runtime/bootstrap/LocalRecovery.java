@@ -33,6 +33,7 @@ import dev.pando.storage.ancestry.Ancestry;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
+import dev.pando.storage.directory.Quarantine;
 import dev.pando.storage.offline.ReplayedDirectory;
 import dev.pando.storage.offline.TrialStart;
 import dev.pando.storage.snapshot.FileSnapshotReader;
@@ -240,6 +241,11 @@ public final class LocalRecovery implements Recovery {
         return identity.ancestry();
     }
 
+    /** Returns why the member may not start in its old cluster. */
+    public Quarantine quarantine() {
+        return identity.quarantine();
+    }
+
     /** Returns the configurations in the log before the recovery, oldest first. */
     public List<Configuration> configurations() {
         return configurations;
@@ -388,6 +394,7 @@ public final class LocalRecovery implements Recovery {
                 .withAdmission(Admission.NONE)
                 .withWrongSnapshots(Map.of())
                 .withAlarms(List.of())
+                .withQuarantine(Quarantine.NONE)
                 .withAncestry(recoveredAncestry(lostAddresses));
     }
 

@@ -22,6 +22,7 @@ import dev.pando.runtime.catalog.StartupCheck;
 import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.Quarantines;
 import dev.pando.runtime.env.AccessLifecycle;
 import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.Environment;
@@ -479,7 +480,7 @@ public final class MemberBootstrap {
                                 hints,
                                 resources.incarnation(),
                                 config.electionTimeoutNanos())
-                        .start(begin, node::fail);
+                        .start(begin, node::fail, evidence -> Quarantines.stopDuplicate(node, resources, evidence));
         if (environment.groupName() != null || identity.ancestry().unchecked() == 0) {
             return unlessDuplicate;
         }

@@ -10,6 +10,7 @@ import dev.pando.storage.StorageFullException;
 import dev.pando.storage.ancestry.Ancestry;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
+import dev.pando.storage.directory.Quarantine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,6 +107,13 @@ public final class IdentityStore {
         Identity displaced = identity.asDisplacedBy(other);
         save(displaced, () -> {}, full -> warnOfResuming("its cluster has given way to cluster " + other, full));
         return displaced;
+    }
+
+    /** Records that the member must not start until an operator has decided, and returns the new identity. */
+    Identity quarantine(Quarantine reason) {
+        Identity marked = identity.withQuarantine(reason);
+        save(marked, () -> {}, full -> warnOfResuming("it is in quarantine", full));
+        return marked;
     }
 
     boolean isLoneSeed() {

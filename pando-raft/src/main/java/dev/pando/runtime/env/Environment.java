@@ -96,6 +96,11 @@ public interface Environment extends AutoCloseable {
         return false;
     }
 
+    /** Whether the member's host fences its whole directory if that is a copy, so that a replica need not record it. */
+    default boolean fencesCopies() {
+        return false;
+    }
+
     Transport transport();
 
     /** The Raft core's limits. The tick length and the election timeout come from the member's options instead. */

@@ -59,9 +59,10 @@ public final class DuplicateMemberCheck {
      * Starts the check. Must be called on the event loop, where the callbacks also run.
      *
      * @param onSuccess called if the member may take part in the cluster
-     * @param onConflict called if another process runs as this member, or a hint address belongs to another cluster
+     * @param onConflict called if a hint address belongs to another cluster
+     * @param onDuplicate called with the evidence if another process runs as this member
      */
-    public void start(Runnable onSuccess, Consumer<InvalidDataException> onConflict) {
+    public void start(Runnable onSuccess, Consumer<InvalidDataException> onConflict, Consumer<String> onDuplicate) {
         attempts++;
         new AddressProbe(
                 loop,
@@ -71,15 +72,19 @@ public final class DuplicateMemberCheck {
                 address,
                 incarnation,
                 electionTimeoutNanos,
-                probe -> onProbed(probe, onSuccess, onConflict));
+                probe -> onProbed(probe, onSuccess, onConflict, onDuplicate));
     }
 
-    private void onProbed(AddressProbe.Answer probe, Runnable onSuccess, Consumer<InvalidDataException> onConflict) {
+    private void onProbed(
+            AddressProbe.Answer probe,
+            Runnable onSuccess,
+            Consumer<InvalidDataException> onConflict,
+            Consumer<String> onDuplicate) {
         Long responder = probe.incarnation();
         if (responder != null && responder != incarnation) {
-            onConflict.accept(duplicateMember());
+            onDuplicate.accept("Member " + self.member() + " is already running at " + address + ".");
         } else if (probe.isOnlyStarting() && attempts < ATTEMPTS) {
-            loop.schedule(electionTimeoutNanos / ATTEMPTS, () -> start(onSuccess, onConflict));
+            loop.schedule(electionTimeoutNanos / ATTEMPTS, () -> start(onSuccess, onConflict, onDuplicate));
         } else {
             probeHints(onSuccess, onConflict);
         }
@@ -111,11 +116,5 @@ public final class DuplicateMemberCheck {
         return FailureCause.unusableData("The data directory belongs to member " + self.member() + " of cluster "
                 + self.cluster() + ", but " + hint + " belongs to another cluster: " + detail
                 + " To enter that cluster, join with an empty directory.");
-    }
-
-    private InvalidDataException duplicateMember() {
-        return FailureCause.unusableData("Member " + self.member() + " is already running at " + address
-                + ". A data directory must not be used twice or copied. To move the member, stop it there first."
-                + " To add another member, join with an empty directory.");
     }
 }

@@ -3,10 +3,12 @@ package dev.pando.runtime.node;
 import dev.pando.core.Event;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.EntryLimit;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.Quarantines;
 import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.status.PeerReport;
 import dev.pando.transport.Backoff;
@@ -107,6 +109,13 @@ final class PeerWiring implements PeerConnections.Connector, PeerConnections.Lis
         if (components.recoveryGuard != null) {
             components.recoveryGuard.rejectedAt(address, code);
         }
+    }
+
+    @Override
+    public void onDuplicate(Server peer) {
+        String evidence = "Member " + node.self() + " is already running at its registered address, according to "
+                + peer.address() + ".";
+        Quarantines.stopDuplicate(node, resources, evidence);
     }
 
     @Override

@@ -62,6 +62,7 @@ public final class RaftNode implements NodeContext {
     private final RaftCore core;
     private final CoreObserver observer;
     private final Rejections rejections = new Rejections(this);
+    private final HistoryConflicts historyConflicts;
     private final NodeComponents components;
     private final @Nullable Quiescence quiescence;
 
@@ -107,6 +108,7 @@ public final class RaftNode implements NodeContext {
                 randomSeed);
         core.avoidPastTerms(randomSeed);
         this.observer = resources.environment().observer();
+        this.historyConflicts = new HistoryConflicts(this, resources);
         this.components = new NodeComponents(this, resources, savedCommitIndex);
         this.quiescence = components.quiescence;
         loop().afterTasks(this::flush);
@@ -212,6 +214,7 @@ public final class RaftNode implements NodeContext {
     }
 
     private void processAllReady() {
+        historyConflicts.check(); // first, so that a member of another history sends nothing more
         if (!stopped) {
             components.stateChanges.notifyChanges(); // a leader may have stepped down without producing a Ready
         }
@@ -228,8 +231,8 @@ public final class RaftNode implements NodeContext {
             fail(FailureCause.unusableData("Member " + self() + " has acknowledged entries up to " + core.lackingIndex()
                     + ", but its log ends at " + core.lastIndex()
                     + ". Its data was restored from an earlier copy, or its disk lost synced"
-                    + " writes. The data can't be used again: replace this member by joining as a"
-                    + " new member with an empty data directory."));
+                    + " writes. The data can't be used again: move the directory to a safe place, and replace this"
+                    + " member by joining as a new member with an empty one."));
         }
     }
 

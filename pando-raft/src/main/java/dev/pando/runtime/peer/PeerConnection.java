@@ -4,7 +4,6 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
-import dev.pando.internal.FailureCause;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.LogThrottle;
@@ -355,8 +354,7 @@ final class PeerConnection implements ConnectionHandler {
         }
         peers.incarnations.disconnected(server.id());
         if (reason.refusal() == Verdict.Code.COPY) {
-            node.fail(FailureCause.unusableData(reason.detail()
-                    + " This process has stopped. To add another member, join with an empty data directory."));
+            peers.listener.onDuplicate(server);
             return;
         }
         Verdict.Code code = reason.refusal();

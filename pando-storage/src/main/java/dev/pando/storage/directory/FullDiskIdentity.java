@@ -25,7 +25,7 @@ final class FullDiskIdentity {
     static boolean save(Disk disk, Path directory, Identity saved, Identity next, boolean hasCustomLog)
             throws IOException {
         Path path = directory.resolve(DirectoryContents.IDENTITY);
-        if (next.isOver()) {
+        if (next.isOver() || next.isQuarantined()) {
             // The member must never start again, which a half-written identity also ensures. The permission to rejoin
             // is left out, because the file cannot grow.
             Identity shortest = next.mayRejoin() ? next.asRemoved(/* mayJoinAgain= */ false) : next;

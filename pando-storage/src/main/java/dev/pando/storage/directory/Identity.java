@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param ancestry the record of the recovery that created the cluster, or {@link Ancestry#NONE}
  * @param electionTimeoutMs the longest election timeout that the member knew to be in use; 0 for the default
  * @param alarms the member's records of problems that wait for an operator, one line of text each
+ * @param quarantine why the member must not start until an operator has decided; {@link Quarantine#NONE} if it may
  * @hidden Internal.
  * @since 0.1
  */
@@ -42,7 +43,8 @@ public record Identity(
         Map<Integer, Long> wrongSnapshots,
         Ancestry ancestry,
         int electionTimeoutMs,
-        List<String> alarms) {
+        List<String> alarms,
+        Quarantine quarantine) {
 
     /**
      * A member's lifecycle state.
@@ -99,7 +101,8 @@ public record Identity(
                 wrongSnapshots,
                 ancestry,
                 0,
-                List.of());
+                List.of(),
+                Quarantine.NONE);
     }
 
     /** Creates the identity of a member whose cluster was not created by a recovery. */
@@ -162,6 +165,9 @@ public record Identity(
         if (other != null) {
             return displacement(other, directory);
         }
+        if (isQuarantined()) {
+            return quarantine.explain(member, directory);
+        }
         return switch (state) {
             case REMOVED ->
                 "Member " + member + " was removed from its cluster, or left it; its data in " + directory
@@ -172,8 +178,8 @@ public record Identity(
             case LACKING ->
                 "The data of member " + member + " in " + directory
                         + " lacks entries that it had acknowledged: it was restored from an earlier copy, or"
-                        + " its disk lost them. Replace this member by joining as a new member with an empty"
-                        + " data directory.";
+                        + " its disk lost them. Move the directory to a safe place, and replace this member by joining"
+                        + " as a new member with an empty one.";
             default -> null;
         };
     }
@@ -206,6 +212,37 @@ public record Identity(
         return ancestry.displacedBy() != null;
     }
 
+    /**
+     * Returns whether the member must not start until an operator has decided.
+     *
+     * @since 0.5
+     */
+    public boolean isQuarantined() {
+        return quarantine != Quarantine.NONE;
+    }
+
+    /**
+     * Returns a copy with another {@link #quarantine}.
+     *
+     * @since 0.5
+     */
+    public Identity withQuarantine(Quarantine reason) {
+        return new Identity(
+                member,
+                cluster,
+                state,
+                advertised,
+                admission,
+                mayRejoin,
+                isLoneSeed,
+                raisedEntryLimit,
+                wrongSnapshots,
+                ancestry,
+                electionTimeoutMs,
+                alarms,
+                reason);
+    }
+
     /** Returns a copy with another state. */
     public Identity withState(State newState) {
         return new Identity(
@@ -220,7 +257,8 @@ public record Identity(
                 wrongSnapshots,
                 ancestry,
                 electionTimeoutMs,
-                alarms);
+                alarms,
+                quarantine);
     }
 
     /** Returns a copy for a member that has left or was removed. */
@@ -237,7 +275,8 @@ public record Identity(
                 wrongSnapshots,
                 ancestry,
                 electionTimeoutMs,
-                alarms);
+                alarms,
+                quarantine);
     }
 
     /** Returns a copy with the ID of the cluster that the member is joining. */
@@ -254,7 +293,8 @@ public record Identity(
                 wrongSnapshots,
                 ancestry,
                 electionTimeoutMs,
-                alarms);
+                alarms,
+                quarantine);
     }
 
     /** Returns a copy with another advertised address. */
@@ -271,7 +311,8 @@ public record Identity(
                 wrongSnapshots,
                 ancestry,
                 electionTimeoutMs,
-                alarms);
+                alarms,
+                quarantine);
     }
 
     /** Returns a copy with another admission. */
@@ -288,7 +329,8 @@ public record Identity(
                 wrongSnapshots,
                 ancestry,
                 electionTimeoutMs,
-                alarms);
+                alarms,
+                quarantine);
     }
 
     /**
@@ -309,7 +351,8 @@ public record Identity(
                 wrongSnapshots,
                 ancestry,
                 electionTimeoutMs,
-                alarms);
+                alarms,
+                quarantine);
     }
 
     /**
@@ -330,7 +373,8 @@ public record Identity(
                 wrongSnapshots,
                 ancestry,
                 electionTimeoutMs,
-                alarms);
+                alarms,
+                quarantine);
     }
 
     /**
@@ -351,7 +395,8 @@ public record Identity(
                 wrongSnapshots,
                 ancestry,
                 timeoutMs,
-                alarms);
+                alarms,
+                quarantine);
     }
 
     /**
@@ -372,7 +417,8 @@ public record Identity(
                 wrongSnapshots,
                 ancestry,
                 electionTimeoutMs,
-                lines);
+                lines,
+                quarantine);
     }
 
     /**
@@ -404,7 +450,8 @@ public record Identity(
                 wrong,
                 ancestry,
                 electionTimeoutMs,
-                alarms);
+                alarms,
+                quarantine);
     }
 
     /**
@@ -425,7 +472,8 @@ public record Identity(
                 wrongSnapshots,
                 other,
                 electionTimeoutMs,
-                alarms);
+                alarms,
+                quarantine);
     }
 
     static void checkLine(String address) {

@@ -13,6 +13,7 @@ import dev.pando.storage.internal.Remedies;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -23,8 +24,16 @@ final class IdentityFile {
     private static final int FORMAT = 1;
     private static final String TITLE = "pando-identity ";
 
-    /** The format of a member with a custom log store. Versions without custom stores reject it as unknown. */
-    private static final String CUSTOM_LOG_FORMAT = FORMAT + "-custom-log";
+    /** The format of a member in quarantine. Older versions reject it as unknown, and would ignore a mere line. */
+    private static final int QUARANTINE_FORMAT = 2;
+
+    /** Ends the format of a member with a custom log store. Versions without custom stores reject it as unknown. */
+    private static final String CUSTOM_LOG = "-custom-log";
+
+    private static final List<String> FORMATS =
+            List.of("" + FORMAT, FORMAT + CUSTOM_LOG, "" + QUARANTINE_FORMAT, QUARANTINE_FORMAT + CUSTOM_LOG);
+
+    private static final String QUARANTINE = "quarantine";
 
     private static final String REPLICA = "replica";
 
@@ -59,13 +68,16 @@ final class IdentityFile {
     }
 
     private static String header(Identity identity, boolean hasCustomLog) {
-        String format = hasCustomLog ? CUSTOM_LOG_FORMAT : Integer.toString(FORMAT);
+        int number = identity.isQuarantined() ? QUARANTINE_FORMAT : FORMAT;
+        String format = number + (hasCustomLog ? CUSTOM_LOG : "");
         return TITLE + format + "\nmember " + identity.member() + "\ncluster " + identity.cluster() + "\n";
     }
 
     /** Returns whether an identity file, intact or not, is that of a member with a custom log store. */
     static boolean hasCustomLog(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8).startsWith(TITLE + CUSTOM_LOG_FORMAT + "\n");
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        return text.startsWith(TITLE + FORMAT + CUSTOM_LOG + "\n")
+                || text.startsWith(TITLE + QUARANTINE_FORMAT + CUSTOM_LOG + "\n");
     }
 
     static byte[] encode(Identity identity) {
@@ -104,6 +116,9 @@ final class IdentityFile {
                 .forEach((machine, index) -> text.append(DIVERGED + " " + machine + " " + index + "\n"));
         identity.alarms().forEach(line -> text.append(ALARM + " " + line + "\n"));
         appendAncestry(text, identity.ancestry());
+        if (identity.isQuarantined()) {
+            text.append(QUARANTINE + " " + identity.quarantine() + "\n");
+        }
         return ChecksummedText.encode(text.toString());
     }
 
@@ -137,8 +152,8 @@ final class IdentityFile {
             throw corrupt(path, "the checksum of the identity file is wrong.");
         }
         String format = text.format();
-        if (!format.equals(Integer.toString(FORMAT)) && !format.equals(CUSTOM_LOG_FORMAT)) {
-            throw new UnknownFormatException(path, format, FORMAT);
+        if (!FORMATS.contains(format)) {
+            throw new UnknownFormatException(path, format, QUARANTINE_FORMAT);
         }
         if (text.lines().contains(DIVERGED_STATE)) {
             throw new StorageException(path + " belongs to a member whose state has diverged while its disk was too"
@@ -165,7 +180,8 @@ final class IdentityFile {
                 wrongSnapshots(text),
                 ancestry(text),
                 Integer.parseInt(Objects.requireNonNullElse(text.optional(ELECTION_TIMEOUT), "0")),
-                text.values(ALARM));
+                text.values(ALARM),
+                Quarantine.valueOf(Objects.requireNonNullElse(text.optional(QUARANTINE), Quarantine.NONE.name())));
     }
 
     private static Ancestry ancestry(ChecksummedText text) {

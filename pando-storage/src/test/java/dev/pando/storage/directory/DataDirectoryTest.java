@@ -171,13 +171,13 @@ class DataDirectoryTest {
 
     @Test
     void newer_identity_format_is_rejected_naming_the_file() throws IOException {
-        String text = "pando-identity 2\nwho knows\n";
+        String text = "pando-identity 3\nwho knows\n";
         CRC32C crc = new CRC32C();
         crc.update(text.getBytes(StandardCharsets.UTF_8));
         put(IDENTITY, text + "crc %08x\n".formatted(crc.getValue()));
         assertThatThrownBy(this::open)
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("/data/identity has format version 2")
+                .hasMessageContaining("/data/identity has format version 3")
                 .hasMessageContaining("newer version of Pando");
     }
 

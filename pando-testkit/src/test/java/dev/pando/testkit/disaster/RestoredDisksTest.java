@@ -127,6 +127,30 @@ final class RestoredDisksTest {
     }
 
     @Test
+    void refusedCopyOfAStandaloneHostStaysRefused() {
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 1, /* replicas= */ 1);
+        OperatedHost original = fleet.site.addHost(); // standalone: it does not join the scripted fleet
+        original.start();
+        fleet.site.await(original.runtime().start(GROUP));
+        for (OperatedHost other : List.of(fleet.site.addHost(), fleet.site.addHost())) {
+            other.start();
+            fleet.site.await(other.runtime().join(GROUP, List.of(original.address())));
+        }
+        OperatedHost copy = fleet.site.addHost();
+        fleet.disks.install(fleet.disks.snapshot(original), copy);
+        copy.start();
+        fleet.passSeconds(10);
+        copy.stop();
+        original.stop();
+
+        copy.start();
+        fleet.passSeconds(10);
+
+        assertThat(copy.member(GROUP)).isEmpty();
+        assertThat(copy.runtime().groups().toString()).contains("was refused as a duplicate");
+    }
+
+    @Test
     void hostsThatAllHaveNewAddressesFindEachOtherThroughTheirPeers() {
         ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 3);
         fleet.site.hosts().forEach(OperatedHost::stop);

@@ -2,6 +2,7 @@ package dev.pando.testkit.disaster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Trouble;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,8 +20,7 @@ final class RolledBackMajorityTest {
     private final List<OperatedHost> all = List.of(fleet.host(0), fleet.host(1), fleet.host(2));
     private final List<OperatedHost> majority = all.subList(0, 2);
 
-    @Test
-    void thirdHostNeverServesAMixOfBothHistories() {
+    private void rollBackTheMajority() {
         fleet.passSeconds(3);
         fleet.oracle.sample(); // lets the simulator accept that a member stops at a forked log
         all.forEach(OperatedHost::stop);
@@ -33,13 +33,34 @@ final class RolledBackMajorityTest {
 
         fleet.disks.install(first, fleet.host(0));
         fleet.disks.install(second, fleet.host(1));
+    }
+
+    @Test
+    void thirdHostStopsItsReplicaAndKeepsItsData() {
+        rollBackTheMajority();
         start(majority);
         fleet.write(fleet.host(0), 3);
         fleet.write(fleet.host(0), 4);
         start(List.of(fleet.host(2)));
 
         assertThat(fleet.read(fleet.host(2))).isIn("{1, 3, 4}", "an error");
-        assertThat(fleet.troubles(fleet.host(0))).isNotEmpty();
+        fleet.passSeconds(60);
+        fleet.host(2).stop();
+        start(List.of(fleet.host(2)));
+        assertThat(fleet.troubles(fleet.host(0))).containsExactly(Trouble.Kind.REPLICA_FAILED);
+        assertThat(fleet.host(2).runtime().groups().toString()).contains("second history");
+    }
+
+    @Test
+    void startingTheNewestHostFirstKeepsItsWrites() {
+        rollBackTheMajority();
+
+        start(List.of(fleet.host(2)));
+        start(List.of(fleet.host(1)));
+        start(List.of(fleet.host(0)));
+
+        assertThat(all).map(fleet::read).containsOnly("{1, 2}");
+        assertThat(fleet.troubles(fleet.host(0))).isEmpty();
     }
 
     private void start(List<OperatedHost> hosts) {

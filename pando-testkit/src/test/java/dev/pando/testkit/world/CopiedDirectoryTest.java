@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.InvalidDataException;
 import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.bootstrap.DuplicateOverride;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Of two processes with one member's data, the one at the registered address continues and the other stops. */
+@Tag("slow")
 final class CopiedDirectoryTest implements SimulatedMachine.Owner {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final SimulatedMachine leader = cluster.leader();
@@ -92,6 +98,64 @@ final class CopiedDirectoryTest implements SimulatedMachine.Owner {
         original.start(MemberBootstrap.Intent.RESUME, List.of());
         cluster.runUntil(() -> original.member() == null, 20_000, "the original stops");
         assertKeepsRunning(copy);
+    }
+
+    private void assertStaysRefused(SimulatedMachine machine) {
+        cluster.runFor(1_000);
+        machine.crash();
+        assertThat(machine.start(MemberBootstrap.Intent.RESUME, List.of()))
+                .hasMessageContainingAll("was refused as a duplicate", "--override-duplicate")
+                .hasMessageNotContaining("empty");
+    }
+
+    private static boolean override(SimulatedMachine machine) throws IOException {
+        return DuplicateOverride.run(machine.disk(), Path.of("/" + machine.host()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refusedCopyStaysRefusedWhileTheOriginalIsDown(boolean isRefusedByAPeer) throws IOException {
+        copyAndResume();
+        cluster.cutOff(copy, isRefusedByAPeer ? List.of(original) : List.of(leader, third));
+        copy.start(MemberBootstrap.Intent.RESUME, List.of());
+        assertStops(copy, "was refused as a duplicate");
+        original.kill();
+        assertStaysRefused(copy);
+    }
+
+    @Test
+    void overrideDoesNotProtectAgainstTheNextRefusal() throws IOException {
+        copyAndResume();
+        copy.start(MemberBootstrap.Intent.RESUME, List.of());
+        assertStops(copy, "was refused as a duplicate");
+        assertStaysRefused(copy);
+        failures.clear();
+
+        assertThat(override(copy)).isTrue();
+        assertThat(copy.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
+
+        assertStops(copy, "was refused as a duplicate");
+        assertStaysRefused(copy);
+    }
+
+    @Test
+    void memberThatWasRefusedBecauseACopyStartedFirstReturnsAfterAnOverride() throws IOException {
+        copyAndResume();
+        original.kill();
+        cluster.up(copy, MemberBootstrap.Intent.RESUME);
+        cluster.await(SimulatedCluster.append(copy, "through the copy"));
+        cluster.runFor(5_000); // until the roster has the copy's address
+        original.start(MemberBootstrap.Intent.RESUME, List.of());
+        cluster.runUntil(() -> original.member() == null, 20_000, "the original stops");
+        assertStaysRefused(original);
+
+        copy.kill();
+        leader.kill(); // a leader that knows what the copy has acknowledged would have the original replaced
+        cluster.up(leader, MemberBootstrap.Intent.RESUME);
+        assertThat(override(original)).isTrue();
+        cluster.up(original, MemberBootstrap.Intent.RESUME);
+
+        assertKeepsRunning(original);
     }
 
     @Test
