@@ -27,6 +27,9 @@ final class DirectoryFacts {
     /** The highest index that the replica of the metadata group has applied. */
     long metadataIndex;
 
+    /** The metadata index that the replica had applied when it was first seen in {@link #fleet}; or 0. */
+    long joinedIndex;
+
     /** The host beside which the operator has started this copy; null for an original. */
     @Nullable OperatedHost original;
 
@@ -47,12 +50,26 @@ final class DirectoryFacts {
         return isMetadataRewound || seen.stream().anyMatch(ClusterFacts::isRewound);
     }
 
+    /**
+     * Records what the metadata replica has applied. A joining replica receives the log in one batch, and its disk shows
+     * that this batch is committed only after a later entry, such as the host's enrolment.
+     */
+    void noteMetadata(long appliedIndex, boolean isLeader) {
+        if (joinedIndex == 0) {
+            joinedIndex = appliedIndex;
+        }
+        if (appliedIndex > joinedIndex || isLeader) {
+            metadataIndex = Math.max(metadataIndex, appliedIndex);
+        }
+    }
+
     DirectoryFacts copy() {
         DirectoryFacts copy = new DirectoryFacts(hostId);
         copy.seen.addAll(seen);
         copy.stored.putAll(stored);
         copy.fleet = fleet;
         copy.metadataIndex = metadataIndex;
+        copy.joinedIndex = joinedIndex;
         copy.original = original;
         return copy;
     }

@@ -116,9 +116,9 @@ final class Oracle {
         DirectoryFacts directory = host.directory;
         FleetFacts fleet = fleets.computeIfAbsent(member.cluster(), id -> formedOn(host, id));
         noteFleet(host, fleet);
-        directory.metadataIndex =
-                Math.max(directory.metadataIndex, member.briefStatus().appliedIndex());
-        fleet.index = Math.max(fleet.index, directory.metadataIndex);
+        long appliedIndex = member.briefStatus().appliedIndex();
+        directory.noteMetadata(appliedIndex, member.isLeader());
+        fleet.index = Math.max(fleet.index, appliedIndex);
         for (FleetFacts rebuilt : fleets.values()) {
             boolean isRebuiltFromCopyOfHost = rebuilt.original == host && rebuilt.predecessor == fleet;
             if (isRebuiltFromCopyOfHost && member.readiness().isReady()) {
@@ -133,6 +133,7 @@ final class Oracle {
             checkMayEnter(host, fleet);
             host.directory.fleet = fleet;
             host.directory.metadataIndex = 0;
+            host.directory.joinedIndex = 0;
         }
     }
 
