@@ -18,6 +18,17 @@ final class FleetRecoveryMutants {
                             "if (!hasFleet() || other.succeeds(fleet())) {",
                             "if (!hasFleet()) {")),
             mutant(
+                    "disaster-running-replica-ignores-news",
+                    "A host learns from another that a cluster has lost its name, and leaves its replica running.",
+                    RAFT.edit("host/agent/Screening", "return fence(host.views());", "return completedFuture(true);")),
+            mutant(
+                    "disaster-rolled-back-leader-keeps-serving",
+                    "A host learns that a running leader lacks a committed change of members, and does not stop it.",
+                    RAFT.edit(
+                            "host/agent/Screening",
+                            "member.stopAsync(new RollbackCheck(recordedIndex, 0).failure());",
+                            "")),
+            mutant(
                     "disaster-orphan-keeps-serving",
                     "A cluster that has lost its name keeps running.",
                     RAFT.edit(

@@ -182,14 +182,15 @@ public final class FleetSimulation implements OperatorFaults.Operator {
     }
 
     /**
-     * Checks that the remedies that Pando suggests lead to a healthy fleet, and that no cluster has lost its last
-     * replica.
+     * Checks that the remedies that Pando suggests lead to a healthy fleet, that this fleet stops an outdated replica,
+     * and that no cluster has lost its last replica.
      */
     public void verify() {
         List<OperatedHost> inFleets = site.hosts(host -> host.isUp() && host.directory.fleet != null);
         if (!inFleets.isEmpty()) {
             OperatedHost entry = site.world.newRandom("way out").oneOf(inFleets);
             new WayOut(tools, traffic, entry).follow();
+            new LateNews(tools, traffic).check(entry);
         }
         lastCopies.check();
         site.pass(0); // throws the violation, if a check has found one

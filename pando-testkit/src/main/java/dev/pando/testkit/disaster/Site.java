@@ -113,6 +113,13 @@ final class Site implements FaultTargets {
         forEachLink(selected, world.network()::heal);
     }
 
+    /** Restores only the link between two hosts. */
+    void reconnect(OperatedHost one, OperatedHost other) {
+        log(one, "is connected to " + other + " again");
+        world.network().heal(one.machine.host(), other.machine.host());
+        world.network().heal(other.machine.host(), one.machine.host());
+    }
+
     private void forEachLink(List<OperatedHost> selected, BiConsumer<String, String> action) {
         for (OperatedHost inside : selected) {
             for (OperatedHost outside : hosts(host -> !selected.contains(host))) {

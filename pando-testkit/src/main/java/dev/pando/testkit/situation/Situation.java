@@ -280,6 +280,8 @@ public enum Situation {
     HOST_ROLLED_BACK,
     /** A host's disk was copied to a machine with another address. */
     HOST_COPIED,
+    /** A host that was running an outdated replica reached another host again, but not the controller. */
+    OUTDATED_REPLICA_RECONNECTED,
     /** The operator gave a group's name to a cluster. */
     CLUSTER_ADOPTED,
     /** The operator restored a group from a backup. */
