@@ -10,6 +10,7 @@ import dev.pando.testkit.Violation;
 import dev.pando.testkit.situation.Situation;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -96,7 +97,8 @@ final class Oracle {
     void sample() {
         contacts.sample();
         List<OperatedHost> running = site.hosts(OperatedHost::isUp);
-        running.forEach(this::sampleFleet);
+        // The host that has formed a fleet tells whether that was a rebuild, so leaders are sampled first.
+        running.stream().sorted(Comparator.comparing(Oracle::followsMetadata)).forEach(this::sampleFleet);
         running.forEach(this::sampleGroups);
         for (ClusterFacts cluster : clusters.values()) {
             List<OperatedHost> quorum = running.stream()
@@ -104,6 +106,10 @@ final class Oracle {
                     .toList();
             cluster.sampleQuorum(quorum, site.now());
         }
+    }
+
+    private static boolean followsMetadata(OperatedHost host) {
+        return host.metadataMember().filter(LocalMember::isLeader).isEmpty();
     }
 
     /** Records which fleet a host is in, and how much of the metadata the host has applied. */
