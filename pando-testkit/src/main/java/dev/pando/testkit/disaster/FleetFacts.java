@@ -27,8 +27,8 @@ final class FleetFacts {
     /** When that host was last in contact with a quorum of the predecessor, after the rebuild; or 0. */
     long originalWorkedNanos;
 
-    /** The highest index that a replica of the metadata group has applied. */
-    long index;
+    /** The highest index that a replica of the metadata group has applied. Even inherited grants need one entry. */
+    long index = 1;
 
     /**
      * The metadata index up to which grants cannot be lost. It falls when the operator installs a disk copy that lacks
