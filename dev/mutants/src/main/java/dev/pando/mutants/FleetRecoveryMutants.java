@@ -53,6 +53,14 @@ final class FleetRecoveryMutants {
                     "A host deletes the groups that are newer than the fleet's metadata.",
                     RAFT.edit("host/fleet/metadata/Metadata", "ledger.filter(Ledger::isComplete).isEmpty();", "true;"),
                     RAFT.edit("host/agent/Reconciler", "if (isBeingDeleted || isAbandoned) {", "if (true) {")),
+            Mutant.of(
+                    "disaster-dial-waits-for-its-timeout",
+                    "A wiped host forms a fleet while the dial from its outage is pending.",
+                    RAFT.edit("host/agent/EmptyHosts", "resources.mux().redial(address);", "")),
+            Mutant.of(
+                    "disaster-report-outlasts-the-quorum",
+                    "A host is not asked again after it has reported a quorum.",
+                    RAFT.edit("host/agent/RemoteQuorum", "Stream.of(other.address())", "Stream.<String>empty()")),
             mutant(
                     "disaster-wiped-host-forms-a-fleet",
                     "A host that has lost its disk forms a second fleet before its own can claim it.",
