@@ -192,7 +192,8 @@ public record Trouble(
         }
 
         private String whileStopped(String arguments) {
-            return "stop host " + host + ", run `pando " + arguments + "` there, and start it";
+            return "stop host " + host + ", run `pando " + arguments
+                    + "` there, repeat it with --yes, and start the host";
         }
 
         private String groups(String arguments) {

@@ -112,7 +112,8 @@ final class OfflineHostCommandsTest {
         assertThat(real.run("recover", "--data", host, "--group", "a", "--yes"))
                 .as(real.err())
                 .isZero();
-        assertThat(real.out()).contains("start the host, then add voters with `pando groups create a --if-not-exists`");
+        assertThat(real.out())
+                .contains("start the host, then add voters with `pando groups create a --if-not-exists --via ");
         assertThat(real.out()).doesNotContain("already recovered");
         assertThat(real.run("recover", "--data", host, "--group", "a")).isZero();
         assertThat(real.out()).contains("already recovered");

@@ -4,14 +4,17 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.Groups;
+import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
 import dev.pando.cli.options.ViaConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.client.groups.HostAliases;
+import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.survey.LossPlan;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -106,6 +109,9 @@ final class FleetCommands {
                 PlannedCommand.PLAN_HELP
             })
     static final class Rebuild extends PlannedCommand {
+        @Option(names = "--if-needed", description = "Succeed without a change if the metadata group has a quorum.")
+        private boolean mayHaveQuorum;
+
         Rebuild(CliContext environment) {
             super(environment);
         }
@@ -117,19 +123,32 @@ final class FleetCommands {
 
         @Override
         void apply(Groups groups, LossPlan plan) {
-            groups.rebuildFleet();
+            boolean isRebuilt = rebuild(groups);
             List<String> lost = groups.list().hosts().stream()
                     .filter(host -> !host.isReachable())
                     .map(GroupListing.HostLoad::address)
                     .toList();
             ObjectNode result = Json.object();
             lost.forEach(result.putArray("unreachable")::add);
-            String text = "rebuilt the fleet";
-            if (!lost.isEmpty()) {
-                text += "; next, recover the groups that `pando groups list` shows as down, and then drain"
-                        + " and remove the lost hosts: " + String.join(", ", lost);
+            String text = isRebuilt ? "rebuilt the fleet" : "the metadata group has a quorum; nothing was changed";
+            if (isRebuilt && !lost.isEmpty()) {
+                text += "; next, recover the groups that `pando groups list` shows as down, and then run"
+                        + " `pando groups replace-hosts " + String.join(" ", lost) + " " + connection.asFlags() + "`";
             }
             print(result, text);
+        }
+
+        /** Returns false if no rebuild was needed, and {@code --if-needed} allows that. */
+        private boolean rebuild(Groups groups) {
+            try {
+                groups.rebuildFleet();
+                return true;
+            } catch (NotDoneException e) {
+                if (mayHaveQuorum && MetadataGroup.HAS_QUORUM.equals(e.getMessage())) {
+                    return false;
+                }
+                throw e;
+            }
         }
     }
 }

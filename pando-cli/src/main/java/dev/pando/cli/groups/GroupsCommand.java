@@ -28,6 +28,7 @@ public final class GroupsCommand extends ParentCommand {
                 new MoveCommand.Drain(environment),
                 new FleetCommands.Undrain(environment),
                 new FleetCommands.RemoveHost(environment),
+                new ReplaceHostsCommand(environment),
                 new FleetCommands.Rebuild(environment),
                 new DecisionCommands.Adopt(environment),
                 new DecisionCommands.Merge(environment),

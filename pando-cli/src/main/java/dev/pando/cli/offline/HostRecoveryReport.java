@@ -2,12 +2,15 @@ package dev.pando.cli.offline;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Recovery;
 import dev.pando.Recovery.Recovered;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.ErrorReport;
+import dev.pando.core.membership.Configuration;
 import dev.pando.runtime.bootstrap.HostRecovery;
 import dev.pando.runtime.bootstrap.HostRecovery.Action;
+import dev.pando.runtime.bootstrap.LocalRecovery;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +23,7 @@ import java.util.TreeMap;
  *
  * <p>When hosts are permanently lost, some Raft groups have no majority left. The operator runs that command on each
  * surviving host, where {@link HostRecovery} chooses an {@link Action} for each group. A recovered group has only one
- * voter, so the report ends with the commands that remove the lost hosts and add voters again.
+ * voter, so the report ends with the commands that replace the lost hosts and add voters again.
  */
 final class HostRecoveryReport {
     private HostRecoveryReport() {}
@@ -63,8 +66,8 @@ final class HostRecoveryReport {
         }
         List<String> next = nextCommands(recovery);
         if (!isConfirmed) {
-            out.println(
-                    "nothing was changed" + (recovered > 0 ? "; add --yes if the lost hosts will never return" : ""));
+            out.println("nothing was changed"
+                    + (recovered > 0 ? "; add --yes if the lost hosts' data is permanently gone" : ""));
         } else if (!next.isEmpty()) {
             out.println("start this host, recover the other survivors, and add hosts with --join if too few"
                     + " remain. Then run:");
@@ -76,23 +79,36 @@ final class HostRecoveryReport {
      * Returns the commands that complete the recovery. {@code create --if-not-exists} adds the missing voters to an
      * existing group. It lists each shard of a map by name, because {@code --shards} would also create a lost shard as
      * an empty one.
+     *
+     * <p>This host's data does not show whether the fleet has been rebuilt, or whether the lost hosts have returned with
+     * empty disks. The commands must work in each of these cases.
      */
     private static List<String> nextCommands(HostRecovery recovery) {
         List<String> commands = new ArrayList<>();
         if (recovery.isMetadataLost()) {
-            commands.add("rebuild-fleet");
+            commands.add("rebuild-fleet --if-needed");
         }
         Map<Integer, List<String>> byVoters = recoveredGroupsByVoterCount(recovery);
         if (commands.isEmpty() && byVoters.isEmpty()) {
             return List.of();
         }
-        recovery.request().lost().forEach(lost -> commands.add("drain " + lost));
-        recovery.request().lost().forEach(lost -> commands.add("remove-host " + lost));
+        commands.add("replace-hosts " + String.join(" ", recovery.request().lost()));
         byVoters.forEach((voters, groups) ->
                 commands.add("create " + String.join(" ", groups) + " --replicas " + voters + " --if-not-exists"));
         return commands.stream()
                 .map(command -> "pando groups " + command + " --via " + recovery.ownAddress())
                 .toList();
+    }
+
+    /** Returns the flags of the {@code create} command that completes a single recovered group, with a leading space. */
+    static String flagsToAddVoters(Recovery recovery) {
+        if (!(recovery instanceof LocalRecovery local)) {
+            return "";
+        }
+        List<Configuration> known = local.configurations();
+        int voters = known.isEmpty() ? 0 : known.get(known.size() - 1).voters().size();
+        // A single voter is probably the result of an earlier recovery, so the command's default is the better guess.
+        return (voters > 1 ? " --replicas " + voters : "") + " --via " + local.formerAddress();
     }
 
     /** Groups the names of the recovered groups by the number of voters that they should have again. */

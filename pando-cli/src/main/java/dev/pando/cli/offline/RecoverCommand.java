@@ -230,7 +230,7 @@ public final class RecoverCommand implements Callable<Integer> {
             if (json) {
                 environment.println(Json.line(json(recovery, done)));
             } else {
-                printResult(done, recovery.isWitness());
+                printResult(done, recovery);
             }
         }
     }
@@ -314,18 +314,22 @@ public final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    private void printResult(@Nullable Recovered done, boolean wasWitness) {
+    private void printResult(@Nullable Recovered done, Recovery recovery) {
         if (done == null) {
             environment.println("nothing was changed; add --yes to create a new cluster from this data");
         } else {
+            if (replica.group() == null && !isClone) {
+                environment.println(
+                        "move the other members' old directories away, and keep them: they may hold later" + " writes");
+            }
             environment.println("the old data was saved in " + done.aside());
             environment.println(
-                    "this is now the only member of the new cluster " + done.cluster() + ": " + nextSteps(wasWitness));
+                    "this is now the only member of the new cluster " + done.cluster() + ": " + nextSteps(recovery));
         }
     }
 
-    private String nextSteps(boolean wasWitness) {
-        if (wasWitness) {
+    private String nextSteps(Recovery recovery) {
+        if (recovery.isWitness()) {
             return "move " + data + " to a host of the application and start the application on it, without --witness;"
                     + " then join the other full members and a witness with empty data directories";
         }
@@ -337,6 +341,7 @@ public final class RecoverCommand implements Callable<Integer> {
         return group == null
                 ? "run `pando resume --data " + data + " --listen [HOST]:PORT` or its usual `pando run` to start it,"
                         + " then join other members with empty data directories"
-                : "start the host, then add voters with `pando groups create " + group + " --if-not-exists`";
+                : "start the host, then add voters with `pando groups create " + group + " --if-not-exists"
+                        + HostRecoveryReport.flagsToAddVoters(recovery) + "`";
     }
 }

@@ -176,8 +176,8 @@ public final class MemberLauncher implements AutoCloseable {
     static InterruptedOperationException interrupted(Exception cause) {
         return new InterruptedOperationException(
                 "The thread was interrupted while the member was starting. The member is stopped, and its port and"
-                        + " data directory are free. Repeat the call to continue; before repeating a restore, empty"
-                        + " the directory.",
+                        + " data directory are free. Repeat the call to continue; before repeating a restore, move"
+                        + " the directory away.",
                 cause);
     }
 
@@ -269,8 +269,8 @@ public final class MemberLauncher implements AutoCloseable {
                 .completeOnTimeout(false, LaunchFailures.abandonTimeoutMs(options), TimeUnit.MILLISECONDS)
                 .join(); // even if interrupted
         if (hasLeft) {
-            String left = " The member had just become a voter and has left again, so its data cannot be reused: empty"
-                    + " its data directory before it joins again.";
+            String left = " The member had just become a voter and has left again, so its data cannot be reused: move"
+                    + " its data directory away before it joins again.";
             String message = Failures.messageOf(failure) + left;
             return failure instanceof InterruptedOperationException
                     ? new InterruptedOperationException(message, new InterruptedException())

@@ -112,8 +112,8 @@ public final class PeerLauncher {
         if (restore != null && intent == Intent.RESUME) {
             new MemberLogger(NodeConfig.GROUP)
                     .warn(
-                            "The backup {} is not restored, because this member has data. To restore it, empty the"
-                                    + " data directories of all peers.",
+                            "The backup {} is not restored, because this member has data. To restore it, move the"
+                                    + " data directories of all peers away. They may hold later writes than the backup.",
                             restore.backup());
         }
         return launcher.start(discovered.startIntent(), discovered.via(), Long.MAX_VALUE);

@@ -48,7 +48,7 @@ public final class WitnessChecks {
         }
         String role = wasWitness ? "a witness. Start it with" : "a full member. Start it without";
         throw FailureCause.unusableData("The data in " + directory + " belongs to " + role + " witness() (--witness)."
-                + " To change the role, remove member " + stored.member().brief() + " if the cluster lists it, and"
-                + " join with an empty data directory. Nothing was changed.");
+                + " To change the role, remove member " + stored.member().brief() + " if the cluster lists it,"
+                + " move this directory away, and join with an empty data directory. Nothing was changed.");
     }
 }

@@ -130,8 +130,8 @@ public final class MembershipLifecycle {
                 && node.configuration().isLearner(node.self())
                 && health.isHaltedUnlikeLeader()
                 && !health.isRepairing()) {
-            String message = "The join has failed." + joinProblem + " This member stops. If it has diverged, empty its"
-                    + " data directory before you retry, instead of replacing its state.";
+            String message = "The join has failed." + joinProblem + " This member stops. If it has diverged, move its"
+                    + " data directory away before you retry, instead of replacing its state.";
             resources.voting().completeExceptionally(new JoinException(message));
         }
     }
@@ -338,7 +338,8 @@ public final class MembershipLifecycle {
         resources.identity().removed(/* mayRejoin= */ false);
         node.stop(new RemovedException(
                 "Member " + node.self() + " was removed from its cluster, and its data cannot be used"
-                        + " again. Join as a new member with an empty data directory."));
+                        + " again. Move the directory away instead of deleting it."
+                        + " Join as a new member with an empty data directory."));
     }
 
     /** Begins to close the member. The future completes on the node's loop when the accepted calls have finished. */

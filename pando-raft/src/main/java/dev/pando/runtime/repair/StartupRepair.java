@@ -173,8 +173,8 @@ public final class StartupRepair {
         end(new InvalidDataException(
                 ("The log in %s is corrupt, and the replacement entries from index %d on exceed the %d KiB that"
                                 + " this process can repair at once. Restart it with a larger heap, up to 4 GiB (-Xmx), or"
-                                + " remove member %s from its cluster and join as a new member with an empty data"
-                                + " directory.")
+                                + " remove member %s from its cluster and join as a new member with an empty data directory."
+                                + " Move the old one away instead of deleting it.")
                         .formatted(directory.path(), fromIndex, maxBufferedBytes >> 10, identity.member())));
     }
 
@@ -210,7 +210,8 @@ public final class StartupRepair {
             } else if (missing.isForLeader() && isVoteLost) {
                 String why = "The term, the vote and the end of the log are all lost in "
                         + directory.path() + ", so it is unknown which entries member " + identity.member()
-                        + " acknowledged. Join as a new member, with an empty directory, to replace this one.";
+                        + " acknowledged. Join as a new member, with an empty directory, to replace this one."
+                        + " Move the old one away instead of deleting it.";
                 end(new InvalidDataException(why, new FailureCause(FailureCause.Kind.VOTE_AND_LOG_END_LOST, why)));
             } else {
                 request(missing);
@@ -319,7 +320,8 @@ public final class StartupRepair {
             directory.save(identity.withState(Identity.State.REMOVED));
             end(new RemovedException(
                     "Member " + identity.member() + " was removed from its cluster, and its data cannot be"
-                            + " used again. Join as a new member with an empty data directory."));
+                            + " used again. Move the directory away instead of deleting it."
+                            + " Join as a new member with an empty data directory."));
         }
 
         @Override

@@ -101,7 +101,7 @@ public record CustomLogOpener(CustomLogStore.Factory factory, Disk disk, Path di
     private StorageException mismatch(MemberId member, String what) {
         return new StorageException("The custom log store given to member " + member + " in " + directory + " " + what
                 + ". Nothing was changed. Start the member with its own, current store. If that is lost, replace the"
-                + " member: join a new one with an empty data directory and an empty store.");
+                + " member: join a new one with an empty data directory and an empty store. Keep the old data.");
     }
 
     /**

@@ -171,7 +171,8 @@ public record Identity(
         return switch (state) {
             case REMOVED ->
                 "Member " + member + " was removed from its cluster, or left it; its data in " + directory
-                        + " can't be used again. Join as a new member with an empty data directory.";
+                        + " can't be used again. Move the directory away instead of deleting it."
+                        + " Join as a new member with an empty data directory.";
             case RESTORING ->
                 "Restoring a backup into " + directory
                         + " did not finish. Empty the directory, and restore the backup again.";

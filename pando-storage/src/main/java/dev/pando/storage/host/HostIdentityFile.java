@@ -37,7 +37,8 @@ final class HostIdentityFile {
             "lost+found");
 
     private static final String REMEDY = " Nothing was changed. Put the file back, or start a host with an empty data"
-            + " directory and replace this host's replicas.";
+            + " directory and replace this host's replicas."
+            + " Keep this directory, which may hold a group's newest data.";
 
     record Content(MemberId id, FleetMembership fleet) {}
 

@@ -2,7 +2,8 @@ package dev.pando.storage.internal;
 
 /** The advice given for lost or corrupt data. It must agree with {@code docs/operations/recovery.md}. */
 public final class Remedies {
-    private static final String REPLACE = "replace the member: join a new one with an empty data directory.";
+    private static final String REPLACE = "replace the member: join a new one with an empty data directory."
+            + " Move the old one away instead of deleting it.";
 
     private static final String LAST_RESORTS = " If the majority is permanently lost, run `pando recover` on the"
             + " member with the most data. If this is the only copy, salvage the readable entries with `pando dump`.";
@@ -19,7 +20,8 @@ public final class Remedies {
 
     /** For corruption on a member with a custom log store. */
     public static final String CUSTOM_STORE = "Pando cannot repair this with a custom log store. Check the store, or"
-            + " replace the member: join a new one with an empty data directory and an empty store.";
+            + " replace the member: join a new one with an empty data directory and an empty store."
+            + " Keep the old data.";
 
     /** For files that are absent. */
     public static final String MISSING =

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class JournalRecovery {
     private static final String REMEDY = " Without the journal, the replicas may lack votes and entries that they had"
             + " acknowledged. If it cannot be restored, start a host with an empty data directory and replace this"
-            + " host's replicas.";
+            + " host's replicas. Keep this directory, which may hold a group's newest data.";
 
     private final Disk disk;
     private final HostDirectory host;

@@ -28,7 +28,7 @@ final class DivergedJoinerTest extends BuildsScenario {
         cluster.await(submit(first, A, "1"));
         writeUntilSnapshotsAreDue(2);
         SimulatedMachine joiner = startJoining(Build.DIVERGES, /* isReplica= */ false);
-        assertThat(cluster.await(joinFailure)).hasMessageContainingAll("has diverged", "empty its data directory");
+        assertThat(cluster.await(joinFailure)).hasMessageContainingAll("has diverged", "move its data directory away");
         joiner.kill();
         joiner.tune(Build.USUAL);
 
