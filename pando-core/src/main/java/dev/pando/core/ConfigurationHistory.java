@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The configurations in the log, from the last committed one on, and the members that earlier ones removed. The latest
@@ -78,8 +79,15 @@ final class ConfigurationHistory extends ByValue {
     /** Returns the servers of all configurations that may be in effect, each with its latest address. */
     List<Server> servers() {
         SortedMap<MemberId, Server> servers = new TreeMap<>();
+        Configuration previous = Configuration.EMPTY;
         for (ConfigurationAt at : history) {
-            at.configuration().servers().forEach(server -> servers.put(server.id(), server));
+            if (previous.servers().size() == 1) {
+                // A sole server has committed its configuration before it appends the next. In a clone, the earlier
+                // ones list the servers of another cluster.
+                servers.keySet().removeIf(Predicate.not(previous::contains));
+            }
+            previous = at.configuration();
+            previous.servers().forEach(server -> servers.put(server.id(), server));
         }
         return List.copyOf(servers.values());
     }

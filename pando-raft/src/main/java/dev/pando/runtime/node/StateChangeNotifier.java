@@ -94,6 +94,12 @@ final class StateChangeNotifier {
             // addresses of another cluster. The leader's own connection is enough to catch up.
             return;
         }
+        boolean isAlone = node.configuration().servers().size() == 1
+                && node.configuration().contains(node.self());
+        if (isAlone && knownServers.isEmpty()) {
+            return; // it needs no other server to commit, and in a clone the previous configuration is another
+                    // cluster's
+        }
         List<Server> both = new ArrayList<>(now);
         for (Server server : knownServers) {
             if (now.stream().noneMatch(other -> other.id().equals(server.id()))) {
