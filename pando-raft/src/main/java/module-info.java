@@ -45,6 +45,8 @@ module dev.pando {
     exports dev.pando.internal.command to
             dev.pando.http,
             dev.pando.testkit;
+    exports dev.pando.internal.descent to
+            dev.pando.testkit;
     exports dev.pando.internal.evolution to
             dev.pando.testkit;
     exports dev.pando.internal.format to

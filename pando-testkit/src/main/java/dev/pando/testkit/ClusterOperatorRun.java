@@ -1,5 +1,7 @@
 package dev.pando.testkit;
 
+import dev.pando.Alarm;
+import dev.pando.Status;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.Faults;
 import dev.pando.testkit.fault.OperatorFaults;
@@ -41,6 +43,11 @@ final class ClusterOperatorRun extends Run {
     @Override
     Stream<LocalMember> correctMembers() {
         return site.uncompromisedMembers();
+    }
+
+    @Override
+    boolean hasCause(Status status, Alarm alarm) {
+        return site.hasCause(status, alarm);
     }
 
     @Override

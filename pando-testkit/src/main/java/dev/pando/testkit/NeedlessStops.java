@@ -1,10 +1,12 @@
 package dev.pando.testkit;
 
+import dev.pando.Alarm;
 import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.Status;
 import dev.pando.testkit.fault.OperatorCheck;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -14,11 +16,16 @@ import java.util.function.Consumer;
 final class NeedlessStops {
     private NeedlessStops() {}
 
-    /** Checks that a member has no alarm, and no halt except at a command that has thrown, as poison commands do. */
-    static void check(Status status, Consumer<Violation> onViolation) {
+    /**
+     * Checks that a member has no alarm without a cause, and no halt except at a command that has thrown, as poison
+     * commands do.
+     */
+    static void check(Status status, BiPredicate<Status, Alarm> hasCause, Consumer<Violation> onViolation) {
         Consumer<String> fail = finding -> onViolation.accept(OperatorCheck.NO_NEEDLESS_STOP.violation(
                 "the application is correct, but member " + status.self().brief() + " reports: " + finding));
-        status.alarms().forEach(alarm -> fail.accept(alarm.message()));
+        status.alarms().stream()
+                .filter(alarm -> !hasCause.test(status, alarm))
+                .forEach(alarm -> fail.accept(alarm.message()));
         for (MachineStatus machine :
                 status.machines().map(MachinesStatus::details).orElse(List.of())) {
             boolean isAtFailedCommand = machine.trouble().contains(" failed to apply entry ");

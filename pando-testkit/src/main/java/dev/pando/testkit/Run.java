@@ -1,7 +1,9 @@
 package dev.pando.testkit;
 
+import dev.pando.Alarm;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.Status;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.LogOptions;
@@ -74,8 +76,13 @@ abstract sealed class Run permits ClusterOperatorRun, ClusterRun, FaultyAppsRun,
     /** Returns the running members that neither the application nor the operator has given a cause for an alarm. */
     abstract Stream<LocalMember> correctMembers();
 
+    /** Returns whether one of the operator's permitted actions explains an alarm of a correct member. */
+    boolean hasCause(Status status, Alarm alarm) {
+        return false;
+    }
+
     private void checkForNeedlessStops() {
-        correctMembers().forEach(member -> NeedlessStops.check(member.briefStatus(), this::violated));
+        correctMembers().forEach(member -> NeedlessStops.check(member.briefStatus(), this::hasCause, this::violated));
         world.time().schedule(STOP_CHECK_INTERVAL_NANOS, this::checkForNeedlessStops);
     }
 

@@ -36,6 +36,18 @@ final class ClusterRecoveryMutants {
                     "A recovered cluster raises no alarm although its original runs.",
                     RAFT.edit("runtime/recovery/PredecessorWatch", "alarm.raise(predecessor, original, address);", "")),
             mutant(
+                    "recovery-ignores-the-running-original",
+                    "An undeclared recovery displaces members although the original runs in their cluster.",
+                    RAFT.edit("runtime/recovery/SuccessorCheck", "if (isRunning) {", "if (false) {")),
+            mutant(
+                    "recovery-clone-keeps-its-descent",
+                    "A clone polls the old addresses, and displaces the members there.",
+                    RAFT.edit("runtime/bootstrap/LocalRecovery", "if (isClone) {", "if (false) {")),
+            mutant(
+                    "recovery-giving-up-is-not-spread",
+                    "Only the member that the operator has asked, and its leader, give up the old cluster.",
+                    RAFT.edit("runtime/recovery/ConflictAlarm", "giveUpPredecessors(() -> {});", "")),
+            mutant(
                     "recovery-client-takes-first-cluster",
                     "A new client uses whichever cluster responds first.",
                     RAFT.edit(

@@ -16,6 +16,10 @@ public enum OperatorCheck {
     NO_WAY_BACK("NoWayBack"),
     /** Pando deletes the last copy of acknowledged data, although the operator did not ask for that. */
     THE_LAST_COPY("TheLastCopy"),
+    /** A recovered cluster and its original both run, but a member has no alarm, or loses it without the operator. */
+    CONFLICT_SHOWS("ConflictShows"),
+    /** A cluster that was recovered as a clone connects to an address of the old cluster. */
+    CLONES_STAY_APART("ClonesStayApart"),
     /** A result contradicts an acknowledged one, and no skip or restore accounts for it. */
     NO_CONTRADICTION("NoContradiction"),
     /** A command that never failed is skipped, or a skip undoes a command that a responsive member has applied. */

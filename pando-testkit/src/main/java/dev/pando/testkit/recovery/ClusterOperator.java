@@ -7,7 +7,6 @@ import dev.pando.testkit.fault.OperatorFaults;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,24 +20,13 @@ import java.util.concurrent.CompletableFuture;
  * one random action. Many actions are unwise on purpose, and the {@link RecoveryOracle} checks what they lead to.
  */
 public final class ClusterOperator implements OperatorFaults.Operator {
-    private static final int NO_SURVIVOR_PER_MILLE = 100;
-    private static final int NEW_ADDRESS_PER_MILLE = 250;
-    private static final int LOSES_RECOVERED_PER_MILLE = 300;
-    private static final int FIREWALL_PER_MILLE = 400;
-    private static final int MAX_JOINERS = 2;
-
-    /** The operator begins a recovery within this many election timeouts. */
-    private static final int MAX_REACTION_TIMEOUTS = 4;
-
-    /** How many election timeouts new members get to join before the recovered member is lost too. */
-    private static final int JOIN_TIMEOUTS = 6;
-
     private final Site site;
     final Commands commands;
 
     /** An earlier copy of each machine's data directory. */
     private final Map<Node, Node.Image> images = new LinkedHashMap<>();
 
+    private final Disasters disasters;
     private boolean isOver;
 
     private enum Action {
@@ -46,6 +34,8 @@ public final class ClusterOperator implements OperatorFaults.Operator {
         COMPACT,
         RECOVER,
         RECOVER_COPY,
+        GIVE_UP_OLD,
+        DISMISS_ALARM,
         RESTORE,
         REPLACE,
         REMOVE,
@@ -60,6 +50,7 @@ public final class ClusterOperator implements OperatorFaults.Operator {
     public ClusterOperator(Site site) {
         this.site = site;
         this.commands = new Commands(site);
+        this.disasters = new Disasters(site, this, images);
     }
 
     /** Takes a backup, and a copy of every serving member's directory. */
@@ -74,10 +65,17 @@ public final class ClusterOperator implements OperatorFaults.Operator {
         serving.stream().findFirst().ifPresent(commands::backUp);
     }
 
-    /** Cancels the pending steps, and starts every machine. */
+    /** Cancels the pending steps, and starts every machine at its own address and with all addresses as its peers. */
     public void end() {
         isOver = true;
-        site.nodes().forEach(this::bringBack);
+        for (Node node : site.nodes()) {
+            if (node.borrowedAddress != null) {
+                node.stop();
+            }
+            node.borrowedAddress = null;
+            node.peers = null;
+            bringBack(node);
+        }
     }
 
     @Override
@@ -91,109 +89,17 @@ public final class ClusterOperator implements OperatorFaults.Operator {
         if (serving.isEmpty()) {
             return false;
         }
-        Node target = random.oneOf(serving);
-        List<Node> survivors = new ArrayList<>(site.membersOf(target.generation));
-        boolean losesAll = random.happens(NO_SURVIVOR_PER_MILLE);
-        int survivorCount = losesAll ? 0 : survivors.size() / 2;
-        List<Node> lost = new ArrayList<>();
-        while (survivors.size() > survivorCount) {
-            int position = random.nextInt(survivors.size());
-            Node victim = survivors.remove(position);
-            lost.add(victim);
-        }
-        lost.forEach(this::lose);
-        long reactionNanos = random.nextLong(MAX_REACTION_TIMEOUTS * site.electionTimeoutNanos);
-        later(reactionNanos, () -> {
-            recoverFrom(survivors, lost, random);
-            later(lastsNanos, () -> returnAll(lost, random, lastsNanos));
-        });
+        disasters.strike(random.oneOf(serving), random, lastsNanos);
         return true;
     }
 
-    private void lose(Node node) {
+    void lose(Node node) {
         site.note(node, "is lost");
         node.isAway = true;
         node.machine.crash();
     }
 
-    /** Recovers the survivor with the latest log. If there is none, it recovers an earlier copy of a lost member. */
-    private void recoverFrom(List<Node> survivors, List<Node> lost, SeededRandom random) {
-        Node best = commands.bestOf(survivors);
-        if (best == null) {
-            Node source = random.oneOf(lost);
-            Node.Image image = images.get(source);
-            if (image != null) {
-                recoverCopy(image);
-            }
-            return;
-        }
-        boolean getsNewAddress = random.happens(NEW_ADDRESS_PER_MILLE);
-        if (getsNewAddress) {
-            best.machine.move();
-        }
-        commands.recover(best);
-        for (Node other : survivors) {
-            if (other != best) {
-                restartOtherSurvivor(other, random);
-            }
-        }
-        addJoiners(best, random);
-    }
-
-    /** Lets a survivor rejoin with an empty directory, as documented, in two of four cases. */
-    private void restartOtherSurvivor(Node survivor, SeededRandom random) {
-        int choice = random.nextInt(4);
-        switch (choice) {
-            case 0 -> survivor.start(); // a mistake: it keeps its old data
-            case 1 -> commands.recover(survivor); // a mistake: it becomes a second new cluster
-            default -> commands.rejoin(survivor);
-        }
-    }
-
-    /**
-     * Adds members. Sometimes the recovered member is then lost, so that only members that joined later know of the
-     * recovery.
-     */
-    private void addJoiners(Node recovered, SeededRandom random) {
-        int joiners = random.nextInt(MAX_JOINERS + 1);
-        if (joiners == 0) {
-            return;
-        }
-        for (int i = 0; i < joiners && !site.isFull(); i++) {
-            site.add().start();
-        }
-        boolean losesRecovered = random.happens(LOSES_RECOVERED_PER_MILLE);
-        if (losesRecovered) {
-            later(JOIN_TIMEOUTS * site.electionTimeoutNanos, () -> lose(recovered));
-        }
-    }
-
-    private void returnAll(List<Node> lost, SeededRandom random, long lastsNanos) {
-        boolean isBehindFirewall = random.happens(FIREWALL_PER_MILLE);
-        if (isBehindFirewall) {
-            firewall(lost, lastsNanos);
-        }
-        lost.forEach(this::bringBack);
-    }
-
-    /** Separates some machines from the other members for a while. Clients reach both sides. */
-    private void firewall(List<Node> inside, long nanos) {
-        inside.forEach(node -> site.note(node, "is behind a firewall for " + nanos / 1_000_000 + " ms"));
-        site.firewallUntilNanos = Math.max(site.firewallUntilNanos, site.world.nowNanos() + nanos);
-        for (Node outside : site.nodes(node -> !inside.contains(node))) {
-            for (Node node : inside) {
-                disconnect(node.machine.host(), outside.machine.host(), nanos);
-                disconnect(outside.machine.host(), node.machine.host(), nanos);
-            }
-        }
-    }
-
-    private void disconnect(String from, String to, long nanos) {
-        site.world.network().cut(from, to);
-        later(nanos, () -> site.world.network().heal(from, to));
-    }
-
-    private void bringBack(Node node) {
+    void bringBack(Node node) {
         Generation own = node.generation;
         if (node.isAway && own != null) {
             site.note(node, "returns");
@@ -221,8 +127,10 @@ public final class ClusterOperator implements OperatorFaults.Operator {
         switch (action) {
             case BACK_UP -> backUp();
             case COMPACT -> ignoreOutcome(member.compactAsync());
-            case RECOVER -> commands.recover(anyNode);
-            case RECOVER_COPY -> rehearseRecovery(node, random, lastsNanos);
+            case RECOVER -> commands.recover(anyNode, random.oneOf(List.of(Declaration.values())));
+            case RECOVER_COPY -> disasters.rehearse(node, random, lastsNanos);
+            case GIVE_UP_OLD -> commands.giveUpOld(preferAlarmed(node, random));
+            case DISMISS_ALARM -> commands.dismissAlarm(preferAlarmed(node, random));
             case RESTORE -> commands.restore(anyNode);
             case REPLACE -> {
                 lose(node);
@@ -245,28 +153,10 @@ public final class ClusterOperator implements OperatorFaults.Operator {
         return true;
     }
 
-    /** Recovers a current or earlier copy of a member's directory, while that member keeps running. */
-    private void rehearseRecovery(Node original, SeededRandom random, long lastsNanos) {
-        boolean usesCurrentData = random.nextBoolean();
-        Node.Image image = usesCurrentData ? original.image() : images.get(original);
-        if (image == null) {
-            return;
-        }
-        Node copy = recoverCopy(image);
-        boolean isBehindFirewall = random.nextBoolean();
-        if (isBehindFirewall) {
-            firewall(List.of(copy), lastsNanos);
-        }
-    }
-
-    /** Recovers the image on a new machine, and returns that machine. */
-    private Node recoverCopy(Node.Image image) {
-        Node copy = site.add();
-        copy.load(image);
-        copy.isCopy = true;
-        boolean isRecovered = commands.recover(copy);
-        site.reached.reachedIf(isRecovered, Situation.COPY_RECOVERED);
-        return copy;
+    /** Runs a command through one of the members that show an alarm, or through any member if none does. */
+    private Node preferAlarmed(Node any, SeededRandom random) {
+        List<Node> alarmed = site.nodes(Node::showsAlarm);
+        return alarmed.isEmpty() ? any : random.oneOf(alarmed);
     }
 
     /** Halts a state machine with a command that throws, and ends the halt later. */
@@ -333,7 +223,8 @@ public final class ClusterOperator implements OperatorFaults.Operator {
     /** An unwise command may fail. Only its effect on the data is checked. */
     private static void ignoreOutcome(CompletableFuture<?> unused) {}
 
-    private void later(long nanos, Runnable step) {
+    /** Takes a step after a delay, unless the faults have ended by then. */
+    void later(long nanos, Runnable step) {
         site.world.time().schedule(nanos, () -> {
             if (!isOver) {
                 step.run();

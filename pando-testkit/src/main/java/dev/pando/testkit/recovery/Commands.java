@@ -10,6 +10,7 @@ import dev.pando.backup.BackupWriter;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.descent.RestoredIds;
 import dev.pando.runtime.bootstrap.BackupRestorer;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.local.LocalMember;
@@ -79,27 +80,60 @@ public final class Commands {
 
     /** Stops a member, runs {@code pando recover --yes}, and starts it. Returns false if the command is rejected. */
     public boolean recover(Node node) {
+        return recover(node, Declaration.NONE);
+    }
+
+    boolean recover(Node node, Declaration declaration) {
         node.stop();
+        boolean insists = declaration == Declaration.GIVE_UP_OLD && node.hasStoppedAtFirstStart();
         try (LocalRecovery plan = (LocalRecovery) node.openRecovery(Node.DATA)) {
             Generation.Confirmed confirmed = new Generation.Confirmed(
                     site.oracle.generation(plan.cluster()),
                     new Peer(plan.member(), plan.formerAddress()),
-                    plan.givenUp());
+                    plan.givenUp(),
+                    declaration,
+                    insists,
+                    site.world.nowNanos());
+            declaration.applyTo(plan);
             Recovery.Recovered done = plan.run();
             node.generation = site.oracle.recovered(done.cluster(), confirmed, plan.commitIndex());
             // A recovery must set the old data aside, intact.
             site.oracle.checkHolds(node, done.aside(), plan.cluster(), plan.lastIndex());
-            site.note(node, "is recovered as " + node.generation + ", giving up " + plan.givenUp());
+            site.note(
+                    node,
+                    "is recovered as " + node.generation + " without " + plan.givenUp() + ", declaring " + declaration);
         } catch (InvalidDataException e) {
             site.note(node, "cannot be recovered: " + e.getMessage());
             return false;
         }
         site.reached.reached(Situation.RECOVERY_RAN);
         site.reached.reachedIf(node.machine.isWitness(), Situation.RECOVERED_FROM_WITNESS);
+        site.reached.reachedIf(declaration == Declaration.CLONE, Situation.CLONE_MADE);
         node.machine.setWitness(false);
         node.isCopy = false;
+        node.forgetCluster();
         node.start();
         return true;
+    }
+
+    /** Runs {@code pando give-up-old} through a serving member. */
+    CompletableFuture<Void> giveUpOld(Node node) {
+        LocalMember member = Objects.requireNonNull(node.serving());
+        site.note(node, "is asked to give up the old cluster");
+        site.oracle.generation(member.cluster()).mayHaveGivenUpAfterwards = true;
+        return member.giveUpOldClusterAsync().thenRun(() -> {
+            node.gaveUpNanos = Math.min(node.gaveUpNanos, site.world.nowNanos());
+            site.reached.reached(Situation.OLD_CLUSTER_GIVEN_UP);
+        });
+    }
+
+    /** Runs {@code pando dismiss-alarm} through a serving member. */
+    CompletableFuture<Void> dismissAlarm(Node node) {
+        LocalMember member = Objects.requireNonNull(node.serving());
+        boolean hasAlarm = node.showsAlarm();
+        site.note(node, "is asked to dismiss its alarm");
+        site.oracle.generation(member.cluster()).mayBeDismissed = true;
+        return member.dismissAlarmAsync().thenRun(() -> site.reached.reachedIf(hasAlarm, Situation.CONFLICT_DISMISSED));
     }
 
     /** Starts a new member with an empty directory at a machine's address. */
@@ -145,7 +179,8 @@ public final class Commands {
         node.wipe();
         node.machine.setWitness(false);
         node.isAway = false;
-        ClusterId cluster = new ClusterId(site.ids.nextLong(), site.ids.nextLong());
+        ClusterId randomId = new ClusterId(site.ids.nextLong(), site.ids.nextLong());
+        ClusterId cluster = RestoredIds.of(randomId, source.source.cluster);
         MemberId member = new MemberId(site.ids.nextLong(), site.ids.nextLong());
         LogOptions options = LogOptions.defaults().withRandom(site.ids).withFirstSegmentBytes(Node.SEGMENT_BYTES);
         try (DataDirectory directory = DataDirectory.open(node.machine.disk(), Node.DATA, options, null);
@@ -155,6 +190,7 @@ public final class Commands {
             throw new UncheckedIOException(e);
         }
         Generation restored = site.oracle.generation(cluster);
+        restored.backupSource = source.source;
         restored.inherit(source.source, source.lastIndex);
         node.generation = restored;
         site.note(node, "is restored as " + restored);

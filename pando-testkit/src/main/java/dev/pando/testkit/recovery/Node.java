@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,7 +64,19 @@ public final class Node implements SimulatedMachine.Owner {
     /** The cluster that the member was in when it stopped because of a recovery; null if that has not happened. */
     @Nullable Generation displacedIn;
 
-    /** The addresses of the other machines when the latest process started. */
+    /** When the member first showed a conflict, by the other cluster of that conflict. */
+    final Map<Generation, Long> shownRivals = new LinkedHashMap<>();
+
+    /** Since when the member must know that the operator has given up the old cluster afterwards, or {@link #NEVER}. */
+    long gaveUpNanos = NEVER;
+
+    /** The machines whose addresses the operator gives to the member; null for all machines. */
+    @Nullable List<Node> peers;
+
+    /** Another machine's address, which the member advertises; null if it advertises its own. */
+    @Nullable String borrowedAddress;
+
+    /** The addresses of the member's peers when the latest process started. */
     List<String> via = List.of();
 
     /** When the latest process started. */
@@ -114,6 +127,16 @@ public final class Node implements SimulatedMachine.Owner {
         return member != null && member.briefStatus().canCommit();
     }
 
+    boolean showsAlarm() {
+        LocalMember member = serving();
+        return member != null && !member.briefStatus().alarms().isEmpty();
+    }
+
+    /** Returns whether the data was recovered, and the check before the first start has stopped the member. */
+    boolean hasStoppedAtFirstStart() {
+        return generation != null && displacedIn == generation && generation.recovery != null && !generation.hasStarted;
+    }
+
     boolean is(MemberId member) {
         return status != null && status.self().equals(member);
     }
@@ -130,7 +153,7 @@ public final class Node implements SimulatedMachine.Owner {
             return;
         }
         if (site.usesPeers) {
-            prepare(site.addresses());
+            prepare(peerAddresses());
             machine.run(this::recordFailureIfAny);
         } else if (status != null) {
             prepare(List.of());
@@ -162,18 +185,28 @@ public final class Node implements SimulatedMachine.Owner {
         return machine.isWitness() ? options : site.application.register(this, options);
     }
 
+    private RaftOptions withAddresses(RaftOptions options, List<String> runPeers) {
+        RaftOptions named = borrowedAddress == null ? options : options.advertise(borrowedAddress);
+        return runPeers.isEmpty() ? named : named.peers(runPeers);
+    }
+
+    private List<String> peerAddresses() {
+        return peers == null
+                ? site.addresses()
+                : peers.stream().map(Node::address).toList();
+    }
+
     /**
-     * Resets the facts about the latest process, and sets the options of the next. {@code peers} is empty except for
+     * Resets the facts about the latest process, and sets the options of the next. {@code runPeers} is empty except for
      * {@code pando run}.
      */
-    private void prepare(List<String> peers) {
+    private void prepare(List<String> runPeers) {
         failure = null;
         hasStartedEmpty = machine.disk().used() == 0;
         startedNanos = site.world.nowNanos();
-        via = site.addresses().stream()
-                .filter(other -> !other.equals(address()))
-                .toList();
-        machine.tune(base -> withApplication(peers.isEmpty() ? base : base.peers(peers))
+        via = peerAddresses().stream().filter(other -> !other.equals(address())).toList();
+        site.oracle.mayAskToJoin(this);
+        machine.tune(base -> withApplication(withAddresses(base, runPeers))
                 .dataDir(DATA)
                 .segmentBytes(SEGMENT_BYTES)
                 .scrubBytesPerSecond(0));
@@ -196,6 +229,15 @@ public final class Node implements SimulatedMachine.Owner {
         displacedIn = null;
         storedCommitIndex = 0;
         isCopy = false;
+        peers = null;
+        borrowedAddress = null;
+        forgetCluster();
+    }
+
+    /** Drops the facts that do not carry over into another cluster. */
+    void forgetCluster() {
+        shownRivals.clear();
+        gaveUpNanos = NEVER;
     }
 
     /** Copies the data directory as a volume snapshot would. Returns null if no member has served from it. */
@@ -257,6 +299,12 @@ public final class Node implements SimulatedMachine.Owner {
     @Override
     public void started(SimulatedMachine started, LocalMember member, Executor executor) {
         startedAs = member.self().id();
+        site.oracle.running(this, member);
+    }
+
+    @Override
+    public void connecting(SimulatedMachine connecting, String address) {
+        site.oracle.meetings.onConnect(this, address);
     }
 
     @Override

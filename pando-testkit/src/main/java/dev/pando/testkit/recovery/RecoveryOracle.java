@@ -1,9 +1,10 @@
 package dev.pando.testkit.recovery;
 
+import dev.pando.Alarm;
 import dev.pando.InvalidDataException;
 import dev.pando.Recovery;
+import dev.pando.Status;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.core.membership.MemberId;
 import dev.pando.internal.FailureCause;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.OperatorCheck;
@@ -19,20 +20,22 @@ import java.util.Objects;
  * A recovery turns one member of a cluster (the <i>predecessor</i>) into a new cluster (the <i>successor</i>), and the
  * old members may return afterwards. This class checks what follows: no acknowledged write disappears without the
  * operator's consent ({@code NoSilentLoss}), the predecessor is not used once the successor is known
- * ({@code NoWayBack}), and the old data stays on disk ({@code TheLastCopy}).
+ * ({@code NoWayBack}), and the old data stays on disk ({@code TheLastCopy}). {@link Meetings} and {@link StopCauses}
+ * check which members stop or raise an alarm.
  *
  * <p>It keeps one {@link Generation} for each cluster, from the reports of {@link Callers}, {@link Commands} and
  * {@link Site#observe}. It never reads the members' own records of recoveries, because those are under test.
  */
 final class RecoveryOracle {
-    /** After this many election timeouts without a fault, two members have met if one knows the other's address. */
-    private static final int MEETING_TIMEOUTS = 6;
-
     private final Site site;
     private final Map<ClusterId, Generation> generations = new LinkedHashMap<>();
+    final Meetings meetings;
+    final StopCauses stopCauses;
 
     RecoveryOracle(Site site) {
         this.site = site;
+        this.meetings = new Meetings(site, this);
+        this.stopCauses = new StopCauses(site, this);
     }
 
     /** Returns the facts about a cluster, which are created on first use. */
@@ -52,6 +55,7 @@ final class RecoveryOracle {
         Generation successor = new Generation(cluster, plan);
         successor.inherit(plan.predecessor(), commitIndex);
         generations.put(cluster, successor);
+        site.nodes().forEach(this::mayAskToJoin);
         return successor;
     }
 
@@ -66,8 +70,9 @@ final class RecoveryOracle {
     }
 
     /**
-     * Checks the cluster that a new client or an empty member has chosen. Every other cluster that has been serving at
-     * the addresses {@code via} since {@code sinceNanos} must be an ancestor of the chosen one.
+     * Checks the cluster that a new client or an empty member has chosen, against every other cluster that has been
+     * serving at the addresses {@code via} since {@code sinceNanos}. That must be a predecessor without a conflict, or
+     * what is left of the cluster whose backup was restored.
      */
     void checkChoice(String who, List<String> via, long sinceNanos, Generation chosen) {
         for (Node node :
@@ -75,9 +80,52 @@ final class RecoveryOracle {
             Generation other = Objects.requireNonNull(node.generation);
             if (other.recoveredFrom(chosen) != null) {
                 fail(OperatorCheck.NO_WAY_BACK, who + " uses " + chosen + ", but could see its successor at " + node);
-            } else if (other != chosen && chosen.recoveredFrom(other) == null) {
+            } else if (other != chosen && !mayPassOver(node, chosen, sinceNanos)) {
                 fail(OperatorCheck.NO_SILENT_LOSS, who + " guessed " + chosen + ", but " + other + " runs at " + node);
             }
+        }
+    }
+
+    private boolean mayPassOver(Node node, Generation chosen, long sinceNanos) {
+        Generation other = Objects.requireNonNull(node.generation);
+        Generation recovered = chosen.recoveredFrom(other);
+        if (recovered == null) {
+            return chosen.isRestoredFrom(other) && !site.hasMajority(node, sinceNanos);
+        }
+        boolean isOriginal =
+                node.is(Objects.requireNonNull(recovered.recovery).recovered().id());
+        boolean hasConflict = node.shownRivals.getOrDefault(chosen, Node.NEVER) < sinceNanos && !other.mayBeDismissed;
+        return chosen.mayHaveGivenUp(other) || !(isOriginal || hasConflict);
+    }
+
+    /** Returns the clusters other than {@code own} whose ids appear in a message. */
+    List<Generation> namedIn(String message, Generation own) {
+        return generations.values().stream()
+                .filter(other -> other != own && message.contains(other.cluster.toString()))
+                .toList();
+    }
+
+    /** Returns the clusters with which a member shows a conflict. */
+    List<Generation> rivalsShownIn(Status status) {
+        return status.alarms().stream()
+                .filter(alarm -> alarm.kind() == Alarm.Kind.RECOVERY_CONFLICT)
+                .flatMap(alarm -> namedIn(alarm.message(), generation(status.cluster())).stream())
+                .toList();
+    }
+
+    /** Records that any cluster may connect to the address of an empty member, which may ask to join. */
+    void mayAskToJoin(Node node) {
+        if (node.generation == null) {
+            generations.values().forEach(generation -> generation.ownAddresses.add(node.address()));
+        }
+    }
+
+    /** Records that a member runs, so that other clusters may find it. */
+    void running(Node node, LocalMember member) {
+        if (!member.cluster().equals(ClusterId.UNKNOWN)) {
+            Generation generation = generation(member.cluster());
+            generation.ran(member.briefStatus(), site.world.nowNanos());
+            generation.ownAddresses.add(node.address());
         }
     }
 
@@ -96,11 +144,12 @@ final class RecoveryOracle {
             checkChoice("the empty member at " + node, node.via, node.startedNanos, generation);
         }
         node.generation = generation;
+        running(node, member);
         if (node.serving() == null) {
             return;
         }
         node.status = member.briefStatus();
-        generation.ran(member.self().id(), site.world.nowNanos());
+        meetings.observe(node, generation);
         if (node.servingSinceNanos == Node.NEVER) {
             node.servingSinceNanos = site.world.nowNanos();
             beganToServe(node, generation);
@@ -122,8 +171,9 @@ final class RecoveryOracle {
             return;
         }
         generation.hasStarted = true;
-        generation.isInPlace = plan.recovered().address().equals(node.address());
-        checkPredecessorIsDown(node, plan);
+        if (plan.declaration() != Declaration.CLONE && !plan.skipsFirstStartCheck()) {
+            checkPredecessorIsDown(node, plan);
+        }
     }
 
     /** Checks that a recovered member does not begin to serve while it can reach a working predecessor. */
@@ -139,61 +189,17 @@ final class RecoveryOracle {
         }
     }
 
-    /** Checks that a successor and its predecessor do not both go on after they have met. */
-    void checkMeetings() {
-        long sinceNanos = meetingStartNanos();
-        if (generations.size() < 2 || !site.isConnectedSince(sinceNanos)) {
-            return;
-        }
-        List<Node> steady = site.nodes(node -> node.hasServedSince(sinceNanos));
-        for (Node successor : steady) {
-            for (Node old : steady) {
-                checkMeeting(successor, old, sinceNanos);
-            }
-        }
-    }
-
-    private long meetingStartNanos() {
-        return site.world.nowNanos() - MEETING_TIMEOUTS * site.electionTimeoutNanos;
-    }
-
     /**
-     * Checks two members that have both kept serving, if the first descends from the cluster of the second and knows
-     * its address. Normally the old member should have stopped. But if the recovery ran on a copy, and the copied
-     * member still has a majority, the successor should have stopped.
-     */
-    private void checkMeeting(Node successor, Node old, long sinceNanos) {
-        Generation predecessor = Objects.requireNonNull(old.generation);
-        Generation recovered = Objects.requireNonNull(successor.generation).recoveredFrom(predecessor);
-        if (recovered == null) {
-            return;
-        }
-        Generation.Confirmed plan = Objects.requireNonNull(recovered.recovery);
-        if (!plan.names(old.address())) {
-            return;
-        }
-        MemberId original = plan.recovered().id();
-        boolean isOriginalGone = recovered.isInPlace || !predecessor.hasRunSince(original, sinceNanos);
-        if (isOriginalGone) {
-            fail(
-                    OperatorCheck.NO_WAY_BACK,
-                    old + " still serves " + predecessor + " beside its successor at " + successor);
-        } else if (old.is(original) && site.hasMajority(old, sinceNanos)) {
-            fail(
-                    OperatorCheck.NO_SILENT_LOSS,
-                    successor + " serves a recovered copy, while the original works at " + old);
-        }
-    }
-
-    /**
-     * Handles a member's failure. If the member was displaced, which means stopped because of a recovery, its data must
-     * be intact.
+     * Handles a member's failure, which must have a cause. If the member was displaced, which means stopped because of
+     * a recovery, its data must be intact.
      */
     void stopped(Node node, Throwable cause) {
         Generation generation = node.generation;
-        if (generation == null
-                || node.displacedIn == generation
-                || !FailureCause.is(cause, FailureCause.Kind.DISPLACED)) {
+        if (generation == null || node.displacedIn == generation) {
+            return;
+        }
+        stopCauses.check(node, generation, cause);
+        if (!FailureCause.is(cause, FailureCause.Kind.DISPLACED)) {
             return;
         }
         node.displacedIn = generation;

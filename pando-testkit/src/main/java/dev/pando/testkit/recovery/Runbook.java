@@ -5,6 +5,7 @@ import dev.pando.internal.MemberRemedy;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.OperatorCheck;
 import dev.pando.testkit.situation.Situation;
+import dev.pando.testkit.world.SeededRandom;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -19,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * healthy again.
  *
  * <p>After the faults have ended, it works in rounds. Each round probes with a write and a read. Unless the probe
- * succeeds and all machines are voters of one cluster, the round chooses a cluster to keep and applies the
- * {@link MemberRemedy} that each failure suggests. It recovers that cluster only if the cluster has lost its majority
- * or is {@linkplain Generation#isCompromised compromised}.
+ * succeeds and all machines are voters of one cluster without an alarm, the round chooses a cluster to keep. It settles
+ * that cluster's conflict, or applies the {@link MemberRemedy} that each failure suggests. It recovers that cluster
+ * only if the cluster has lost its majority or is {@linkplain Generation#isCompromised compromised}.
  */
 public final class Runbook {
     private static final int MAX_ROUNDS = 12;
@@ -36,6 +37,10 @@ public final class Runbook {
     private final Commands commands;
     private final Callers callers;
     private final LongConsumer pass;
+    private final SeededRandom random;
+
+    /** Whether the operator keeps the older cluster of a conflict, as after a rehearsal. */
+    private final boolean keepsOldCluster;
 
     /** @param pass advances virtual time by some nanoseconds */
     public Runbook(Site site, ClusterOperator operator, Callers callers, LongConsumer pass) {
@@ -43,6 +48,8 @@ public final class Runbook {
         this.commands = operator.commands;
         this.callers = callers;
         this.pass = pass;
+        this.random = site.world.newRandom("runbook");
+        this.keepsOldCluster = random.nextBoolean();
     }
 
     public void follow() {
@@ -75,6 +82,7 @@ public final class Runbook {
             LocalMember member = node.serving();
             return member != null
                     && member.readiness().isReady()
+                    && !node.showsAlarm()
                     && member.roster().voters().size() == size;
         });
         return healthy.size() == size
@@ -91,17 +99,45 @@ public final class Runbook {
             recover(members);
             return;
         }
+        boolean hasSettled = settleConflict(kept);
+        if (hasSettled) {
+            return;
+        }
         if (clientFailure != null && MemberRemedy.of(clientFailure) == MemberRemedy.CHOOSE_CLUSTER) {
             site.reached.reached(Situation.CLUSTER_CHOSEN);
             site.nodes(node -> node.generation != null && node.generation != kept)
                     .forEach(commands::rejoin);
         }
+        // A restore stops no member of the backup's source, so that is the operator's duty.
+        site.nodes(node -> node.generation != null && kept.isRestoredFrom(node.generation))
+                .forEach(commands::rejoin);
         // Run the commands on a member that can commit and is no witness, if there is one.
         Node best = Collections.max(
                 working, Comparator.comparing(Node::canCommit).thenComparing(node -> !node.machine.isWitness()));
         commands.endHalts(Objects.requireNonNull(best.serving()));
         commands.removeAbsent(best);
         site.nodes(node -> node.serving() == null).forEach(this::remedy);
+    }
+
+    /**
+     * Settles a conflict that the kept cluster shows, and returns whether there was one. A predecessor is given up. The
+     * members of a successor are stopped, and the alarm is then dismissed.
+     */
+    private boolean settleConflict(Generation kept) {
+        List<Node> alarmed = site.nodes(node -> node.generation == kept && node.showsAlarm());
+        if (alarmed.isEmpty()) {
+            return false;
+        }
+        Node via = random.oneOf(alarmed);
+        List<Generation> rivals =
+                site.oracle.rivalsShownIn(Objects.requireNonNull(via.serving()).briefStatus());
+        if (rivals.stream().anyMatch(rival -> kept.recoveredFrom(rival) != null)) {
+            commands.giveUpOld(via);
+        } else {
+            site.nodes(node -> rivals.contains(node.generation)).forEach(commands::rejoin);
+            commands.dismissAlarm(via);
+        }
+        return true;
     }
 
     /**
@@ -122,17 +158,23 @@ public final class Runbook {
     }
 
     /**
-     * Prefers a cluster that can commit, then one that runs, and among equals the newest. Returns null if no machine
-     * has data.
+     * Prefers a cluster that can commit, then one that runs, and among equals the newest, except in a conflict. Returns
+     * null if no machine has data.
      */
     private @Nullable Generation clusterToKeep() {
         List<Generation> byAge = site.oracle.generations();
         return site.nodes(node -> node.generation != null).stream()
                 .max(Comparator.comparing(Node::canCommit)
                         .thenComparing(node -> node.serving() != null)
+                        .thenComparing(node -> keepsOldCluster && hasRivalSuccessor(node))
                         .thenComparingInt(node -> byAge.indexOf(node.generation)))
                 .map(node -> node.generation)
                 .orElse(null);
+    }
+
+    private static boolean hasRivalSuccessor(Node node) {
+        Generation own = Objects.requireNonNull(node.generation);
+        return node.shownRivals.keySet().stream().anyMatch(rival -> rival.recoveredFrom(own) != null);
     }
 
     /**

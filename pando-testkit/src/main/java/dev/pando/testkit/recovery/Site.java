@@ -1,5 +1,6 @@
 package dev.pando.testkit.recovery;
 
+import dev.pando.Alarm;
 import dev.pando.Peer;
 import dev.pando.RaftOptions;
 import dev.pando.Status;
@@ -61,8 +62,7 @@ public final class Site implements FaultTargets, FaultListener {
     /** When the latest process or network fault ends. */
     private long calmFromNanos;
 
-    /** Until when a firewall separates some members from the others. Clients reach both sides. */
-    long firewallUntilNanos;
+    final Firewalls firewalls;
 
     Application application =
             (node, options) -> options.machine(IdSet.DATA, IdSet::new).machine(IdSet.SPARE, IdSet::new);
@@ -88,6 +88,7 @@ public final class Site implements FaultTargets, FaultListener {
         this.onViolation = onViolation;
         this.usesPeers = world.newRandom("start command").nextBoolean();
         this.ids = world.newRandom("recovered ids");
+        this.firewalls = new Firewalls(world);
     }
 
     /** Replaces the default application. Call it before the first member starts. */
@@ -167,6 +168,11 @@ public final class Site implements FaultTargets, FaultListener {
                 .flatMap(node -> Stream.ofNullable(node.machine.member()));
     }
 
+    /** Returns whether the operator has given a cause for an alarm in a member's status. */
+    public boolean hasCause(Status status, Alarm alarm) {
+        return oracle.stopCauses.hasCause(status, alarm);
+    }
+
     List<Node> membersOf(@Nullable Generation generation) {
         return nodes(node -> node.generation == generation);
     }
@@ -207,7 +213,7 @@ public final class Site implements FaultTargets, FaultListener {
 
     /** Returns whether all members could reach one another since then. */
     boolean isConnectedSince(long nanos) {
-        return isCalmSince(nanos) && firewallUntilNanos < nanos;
+        return isCalmSince(nanos) && firewalls.areAllOpenSince(nanos);
     }
 
     /** Lets the oracle look at every member. Call it after each slice of virtual time. */
@@ -218,7 +224,7 @@ public final class Site implements FaultTargets, FaultListener {
             }
             oracle.observe(node);
         }
-        oracle.checkMeetings();
+        oracle.meetings.check();
     }
 
     /** Records that a fault is in effect now, and for {@code nanos} longer. */

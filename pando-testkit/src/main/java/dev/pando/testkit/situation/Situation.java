@@ -264,8 +264,16 @@ public enum Situation {
     RECOVERY_RAN,
     /** The operator recovered a copy of a member's directory on another machine. */
     COPY_RECOVERED,
-    /** A member stopped because its cluster gave way to a successor or an original. */
+    /** A member stopped because its cluster gave way to a successor, or at its first start after a recovery. */
     MEMBER_DISPLACED,
+    /** The operator declared a recovery to be a clone. */
+    CLONE_MADE,
+    /** A member raised the alarm because the original of an undeclared recovery ran in the old cluster. */
+    RECOVERY_CONFLICT,
+    /** The operator gave up the old cluster through a running member of its successor. */
+    OLD_CLUSTER_GIVEN_UP,
+    /** The operator dismissed the alarm about a recovery's conflict. */
+    CONFLICT_DISMISSED,
     /** The operator started a cluster from a backup. */
     BACKUP_RESTORED,
     /** A member got an earlier copy of its directory. */
@@ -341,6 +349,10 @@ public enum Situation {
     private static final Set<Situation> OF_CLUSTER_OPERATORS = EnumSet.of(
             COPY_RECOVERED,
             MEMBER_DISPLACED,
+            CLONE_MADE,
+            RECOVERY_CONFLICT,
+            OLD_CLUSTER_GIVEN_UP,
+            CONFLICT_DISMISSED,
             BACKUP_RESTORED,
             DISK_ROLLED_BACK,
             CLUSTER_CHOSEN,

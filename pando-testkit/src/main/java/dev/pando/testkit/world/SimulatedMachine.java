@@ -82,6 +82,9 @@ public final class SimulatedMachine {
          */
         default void started(SimulatedMachine machine, LocalMember member, Executor executor) {}
 
+        /** Called when the process begins to connect to an address. */
+        default void connecting(SimulatedMachine machine, String address) {}
+
         /** Called when the process has ended abruptly. */
         default void ended(SimulatedMachine machine) {}
 

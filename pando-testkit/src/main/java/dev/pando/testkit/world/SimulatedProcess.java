@@ -114,7 +114,7 @@ class SimulatedProcess implements Environment {
 
     @Override
     public Transport transport() {
-        return transport;
+        return new ObservedTransport(transport, machine);
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -71,11 +72,38 @@ abstract class RecoveryScenario {
         passSeconds(5);
     }
 
+    /** Starts old members in waves. For example, "a bc" starts a, and later b and c together. */
+    void startInOrder(String waves) {
+        for (String wave : waves.split(" ", -1)) {
+            start(wave.chars().mapToObj(name -> site.nodes().get(name - 'a')).toArray(Node[]::new));
+        }
+    }
+
+    void restart(Node... nodes) {
+        List.of(nodes).forEach(Node::stop);
+        start(nodes);
+    }
+
     /** Stops a, b and c, and starts the given node as a recovered cluster. */
     void stopAllAndRecover(Node node) {
+        stopAllAndRecover(node, Declaration.NONE);
+    }
+
+    void stopAllAndRecover(Node node, Declaration declaration) {
         List.of(a, b, c).forEach(Node::stop);
-        assertThat(operator.commands.recover(node)).isTrue();
+        assertThat(operator.commands.recover(node, declaration)).isTrue();
         passSeconds(3);
+    }
+
+    /** Stops a, b and c, and grows a copy of a into a cluster of three at another site. Returns its members. */
+    List<Node> failOver(Declaration declaration) {
+        Node copy = copyOf(a);
+        stopAllAndRecover(copy, declaration);
+        List<Node> newSite = List.of(copy, addMember(), addMember());
+        List<Node> oldSite = List.of(a, b, c);
+        newSite.forEach(node -> node.peers = newSite);
+        oldSite.forEach(node -> node.peers = oldSite);
+        return newSite;
     }
 
     Node copyOf(Node node) {
@@ -86,11 +114,7 @@ abstract class RecoveryScenario {
 
     /** Cuts the links between the node and the others permanently. Clients still reach both sides. */
     void separate(Node node, Node... others) {
-        site.firewallUntilNanos = Node.NEVER; // the oracle must not expect the members to meet
-        for (Node other : others) {
-            world.network().cut(node.machine.host(), other.machine.host());
-            world.network().cut(other.machine.host(), node.machine.host());
-        }
+        List.of(others).forEach(other -> site.firewalls.block(node, other, Node.NEVER));
     }
 
     static KnownAddresses via(Node... nodes) {
@@ -111,6 +135,14 @@ abstract class RecoveryScenario {
         passSeconds(5);
         assertThat(read).isDone();
         return read.handle((ids, failure) -> failure).join();
+    }
+
+    /** Returns the written ids, as a new client of one member reads them. */
+    int[] idsAt(Node node) {
+        CompletableFuture<byte[]> read = client(via(node)).read(IdSet.DATA, IdSet.QUERY, Consistency.LINEARIZABLE);
+        passSeconds(3);
+        assertThat(read).isCompleted();
+        return BitSet.valueOf(read.join()).stream().toArray();
     }
 
     static void assertDisplaced(String why, Node... nodes) {

@@ -3,7 +3,6 @@ package dev.pando.testkit.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.ClusterReplacedException;
-import dev.pando.Consistency;
 import dev.pando.NotDoneException;
 import dev.pando.Peer;
 import dev.pando.Recovery;
@@ -11,7 +10,6 @@ import dev.pando.RemovedException;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.membership.MemberId;
-import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -54,37 +52,6 @@ final class ReturningMembersTest extends RecoveryScenario {
 
         assertDisplaced(oldCluster + ", which is still running", a);
         assertThat(site.nodes(Node::canCommit)).containsExactly(b, c);
-    }
-
-    @Test
-    void copyThatStartedAloneStopsOnceItsOriginalHasAQuorum() {
-        Node copy = copyOf(a);
-        stopAllAndRecover(copy);
-        copy.stop();
-        start(copy);
-        start(a);
-        passSeconds(20);
-        assertThat(site.serving()).containsExactly(a, copy);
-        assertThat(copy.canCommit()).isTrue();
-
-        start(b, c);
-        start(copy);
-
-        assertDisplaced(oldCluster + ", which is still running", copy);
-        assertThat(site.nodes(Node::canCommit)).containsExactly(a, b, c);
-    }
-
-    @Test
-    void earlierCopyOfAMemberThatWasRecoveredInPlaceIsNoOriginal() {
-        Node.Image before = a.image();
-        stopAllAndRecover(a);
-        Node second = addMember();
-        Node third = addMember();
-        a.load(before);
-        start(a, b, c);
-
-        assertDisplaced("replaced by " + second.generation, a, b, c);
-        assertThat(site.nodes(Node::canCommit)).containsExactly(second, third);
     }
 
     @Test
@@ -143,6 +110,22 @@ final class ReturningMembersTest extends RecoveryScenario {
     }
 
     @Test
+    void clientPrefersARestoredClusterUnlessTheBackupsSourceHasAMajority() {
+        operator.backUp();
+        List.of(b, c).forEach(Node::stop);
+        Node restored = site.add();
+        operator.commands.restore(restored);
+        passSeconds(5);
+        KnownAddresses addresses = via(a, b, restored);
+        assertThat(failureOfRead(client(addresses))).isNull();
+        assertThat(addresses.cluster()).isEqualTo(restored.generation.cluster);
+
+        start(b);
+
+        assertThat(failureOfRead(client(via(a, b, restored)))).isInstanceOf(NotDoneException.class);
+    }
+
+    @Test
     void removedMemberStopsAlthoughNewMembersHaveAllAddressesThatItKnows() {
         a.stop();
         passSeconds(5);
@@ -176,13 +159,15 @@ final class ReturningMembersTest extends RecoveryScenario {
     }
 
     @Test
-    void clientDoesNotTrustAPossibleCopyWhileItsPredecessorRunsWithoutTheOriginal() {
+    void clientChoosesARecoveredCopyWhileItsPredecessorRunsWithoutTheOriginal() {
         Node copy = copyOf(a);
         stopAllAndRecover(copy);
         separate(copy, b, c);
         start(b, c);
+        KnownAddresses addresses = via(b, copy);
 
-        assertThat(failureOfRead(client(via(b, copy)))).hasMessageContainingAll(oldCluster + " at " + b, "at " + copy);
+        assertThat(failureOfRead(client(addresses))).isNull();
+        assertThat(addresses.cluster()).isEqualTo(copy.generation.cluster);
     }
 
     @Test
@@ -197,10 +182,8 @@ final class ReturningMembersTest extends RecoveryScenario {
 
         copy.stop();
         stopAllAndRecover(b);
-        CompletableFuture<byte[]> read = client(via(b)).read(IdSet.DATA, IdSet.QUERY, Consistency.LINEARIZABLE);
-        passSeconds(3);
 
-        assertThat(read).isCompletedWithValueMatching(ids -> BitSet.valueOf(ids).get(WRITTEN_ID));
+        assertThat(idsAt(b)).contains(WRITTEN_ID);
     }
 
     @Test
