@@ -132,6 +132,11 @@ public final class Node implements SimulatedMachine.Owner {
         return member != null && !member.briefStatus().alarms().isEmpty();
     }
 
+    /** Returns whether the latest member began to join, but has received no entry. */
+    boolean isEmptyJoiner() {
+        return status == null && store != null && store.lastIndex() == 0;
+    }
+
     /** Returns whether the data was recovered, and the check before the first start has stopped the member. */
     boolean hasStoppedAtFirstStart() {
         return generation != null && displacedIn == generation && generation.recovery != null && !generation.hasStarted;

@@ -202,6 +202,10 @@ final class RecoveryOracle {
         if (!FailureCause.is(cause, FailureCause.Kind.DISPLACED)) {
             return;
         }
+        if (node.isEmptyJoiner()) {
+            node.generation = null; // its next start chooses the cluster again
+            return;
+        }
         node.displacedIn = generation;
         site.reached.reached(Situation.MEMBER_DISPLACED);
         if (node.storedCommitIndex > 0) {

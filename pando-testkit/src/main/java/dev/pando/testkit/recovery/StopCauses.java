@@ -72,7 +72,7 @@ final class StopCauses {
         if (recovered == null) {
             return "its cluster is unrelated to " + other;
         }
-        if (other.mayHaveGivenUp(own)) {
+        if (other.mayHaveGivenUp(own) || node.isEmptyJoiner()) {
             return null;
         }
         MemberId original =
