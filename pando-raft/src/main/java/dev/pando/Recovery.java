@@ -110,14 +110,27 @@ public interface Recovery extends AutoCloseable {
     }
 
     /**
+     * Makes {@link #run} keep no copy of the data, for a disk that has no space for one. The recovery deletes no entry,
+     * but the member can then never return to its old cluster.
+     *
+     * @since 0.5
+     */
+    default void skipCopy() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement skipCopy().");
+    }
+
+    /**
      * Copies the data to a sibling directory, then makes this member the only member of a cluster with a new id. If the
      * data directory is a mount point or its parent is not writable, the copy is made inside it. If the call fails or
      * the host crashes, the data belongs either to the old cluster or to one that cannot elect a leader yet; run the
      * recovery again. Afterwards, start the member with {@link RaftOptions#resume}.
      *
+     * <p>If disk space is short, the copy consists mostly of hard links. It then grows as the member compacts its log,
+     * so delete it once the new cluster works.
+     *
      * @return the location of the copy and the new cluster's id
      * @throws InvalidDataException if a state machine has diverged, unless that is accepted; nothing has changed
-     * @throws StorageFailedException if the disk fails or has no space for the copy
+     * @throws StorageFailedException if the disk fails or has no space for the copy; see {@link #skipCopy}
      */
     Recovered run();
 
@@ -129,7 +142,8 @@ public interface Recovery extends AutoCloseable {
      * The result of a recovery.
      *
      * @param cluster the new cluster's id
-     * @param aside the directory that holds a copy of the data from before the recovery
+     * @param aside the directory that holds a copy of the data from before the recovery. After
+     *     {@link #skipCopy}, that directory does not exist
      */
     record Recovered(ClusterId cluster, Path aside) {}
 }

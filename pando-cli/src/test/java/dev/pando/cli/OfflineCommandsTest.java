@@ -246,6 +246,17 @@ final class OfflineCommandsTest {
     }
 
     @Test
+    void repairWithoutACopyOnlyDeletesLeftoverFiles() throws IOException {
+        Path leftOver = Files.write(data.resolve(LOG).resolveSibling("0000000000000000.log"), new byte[10]);
+
+        assertThat(cli.run("repair", data.toString(), "--no-copy", "--json")).isZero();
+
+        assertThat(cli.out()).contains("\"repaired\":true,\"copy\":null");
+        assertThat(leftOver).doesNotExist();
+        assertThat(Path.of(data + ".before-repair")).doesNotExist();
+    }
+
+    @Test
     void directoryOfARunningMemberIsRejected() throws IOException {
         try (DataDirectory running = DataDirectory.openExisting(new FileDisk(), data, options())) {
             assertThat(running.identity()).isPresent();

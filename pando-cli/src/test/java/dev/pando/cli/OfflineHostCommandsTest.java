@@ -65,6 +65,17 @@ final class OfflineHostCommandsTest {
         }
     }
 
+    @Test
+    void aReplicaIsRecoveredWithoutACopy() {
+        Cli real = new Cli(PandoFacade.PANDO);
+
+        int exitCode = real.run("recover", "--data", data.toString(), "--group", "a", "--no-copy", "--yes", "--json");
+
+        assertThat(exitCode).as(real.err()).isZero();
+        assertThat(real.out()).contains("\"recovered\":true", "\"aside\":null");
+        assertThat(a.resolve("before-recovery")).doesNotExist();
+    }
+
     private void copy(Path from, String pattern) throws IOException {
         try (Stream<Path> paths = Files.walk(from)) {
             for (Path path :

@@ -46,8 +46,10 @@ final class HostRecoveryReport {
             out.println("recover: gives up the replicas on "
                     + String.join(", ", plan.request().lost())
                     + ". Leave out a group with --except if `pando groups list` does not show it as down");
-            out.println("entries that the lost hosts committed after a group's last index are lost; each replica's"
-                    + " old data is kept in its subdirectory before-recovery until it moves");
+            out.println("entries that the lost hosts committed after a group's last index are lost; "
+                    + (plan.request().skipsCopy()
+                            ? "no copy of the old data is kept"
+                            : "each replica's old data is kept in its subdirectory before-recovery until it moves"));
         }
         out.flush();
     }
@@ -155,7 +157,11 @@ final class HostRecoveryReport {
                     .put("commitIndex", outcome.commitIndex())
                     .put("recovered", done != null)
                     .put("newCluster", done == null ? null : done.cluster().toString())
-                    .put("aside", done == null ? null : done.aside().toString())
+                    .put(
+                            "aside",
+                            done == null || recovery.request().skipsCopy()
+                                    ? null
+                                    : done.aside().toString())
                     .putArray("survivors");
             outcome.survivors().forEach(survivors::add);
         });

@@ -19,6 +19,7 @@ import dev.pando.runtime.bootstrap.HostRecovery;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
+import dev.pando.storage.directory.AsideCopy;
 import dev.pando.storage.directory.Quarantine;
 import dev.pando.storage.offline.OfflineHost;
 import java.io.IOException;
@@ -103,6 +104,9 @@ public final class RecoverCommand implements Callable<Integer> {
                     + " which never contacts the old addresses.")
     private boolean isClone;
 
+    @Option(names = "--no-copy", description = "Keep no copy of the old data, for a disk that has no space for one.")
+    private boolean skipsCopy;
+
     @Option(names = "--dry-run", description = "Only print the plan, which is the default without --yes.")
     private boolean isDryRun;
 
@@ -168,24 +172,47 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private HostRecovery planAndRun() throws IOException {
-        HostRecovery.Request request = new HostRecovery.Request(lost, Set.copyOf(except), includesShared);
+        HostRecovery.Request request = new HostRecovery.Request(lost, Set.copyOf(except), includesShared, skipsCopy);
         Disk disk = new FileDisk();
         SecureRandom random = new SecureRandom();
         HostRecovery plan = HostRecovery.plan(disk, random, data, request);
         List<String> resolved = resolveLost(plan.knownHosts());
         if (!resolved.equals(lost)) {
             environment.err().println("--lost resolves to " + String.join(",", resolved));
-            request = new HostRecovery.Request(resolved, request.except(), includesShared);
+            request = new HostRecovery.Request(resolved, request.except(), includesShared, skipsCopy);
             plan = HostRecovery.plan(disk, random, data, request);
         }
         checkSpelling(plan);
         if (!json) {
             HostRecoveryReport.printPlan(plan, environment.out());
         }
+        checkSpace(plan.bytesToCopy());
         if (!isConfirmed) {
             return plan;
         }
         return HostRecovery.run(disk, random, data, request);
+    }
+
+    /** Fails a confirmed recovery whose copy cannot fit, before it changes anything. A plan only warns. */
+    private void checkSpace(long bytes) throws IOException {
+        long usableBytes = new FileDisk().usableBytes(data);
+        if (bytes == 0 || AsideCopy.fits(bytes, usableBytes)) {
+            return;
+        }
+        String problem = "the copy of the old data needs " + bytes + " bytes, and only " + usableBytes
+                + " are free; free some space, or add --no-copy";
+        if (isConfirmed) {
+            throw new CommandException(ExitCode.FAILED, problem + "; nothing was changed");
+        }
+        (json ? environment.err() : environment.out()).println(problem);
+    }
+
+    private void checkSpace(Recovery recovery) {
+        try {
+            checkSpace(recovery instanceof LocalRecovery local ? local.bytesToCopy() : 0);
+        } catch (IOException e) {
+            throw new CommandException(ExitCode.FAILED, Failures.messageOf(e), e);
+        }
     }
 
     private List<String> resolveLost(Set<String> known) {
@@ -226,6 +253,10 @@ public final class RecoverCommand implements Callable<Integer> {
             if (isClone) {
                 recovery.makeClone();
             }
+            if (skipsCopy) {
+                recovery.skipCopy();
+            }
+            checkSpace(recovery);
             Recovered done = isConfirmed ? recovery.run() : null;
             if (json) {
                 environment.println(Json.line(json(recovery, done)));
@@ -235,7 +266,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    private static ObjectNode json(Recovery recovery, @Nullable Recovered done) {
+    private ObjectNode json(Recovery recovery, @Nullable Recovered done) {
         ObjectNode node = Json.object();
         node.put("member", recovery.member().toString());
         node.put("cluster", recovery.cluster().toString());
@@ -251,7 +282,7 @@ public final class RecoverCommand implements Callable<Integer> {
         node.put("witness", recovery.isWitness());
         node.put("recovered", done != null);
         node.put("newCluster", done == null ? null : done.cluster().toString());
-        node.put("aside", done == null ? null : done.aside().toString());
+        node.put("aside", done == null || skipsCopy ? null : done.aside().toString());
         return node;
     }
 
@@ -322,7 +353,8 @@ public final class RecoverCommand implements Callable<Integer> {
                 environment.println(
                         "move the other members' old directories away, and keep them: they may hold later" + " writes");
             }
-            environment.println("the old data was saved in " + done.aside());
+            environment.println(
+                    skipsCopy ? "no copy of the old data was kept" : "the old data was saved in " + done.aside());
             environment.println(
                     "this is now the only member of the new cluster " + done.cluster() + ": " + nextSteps(recovery));
         }

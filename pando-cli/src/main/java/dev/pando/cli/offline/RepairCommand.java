@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
                     + " it. Never truncates corrupt data that was once durable; reports its location and the"
                     + " remedy instead.",
             "With --json: one object with cuts (truncations: file, offset, index, what), deleted,"
-                    + " lastIndex, commitIndex, repaired (true or false) and copy (null if nothing changed)."
+                    + " lastIndex, commitIndex, repaired (true or false) and copy (null if none was made)."
         },
         exitCodeList = {
             " 0:repaired, or no repair was needed",
@@ -50,6 +50,9 @@ public final class RepairCommand implements Callable<Integer> {
                     + " the process that runs on the other copy, and never start that copy again. With --json: one"
                     + " object with overridden (true or false).")
     private boolean overridesDuplicate;
+
+    @Option(names = "--no-copy", description = "Keep no copy of the directory, for a disk that has no space for one.")
+    private boolean skipsCopy;
 
     public RepairCommand(CliContext environment) {
         this.environment = environment;
@@ -95,7 +98,9 @@ public final class RepairCommand implements Callable<Integer> {
     private Repair repair() {
         try {
             offline.open().close(); // rejects an unreadable directory as the other commands do
-            return OfflineDirectory.repair(offline.memberDirectory(), isDryRun);
+            return skipsCopy && !isDryRun
+                    ? OfflineDirectory.repairWithoutCopy(offline.memberDirectory())
+                    : OfflineDirectory.repair(offline.memberDirectory(), isDryRun);
         } catch (StorageException e) {
             throw new CommandException(ExitCode.FAILED, Failures.messageOf(e), e);
         } catch (IOException e) {
@@ -104,7 +109,7 @@ public final class RepairCommand implements Callable<Integer> {
     }
 
     private void print(Repair repair, PrintStream out) {
-        String would = repair.copy() == null ? "would be " : "";
+        String would = isDryRun ? "would be " : "";
         repair.cuts().forEach(cut -> out.println(would + "truncated: " + OfflineOptions.text(cut)));
         repair.deletes().forEach(path -> out.println(would + "deleted: " + path));
         if (!repair.isNeeded()) {
@@ -117,7 +122,7 @@ public final class RepairCommand implements Callable<Integer> {
         }
     }
 
-    private static ObjectNode json(Repair repair) {
+    private ObjectNode json(Repair repair) {
         ObjectNode node = Json.object();
         ArrayNode cuts = node.putArray("cuts");
         repair.cuts().forEach(cut -> cuts.add(OfflineOptions.json(cut)));
@@ -125,7 +130,7 @@ public final class RepairCommand implements Callable<Integer> {
         repair.deletes().forEach(path -> deleted.add(path.toString()));
         node.put("lastIndex", repair.lastIndex());
         node.put("commitIndex", repair.commitIndex());
-        node.put("repaired", repair.copy() != null);
+        node.put("repaired", repair.isNeeded() && !isDryRun);
         node.put("copy", repair.copy() == null ? null : repair.copy().toString());
         return node;
     }

@@ -58,8 +58,13 @@ public final class HostRecovery {
      * @param lost the addresses of the permanently lost hosts
      * @param except the groups to leave as they are
      * @param includesShared whether the first of several surviving voters recovers a group
+     * @param skipsCopy whether to keep no copy of a recovered replica's old data
      */
-    public record Request(List<String> lost, Set<String> except, boolean includesShared) {}
+    public record Request(List<String> lost, Set<String> except, boolean includesShared, boolean skipsCopy) {
+        public Request(List<String> lost, Set<String> except, boolean includesShared) {
+            this(lost, except, includesShared, /* skipsCopy= */ false);
+        }
+    }
 
     /**
      * What the run does with one replica.
@@ -91,6 +96,7 @@ public final class HostRecovery {
     private String ownAddress = "HOST";
 
     private boolean isMetadataLost;
+    private long bytesToCopy;
 
     private HostRecovery(Request request, RandomGenerator random, boolean isConfirmed) {
         this.request = request;
@@ -149,10 +155,14 @@ public final class HostRecovery {
         }
     }
 
-    private Outcome process(Action action, LocalRecovery recovery) {
+    private Outcome process(Action action, LocalRecovery recovery) throws IOException {
         Configuration members = action == Action.DONE ? previousConfiguration(recovery) : latestConfiguration(recovery);
         if (action == Action.RECOVER) {
             recovery.checkStateIsAccepted(); // throws for a diverged state, so that even a plan reports it
+            if (request.skipsCopy()) {
+                recovery.skipCopy();
+            }
+            bytesToCopy += recovery.bytesToCopy();
         }
         Recovered recovered = null;
         if (action == Action.RECOVER && isConfirmed) {
@@ -224,6 +234,11 @@ public final class HostRecovery {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** Returns the least disk space that the copies of all recovered replicas need. */
+    public long bytesToCopy() {
+        return bytesToCopy;
     }
 
     public Request request() {

@@ -31,6 +31,7 @@ import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.ancestry.Ancestry;
 import dev.pando.storage.directory.Admission;
+import dev.pando.storage.directory.AsideCopy;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.directory.Quarantine;
@@ -55,6 +56,7 @@ import org.jspecify.annotations.Nullable;
  * single-member configuration, and it could be elected alongside the old cluster's leader.
  */
 public final class LocalRecovery implements Recovery {
+    private static final String COPY_SUFFIX = ".before-recovery";
     private static final int READ_BYTES = 1 << 20;
 
     /** A recovery appends one entry, and need not preallocate a full segment for it. */
@@ -78,6 +80,7 @@ public final class LocalRecovery implements Recovery {
     private boolean acceptsDivergedState;
     private boolean givesUpOldCluster;
     private boolean isClone;
+    private boolean skipsCopy;
     private boolean isClosed;
 
     private interface Opener {
@@ -326,6 +329,20 @@ public final class LocalRecovery implements Recovery {
         }
     }
 
+    @Override
+    public void skipCopy() {
+        skipsCopy = true;
+    }
+
+    /** Returns the least disk space that the copy before the recovery needs. */
+    public long bytesToCopy() throws IOException {
+        return skipsCopy ? 0 : asideCopy().leastBytes();
+    }
+
+    private AsideCopy asideCopy() {
+        return new AsideCopy(opened.replayed().disk(), opened.directory().path(), /* copiesUnfinished= */ false);
+    }
+
     void checkStateIsAccepted() {
         if (!divergedMachines.isEmpty() && !acceptsDivergedState) {
             throw new InvalidDataException(
@@ -371,7 +388,9 @@ public final class LocalRecovery implements Recovery {
                 opened = onDisk.open();
             }
             DataDirectory directory = opened.directory();
-            Path aside = directory.copyAside(".before-recovery", /* copiesUnfinished= */ false);
+            Path aside = skipsCopy
+                    ? asideCopy().unusedPath(COPY_SUFFIX)
+                    : directory.copyAside(COPY_SUFFIX, /* copiesUnfinished= */ false);
             directory.checkInPlace();
             if (store == null) {
                 store = directory.openGroup(NodeConfig.GROUP);

@@ -20,7 +20,6 @@ import dev.pando.storage.custom.CustomLogOpener;
 import dev.pando.storage.files.ChecksummedText;
 import dev.pando.storage.files.DirectoryCheck;
 import dev.pando.storage.files.DurableFiles;
-import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.internal.Remedies;
 import dev.pando.storage.snapshot.LocalFiles;
 import dev.pando.storage.wal.SegmentedLog;
@@ -39,7 +38,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -475,6 +473,7 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Durably copies the member's data to a sibling directory. If this directory is a mount point or a host's replica,
      * or its parent is not writable, the copy becomes a subdirectory instead. The member must not be running.
+     * The copy may {@linkplain AsideCopy share finished files} with the original.
      *
      * @param suffix appended to the directory's name, such as {@code .before-recovery}. Without its leading dot, it is
      *     the name of the subdirectory
@@ -491,33 +490,7 @@ public final class DataDirectory implements AutoCloseable {
      * @param copiesUnfinished whether to include the unfinished files that every start deletes
      */
     public Path copyAside(String suffix, boolean copiesUnfinished) throws IOException {
-        Path copy = null;
-        try {
-            copy = unusedPathForCopy(suffix);
-            // The identity comes last, so that no member starts in an unfinished copy.
-            List<String> names = new ArrayList<>(DivergenceMarkers.names(disk, directory));
-            names.addAll(List.of(GROUPS, CustomLogOpener.FOLDER, IDENTITY));
-            names.retainAll(disk.list(directory));
-            new FolderCopy(disk, copiesUnfinished).copy(directory, names, copy);
-            return copy;
-        } catch (StorageException e) {
-            throw e;
-        } catch (IOException e) {
-            throw new StorageException(directory + " could not be copied to " + copy + ": " + e, e);
-        }
-    }
-
-    private Path unusedPathForCopy(String suffix) throws IOException {
-        boolean hasName = !Set.of("", ".", "..").contains(Objects.toString(directory.getFileName(), ""));
-        Path named = hasName ? directory : directory.toAbsolutePath().normalize();
-        Path first = disk.canCreateSibling(named) && HostLayout.hostOf(disk, directory) == null
-                ? named.resolveSibling(named.getFileName() + suffix)
-                : named.resolve(suffix.replaceFirst("^\\.", ""));
-        Path path = first;
-        for (int number = 2; disk.exists(path); number++) {
-            path = first.resolveSibling(first.getFileName() + "." + number);
-        }
-        return path;
+        return new AsideCopy(disk, directory, copiesUnfinished).write(suffix);
     }
 
     /** Closes any stores that are still open and releases the lock. */

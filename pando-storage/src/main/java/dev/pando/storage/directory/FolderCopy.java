@@ -1,11 +1,14 @@
 package dev.pando.storage.directory;
 
 import dev.pando.storage.Disk;
+import dev.pando.storage.DiskFullException;
 import dev.pando.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 
 /** Copies files and directories, recursively and durably. Not thread-safe. */
 final class FolderCopy {
@@ -16,11 +19,35 @@ final class FolderCopy {
 
     private final Disk disk;
     private final boolean copiesUnfinished;
-    private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+    private final Set<Path> linked;
 
-    FolderCopy(Disk disk, boolean copiesUnfinished) {
+    /** @param linked the files to hard-link instead, if the disk can */
+    FolderCopy(Disk disk, boolean copiesUnfinished, Set<Path> linked) {
         this.disk = disk;
         this.copiesUnfinished = copiesUnfinished;
+        this.linked = linked;
+    }
+
+    /** Returns the size of a copy of some entries of a directory, without the files to link. */
+    long bytes(Path from, List<String> names) throws IOException {
+        long bytes = 0;
+        for (String name : names) {
+            Path path = from.resolve(name);
+            if (isCopied(name) && !linked.contains(path)) {
+                bytes += DurableFiles.isDirectory(disk, path) ? bytes(path, disk.list(path)) : sizeOf(path);
+            }
+        }
+        return bytes;
+    }
+
+    private long sizeOf(Path path) throws IOException {
+        try (Disk.File file = disk.open(path)) {
+            return file.size();
+        }
+    }
+
+    private boolean isCopied(String name) {
+        return !name.equals(LOST_AND_FOUND) && (copiesUnfinished || !name.endsWith(DurableFiles.UNFINISHED));
     }
 
     /**
@@ -44,7 +71,7 @@ final class FolderCopy {
     private void copyFolder(Path from, List<String> names, Path to) throws IOException {
         disk.createDirectories(to);
         for (String name : names) {
-            if (!name.equals(LOST_AND_FOUND) && (copiesUnfinished || !name.endsWith(DurableFiles.UNFINISHED))) {
+            if (isCopied(name)) {
                 copyOne(from.resolve(name), to.resolve(name));
             }
         }
@@ -65,6 +92,16 @@ final class FolderCopy {
             copyFolder(from, disk.list(from), to);
             return;
         }
+        if (linked.contains(from)) {
+            boolean isLinked = disk.link(from, to);
+            if (isLinked) {
+                return;
+            }
+            if (!AsideCopy.fits(sizeOf(from), disk.usableBytes(Objects.requireNonNull(to.getParent())))) {
+                throw new DiskFullException(from + " can be neither linked nor copied.");
+            }
+        }
+        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, sizeOf(from) + 1));
         try (Disk.File source = disk.open(from);
                 Disk.File target = disk.create(to)) {
             long position = 0;

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 
 /** Moves the data of a member that has left into a subdirectory of its data directory, which the caller has locked. */
 final class LeftMemberData {
@@ -37,7 +38,7 @@ final class LeftMemberData {
             } else {
                 DurableFiles.delete(disk, copy);
                 disk.syncDirectory(directory);
-                new FolderCopy(disk, false).copy(directory, List.of(GROUPS, IDENTITY), copy);
+                new FolderCopy(disk, false, Set.of()).copy(directory, List.of(GROUPS, IDENTITY), copy);
             }
             DurableFiles.delete(disk, directory.resolve(GROUPS));
             disk.syncDirectory(directory);

@@ -180,8 +180,21 @@ public final class OfflineDirectory implements AutoCloseable {
         return repair(isDryRun ? new FileDiskForReading() : new FileDisk(), path, isDryRun);
     }
 
+    /**
+     * Like {@link #repair(Path, boolean)}, but makes no copy first.
+     *
+     * @since 0.5
+     */
+    public static Repair repairWithoutCopy(Path path) throws IOException {
+        return repair(new FileDisk(), path, /* isDryRun= */ false, /* makesCopy= */ false);
+    }
+
     /** Like {@link #repair(Path, boolean)}, on the given disk. */
     static Repair repair(Disk disk, Path path, boolean isDryRun) throws IOException {
+        return repair(disk, path, isDryRun, /* makesCopy= */ true);
+    }
+
+    private static Repair repair(Disk disk, Path path, boolean isDryRun, boolean makesCopy) throws IOException {
         Repair planned;
         try (OfflineDirectory directory = open(disk, path)) {
             planned = directory.plan();
@@ -191,14 +204,14 @@ public final class OfflineDirectory implements AutoCloseable {
         }
         try (ReplayedDirectory replayed = ReplayedDirectory.onDisk(disk, path)) {
             replayed.checkMayStart();
-            return planned.isNeeded() ? repair(replayed, planned) : planned;
+            return planned.isNeeded() ? repair(replayed, planned, makesCopy) : planned;
         }
     }
 
-    private static Repair repair(ReplayedDirectory replayed, Repair planned) throws IOException {
+    private static Repair repair(ReplayedDirectory replayed, Repair planned, boolean makesCopy) throws IOException {
         try (DataDirectory directory =
                 DataDirectory.openExisting(replayed.disk(), replayed.path(), LogOptions.defaults())) {
-            Path copy = directory.copyAside(COPY_SUFFIX);
+            Path copy = makesCopy ? directory.copyAside(COPY_SUFFIX) : null;
             for (long group : DataDirectory.groups(replayed.disk(), replayed.path())) {
                 directory.openGroup(group);
             }

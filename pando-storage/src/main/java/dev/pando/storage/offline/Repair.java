@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param deletes files that were once complete and are no longer needed
  * @param lastIndex the last log index after recovery
  * @param commitIndex the highest index known to be committed
- * @param copy the copy of the directory taken beforehand; null if nothing was changed
+ * @param copy the copy of the directory taken beforehand; null if nothing was changed, or no copy was wanted
  * @hidden Internal.
  * @since 0.1
  */

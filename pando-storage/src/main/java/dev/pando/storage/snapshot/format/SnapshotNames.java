@@ -71,6 +71,11 @@ public final class SnapshotNames {
                 : null;
     }
 
+    /** Returns whether a name is that of a complete snapshot or checkpoint file, which is never written again. */
+    public static boolean isFinished(String name) {
+        return NAME.matcher(name).matches() || name.endsWith(CHECKPOINT);
+    }
+
     public static boolean isUnfinished(String name) {
         return name.endsWith(DurableFiles.UNFINISHED) && !name.equals(DurableFiles.CEILINGS_MARKER);
     }
