@@ -26,6 +26,13 @@ final class PeerListMutants {
                     "Empty peers bootstrap while a member of their old cluster connects to them.",
                     RAFT.edit("runtime/bootstrap/EmptyPeerAcceptor", "hello.sender() != null", "false")),
             Mutant.of(
+                    "empty-peer-believes-a-dead-leader",
+                    "An empty peer joins a cluster without a quorum, because a read replica still names its leader.",
+                    RAFT.edit(
+                            "runtime/bootstrap/PeerDiscovery",
+                            "status.canCommit() || status.self().equals(status.leader())",
+                            "status.leader() != null")),
+            Mutant.of(
                     "seed-accepts-writes-alone",
                     "The seed acknowledges writes that a second bootstrap loses with its disk.",
                     RAFT.edit("runtime/context/SeedWriteGate", "return obstacle == null ?", "return true ?")));
