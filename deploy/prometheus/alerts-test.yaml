@@ -643,6 +643,10 @@ tests:
         values: 3x20
       - series: 'pando_host_fleet_groups_conflicting{job="y", address="b"}'
         values: 0x20
+      - series: 'pando_host_recovery_conflict{job="x", address="a"}'
+        values: 1x20
+      - series: 'pando_host_recovery_conflict{job="y", address="b"}'
+        values: 0x20
       - series: 'pando_host_fenced{job="x", address="a"}'
         values: 1x20
       - series: 'pando_host_fenced{job="y", address="b"}'
@@ -680,6 +684,12 @@ tests:
           - exp_labels: {job: x, severity: critical}
             exp_annotations:
               summary: 3 names of job x have several clusters, and do not serve. Choose with `pando groups adopt`.
+      - eval_time: 16m
+        alertname: HostRecoveryConflict
+        exp_alerts:
+          - exp_labels: {job: x, address: a, severity: critical}
+            exp_annotations:
+              summary: The data of host a is in use on an old and a new side. See `pando groups list --via a`, and settle it with `pando groups give-up-old`.
       - eval_time: 16m
         alertname: HostFenced
         exp_alerts:

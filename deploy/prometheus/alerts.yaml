@@ -263,6 +263,13 @@ groups:
         annotations:
           summary: "{{ $value }} names of job {{ $labels.job }} have several clusters, and do not serve. Choose with `pando groups adopt`."
 
+      - alert: HostRecoveryConflict
+        expr: pando_host_recovery_conflict > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The data of host {{ $labels.address }} is in use on an old and a new side. See `pando groups list --via {{ $labels.address }}`, and settle it with `pando groups give-up-old`."
+
       - alert: HostFenced
         expr: pando_host_fenced > 0
         for: 1m

@@ -178,6 +178,42 @@ public interface Groups {
     }
 
     /**
+     * Like {@link #rebuildFleet}, and declares that the old fleet is given up, as {@link #giveUpOldHosts} does. Never
+     * call this in a rehearsal.
+     *
+     * @throws NotDoneException if the metadata group has a quorum, or there is no fleet
+     * @since 0.5
+     */
+    default void rebuildFleetAndGiveUpOld() {
+        throw unsupported("rebuildFleetAndGiveUpOld");
+    }
+
+    /**
+     * Declares that this client's hosts continue, after they were moved, rebuilt into a new fleet, or recovered as
+     * standalone hosts. The old hosts stop serving their data when they meet these, even if they have a quorum. They keep
+     * their files, but clients no longer see the writes that only they have. Repeating the call is harmless.
+     *
+     * @return the hosts that the declaration has reached. Repeat the call once a moved host that is down has started
+     * @throws NotDoneException if the client has addresses of the old side; nothing has changed
+     * @throws NoLeaderException if a rebuilt fleet has no quorum; nothing has changed
+     * @since 0.5
+     */
+    default List<String> giveUpOldHosts() {
+        throw unsupported("giveUpOldHosts");
+    }
+
+    /**
+     * Dismisses the alarm {@link Trouble.Kind#RECOVERY_CONFLICT} on the hosts that respond. The alarm returns if both
+     * sides still run, so first stop the side that does not continue.
+     *
+     * @return whether a host had the alarm
+     * @since 0.5
+     */
+    default boolean dismissAlarm() {
+        throw unsupported("dismissAlarm");
+    }
+
+    /**
      * Gives a name to one of its clusters: an orphan, one of several in conflict, or one in a host's trash. The name's
      * other clusters become orphans, which stop and keep their data. Clients no longer see the writes that only those
      * have, and must open the group again.

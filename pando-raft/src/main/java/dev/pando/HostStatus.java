@@ -66,6 +66,7 @@ public record HostStatus(
      * @param conflicts the names that several clusters claim
      * @param trashedReplicas the replicas in this host's trash
      * @param trashBytes the size of those replicas
+     * @param hasConflict whether the host has the alarm {@link Trouble.Kind#RECOVERY_CONFLICT}; since 0.5
      * @since 0.4
      */
     public record RecoveryState(
@@ -76,7 +77,30 @@ public record HostStatus(
             int lostGroups,
             int conflicts,
             int trashedReplicas,
-            long trashBytes) {}
+            long trashBytes,
+            boolean hasConflict) {
+        /** Creates the state of a host without an alarm. */
+        public RecoveryState(
+                boolean isFenced,
+                int fencedReplicas,
+                int pendingReplicas,
+                int orphanedReplicas,
+                int lostGroups,
+                int conflicts,
+                int trashedReplicas,
+                long trashBytes) {
+            this(
+                    isFenced,
+                    fencedReplicas,
+                    pendingReplicas,
+                    orphanedReplicas,
+                    lostGroups,
+                    conflicts,
+                    trashedReplicas,
+                    trashBytes,
+                    /* hasConflict= */ false);
+        }
+    }
 
     /**
      * The number of replicas in each {@link HostedGroup.State}.

@@ -30,7 +30,9 @@ public record Trouble(
 
     /** The kinds of trouble, in the order in which to resolve them. Later releases may add kinds. */
     public enum Kind {
-        /** The fleet was rebuilt from a copy of a host that still runs in the original fleet. */
+        /** Hosts were moved or recovered from a copy whose original runs too, and both sides serve; since 0.5. */
+        RECOVERY_CONFLICT,
+        /** A host of version 0.4 has found that the fleet was rebuilt from a copy of a host that still runs. */
         FLEET_IS_COPY,
         /** The fleet was rebuilt twice, and a host belongs to the other rebuild. */
         SECOND_REBUILD,
@@ -132,8 +134,10 @@ public record Trouble(
         UNFENCE,
         /** {@link PandoClient#replaceState}, for the host's replica of the group; since 0.5. */
         REPLACE_STATE,
-        /** {@link PandoClient#dismissAlarm}, for the group; since 0.5. */
-        DISMISS_ALARM;
+        /** {@link PandoClient#dismissAlarm}, for the group, or without one {@link Groups#dismissAlarm}; since 0.5. */
+        DISMISS_ALARM,
+        /** {@link Groups#giveUpOldHosts}; since 0.5. */
+        GIVE_UP_OLD;
 
         /** Returns the name that the CLI and the HTTP API use, such as {@code remove-host}. */
         public String label() {
@@ -187,7 +191,9 @@ public record Trouble(
                 case MERGE -> groups("merge " + host);
                 case UNFENCE -> groups("unfence " + host);
                 case REPLACE_STATE -> pando("replace-state " + host + " --yes --group " + group);
-                case DISMISS_ALARM -> pando("dismiss-alarm --group " + group);
+                case DISMISS_ALARM ->
+                    group.isEmpty() ? groups("dismiss-alarm") : pando("dismiss-alarm --group " + group);
+                case GIVE_UP_OLD -> groups("give-up-old");
             };
         }
 

@@ -241,14 +241,17 @@ final class AccessMatrixTest {
         rows.put(new Request.Untrash(GROUP, NO_CLUSTER), ADMIN);
         rows.put(new Request.Commit(new Command.Cancel(1)), ADMIN);
         rows.put(new Request.Unfence(NO_MEMBER), FLEET_ADMIN);
+        rows.put(new Request.GiveUpOld(NO_MEMBER), FLEET_ADMIN);
+        rows.put(new Request.DismissAlarm(), FLEET_ADMIN);
         rows.put(new Request.Bootstrap(NO_CLUSTER, List.of()), FLEET_ADMIN);
         rows.put(new Request.Enrol(host), FLEET_ADMIN);
+        rows.put(new Request.Introduce(host), MEMBER);
         rows.put(new Request.Step(NO_CLUSTER, 1, operate(Operation.LEAD)), MEMBER);
         rows.put(new Request.Merge(NO_CLUSTER, new Command.Dissolve(host.lineage(), Set.of())), MEMBER);
         rows.put(new Request.Cede(NO_CLUSTER, host.lineage()), MEMBER);
         rows.put(new Request.Export(true), MEMBER);
         rows.put(new Request.Screen(), MEMBER);
-        rows.put(new Request.Supersede(List.of()), MEMBER);
+        rows.put(new Request.Supersede(List.of(), Optional.empty()), MEMBER);
     }
 
     private void addCommands(HostInfo host) {

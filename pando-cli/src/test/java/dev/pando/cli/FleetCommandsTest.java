@@ -20,6 +20,7 @@ import dev.pando.recipes.ShardedMap;
 import dev.pando.storage.offline.OfflineHost;
 import dev.pando.testsupport.RealClock;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -201,6 +202,7 @@ final class FleetCommandsTest {
         run(UNREACHABLE, "groups create new --replicas 1 --timeout " + Cli.EXPIRING_TIMEOUT);
         assertThat(cli.err()).contains("run `pando groups rebuild-fleet`");
         assertThat(run(FAILED, "groups list")).contains("permanently lost: pando groups rebuild-fleet");
+        assertThat(run(OK, "groups rebuild-fleet --dry-run")).contains("--give-up-old", "--clone");
         JsonNode plan = Json.parse(run(OK, "groups rebuild-fleet --dry-run --json"));
         assertThat(plan.findValuesAsText("effect")).containsExactly("lost", "no-majority");
         assertThat(run(OK, "groups rebuild-fleet --json")).isEqualTo("{\"unreachable\":[\"" + first.address() + "\"]}");
@@ -315,7 +317,8 @@ final class FleetCommandsTest {
         run(USAGE, recover + dataOf(a) + " --yes --except piar"); // a misspelled group
         assertThat(run(OK, recover + dataOf(a) + " --yes --except pair,wide")).contains("pair excepted", "recovered 0");
         assertThat(run(OK, recover + dataOf(a) + " --yes --dry-run")).contains("would recover 1");
-        assertThat(run(OK, recover + dataOf(a))).contains("pair recover", "wide shared", "nothing was changed");
+        assertThat(run(OK, recover + dataOf(a)))
+                .contains("pair recover", "wide shared", "--give-up-old", "--clone", "nothing was changed");
     }
 
     /** Recovers "pair", and repeats the command. Both runs exit with a failure, because "wide" is still undecided. */
@@ -433,15 +436,10 @@ final class FleetCommandsTest {
         Host host = addHost();
         run(OK, "groups create g --replicas 1");
         run(OK, "put k v --group g");
-        host.close();
-        try (Stream<Path> files = Files.walk(dataOf(host))) {
-            for (Path file : files.toList()) {
-                Files.copy(file, folder.resolve("copy").resolve(dataOf(host).relativize(file)));
-            }
-        }
+        Path copied = stopAndCopy(host);
         Host original = start(dataOf(host), host.address());
         run(OK, "groups create g --replicas 1 --if-not-exists");
-        Host copy = start(folder.resolve("copy"), "127.0.0.1:0");
+        Host copy = start(copied, "127.0.0.1:0");
         original.close();
         cli.variable("PANDO_VIA", copy.address());
 
@@ -451,6 +449,59 @@ final class FleetCommandsTest {
                 .doesNotContain("rebuild-fleet", "groups create", "remove-host");
         assertThat(run(OK, "groups unfence --json " + copy.address())).endsWith("\"unfenced\":true}");
         assertThat(run(OK, "get k --group g")).isEqualTo("v");
+    }
+
+    /** Stops a host, and returns a copy of its directory. */
+    private Path stopAndCopy(Host host) throws IOException {
+        host.close();
+        Path copy = folder.resolve("copy");
+        try (Stream<Path> files = Files.walk(dataOf(host))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(dataOf(host).relativize(file)));
+            }
+        }
+        return copy;
+    }
+
+    @Test
+    void aCloneServesItsDataBesideTheOriginal() throws IOException {
+        Host host = addHost();
+        run(OK, "groups create g --replicas 1");
+        run(OK, "put k v --group g");
+        Path copy = stopAndCopy(host);
+        start(dataOf(host), host.address());
+
+        run(USAGE, "recover --clone --group g --data " + copy);
+        assertThat(run(OK, "recover --clone --data " + copy)).contains("would clone 1 group(s)", "nothing was changed");
+        JsonNode cloned = Json.parse(run(OK, "recover --clone --yes --json --data " + copy));
+        Host clone = start(copy, "127.0.0.1:0");
+
+        assertThat(run(OK, "get k --group g --via " + clone.address())).isEqualTo("v");
+        assertThat(run(OK, "groups list --json --via " + clone.address()))
+                .contains(cloned.at("/groups/0/newCluster").textValue())
+                .doesNotContain(cloned.at("/groups/0/cluster").textValue());
+        run(OK, "put k other --group g --via " + clone.address());
+        assertThat(run(OK, "get k --group g")).isEqualTo("v");
+    }
+
+    @Test
+    void aMovedHostThatGivesUpTheOldOneStopsIt() throws IOException {
+        electionTimeout = SHORT_ELECTION_TIMEOUT;
+        Host host = addHost();
+        run(OK, "groups create g --replicas 1");
+        run(OK, "put k v --group g");
+        Path copy = stopAndCopy(host);
+        Host original = start(dataOf(host), host.address());
+
+        assertThat(run(OK, "recover --give-up-old --data " + copy)).contains("gives up the old hosts", "add --yes");
+        run(OK, "recover --give-up-old --yes --data " + copy);
+        Host moved = start(copy, "127.0.0.1:0");
+        cli.variable("PANDO_VIA", moved.address());
+
+        assertThat(run(OK, "get k --group g")).isEqualTo("v");
+        assertThat(run(OK, "groups give-up-old --json")).isEqualTo("{\"hosts\":[\"" + moved.address() + "\"]}");
+        assertThat(original.status().recovery().isFenced()).isTrue();
+        assertThat(run(OK, "groups dismiss-alarm --json")).isEqualTo("{\"dismissed\":false}");
     }
 
     @Test

@@ -222,6 +222,11 @@ final class HostMeters {
                 null,
                 "1 if the host runs no replicas because its directory or fleet may be a copy, otherwise 0.",
                 s -> s.recovery().isFenced() ? 1 : 0);
+        gauge(
+                "recovery.conflict",
+                null,
+                "1 if moved or recovered hosts run beside their originals, otherwise 0.",
+                s -> s.recovery().hasConflict() ? 1 : 0);
         gauge("replicas.fenced", null, "Stopped replicas that the host does not allow to run.", s -> s.recovery()
                 .fencedReplicas());
         gauge(

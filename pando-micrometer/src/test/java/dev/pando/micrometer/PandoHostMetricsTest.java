@@ -114,7 +114,7 @@ final class PandoHostMetricsTest {
                 new HostStatus.Storage(32, 33, true, 34, 35, 36),
                 new Vitals.Network(37, 38, 39),
                 List.of("b:1", "c:1"),
-                new HostStatus.RecoveryState(true, 40, 41, 42, 43, 44, 45, 46),
+                new HostStatus.RecoveryState(true, 40, 41, 42, 43, 44, 45, 46, true),
                 new AccessStatus(AccessStatus.Mode.ENFORCE, "00000000002f", "A mistake.", 48));
         AtomicInteger reads = new AtomicInteger();
         Host fixed = answering(Host.class, host, "status", () -> {
@@ -131,6 +131,7 @@ final class PandoHostMetricsTest {
                         worst.lag=15 worst.unapplied=16 commit.slowest=17 sync.slowest=18
                         appends=19 appended=20 written=21 commit=22,23 sync=24,25 elections=26 leader.changes=27
                         snapshots.taken=28 snapshots.received=29 scrubbed=30 repairs=31
+                        recovery.conflict=1
                         fenced=1 replicas.fenced=40 replicas.pending=41 replicas.orphaned=42 trash.replicas=45 trash.size=46
                         access.policy=47 access.enforced=1 access.file.unusable=1 access.denials=48
                         log.size=32 snapshot.size=33 disk.stalled=1 journal.commits=34 journal.written=35

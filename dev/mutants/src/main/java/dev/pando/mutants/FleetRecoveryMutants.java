@@ -76,7 +76,7 @@ final class FleetRecoveryMutants {
             mutant(
                     "disaster-rebuilt-copy-takes-the-fleet",
                     "Healthy hosts follow a fleet that was rebuilt from a copy of one of them.",
-                    RAFT.edit("host/agent/Rebuilder", "if (host.details().hasMoved()) {", "if (false) {")),
+                    RAFT.edit("host/agent/Rebuilder", "host -> host.provenance().givesUpFleet()", "host -> true")),
             mutant(
                     "disaster-copy-runs-beside-its-original",
                     "A copy of a host cannot ask its original, and serves.",

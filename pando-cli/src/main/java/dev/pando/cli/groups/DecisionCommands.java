@@ -1,5 +1,6 @@
 package dev.pando.cli.groups;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.GroupListing;
 import dev.pando.Groups;
 import dev.pando.PandoClient;
@@ -122,6 +123,49 @@ final class DecisionCommands {
             print(
                     Json.object().put("host", host),
                     "merged the fleet of " + host + "; `pando groups list` shows any conflicts");
+        }
+    }
+
+    @Command(
+            name = "give-up-old",
+            description = {
+                "Declares that the hosts at --via continue, after they were moved, rebuilt or recovered. The old hosts"
+                        + " stop serving their data when they meet these, even if they have a quorum. They keep their"
+                        + " files. Give only addresses of the side that continues.",
+                "With --json: one object with hosts (those that the declaration has reached)."
+            })
+    static final class GiveUpOld extends GroupsSubcommand {
+        GiveUpOld(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        void run(PandoClient hosts, Groups groups) {
+            List<String> reached = groups.giveUpOldHosts();
+            ObjectNode result = Json.object();
+            reached.forEach(result.putArray("hosts")::add);
+            print(result, "gave up the old hosts; these continue: " + String.join(", ", reached));
+        }
+    }
+
+    @Command(
+            name = "dismiss-alarm",
+            description = {
+                "Dismisses the alarm recovery-conflict. It returns while both sides run, so first stop the side that"
+                        + " does not continue.",
+                "With --json: one object with dismissed (false if no host had the alarm)."
+            })
+    static final class DismissAlarm extends GroupsSubcommand {
+        DismissAlarm(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        void run(PandoClient hosts, Groups groups) {
+            boolean wasRaised = groups.dismissAlarm();
+            print(
+                    Json.object().put("dismissed", wasRaised),
+                    wasRaised ? "dismissed the alarm" : "no host has an alarm");
         }
     }
 

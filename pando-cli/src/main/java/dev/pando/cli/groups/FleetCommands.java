@@ -9,6 +9,7 @@ import dev.pando.PandoClient;
 import dev.pando.cli.options.ViaConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.OldHostsQuestion;
 import dev.pando.client.groups.HostAliases;
 import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.survey.LossPlan;
@@ -112,8 +113,19 @@ final class FleetCommands {
         @Option(names = "--if-needed", description = "Succeed without a change if the metadata group has a quorum.")
         private boolean mayHaveQuorum;
 
+        @Option(
+                names = "--give-up-old",
+                description = "Declare that the old fleet is given up. Its hosts stop serving their data when they"
+                        + " meet the new fleet, even if they have a quorum. Never use this in a rehearsal.")
+        private boolean givesUpOld;
+
         Rebuild(CliContext environment) {
             super(environment);
+        }
+
+        @Override
+        List<String> notes() {
+            return OldHostsQuestion.lines(givesUpOld);
         }
 
         @Override
@@ -141,7 +153,11 @@ final class FleetCommands {
         /** Returns false if no rebuild was needed, and {@code --if-needed} allows that. */
         private boolean rebuild(Groups groups) {
             try {
-                groups.rebuildFleet();
+                if (givesUpOld) {
+                    groups.rebuildFleetAndGiveUpOld();
+                } else {
+                    groups.rebuildFleet();
+                }
                 return true;
             } catch (NotDoneException e) {
                 if (mayHaveQuorum && MetadataGroup.HAS_QUORUM.equals(e.getMessage())) {

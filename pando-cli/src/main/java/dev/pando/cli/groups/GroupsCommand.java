@@ -33,6 +33,8 @@ public final class GroupsCommand extends ParentCommand {
                 new DecisionCommands.Adopt(environment),
                 new DecisionCommands.Merge(environment),
                 new DecisionCommands.Unfence(environment),
+                new DecisionCommands.GiveUpOld(environment),
+                new DecisionCommands.DismissAlarm(environment),
                 new Operations.ListAll(environment),
                 new Operations.Follow(environment),
                 new Operations.Cancel(environment),

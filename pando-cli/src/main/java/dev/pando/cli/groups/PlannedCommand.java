@@ -5,6 +5,7 @@ import dev.pando.PandoClient;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.host.fleet.survey.LossPlan;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /**
@@ -29,17 +30,24 @@ abstract class PlannedCommand extends GroupsSubcommand {
     /** Makes the change and prints its result. The plan has already been printed. */
     abstract void apply(Groups groups, LossPlan plan);
 
+    /** Returns further lines of the printed plan. */
+    List<String> notes() {
+        return List.of();
+    }
+
     @Override
     final void run(PandoClient hosts, Groups groups) {
         LossPlan plan = plan(groups);
         if (!isDryRun) {
             PlanReport.lines(plan).forEach(environment.err()::println);
+            notes().forEach(environment.err()::println);
             environment.err().flush();
             apply(groups, plan);
         } else if (json) {
             environment.println(Json.line(Json.object().set("plan", PlanReport.json(plan))));
         } else {
             PlanReport.lines(plan).forEach(environment::println);
+            notes().forEach(environment::println);
             environment.println("nothing was changed; leave out --dry-run to act");
         }
     }

@@ -12,9 +12,11 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Failures;
+import dev.pando.cli.support.OldHostsQuestion;
 import dev.pando.cli.support.TerminalText;
 import dev.pando.client.groups.HostAliases;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.runtime.bootstrap.HostDeclarations;
 import dev.pando.runtime.bootstrap.HostRecovery;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.storage.Disk;
@@ -51,7 +53,9 @@ import picocli.CommandLine.Option;
                     + " hosts, and prints the commands that follow. Running it again is harmless. With --json: one"
                     + " object with lost, next (the commands), failed (each with group and problem) and groups, each with"
                     + " group, action (keep, recover, done, shared, elsewhere, excepted or fenced), survivors, and the fields above"
-                    + " except member, givenUp, displacedBy, diverged and witness."
+                    + " except member, givenUp, displacedBy, diverged and witness.",
+            "A host's directory needs no --lost with --give-up-old, for a host that moves to a new address, or with"
+                    + " --clone, which makes an unrelated host with all its groups (action clone)."
         })
 public final class RecoverCommand implements Callable<Integer> {
     private final CliContext environment;
@@ -130,11 +134,16 @@ public final class RecoverCommand implements Callable<Integer> {
                     ExitCode.USAGE, "a clone leaves the old cluster running; give either --give-up-old or --clone");
         }
         boolean isWholeHost = OfflineHost.isHost(data) && replica.group() == null;
-        if (isWholeHost && lost.isEmpty()) {
+        if (isWholeHost && lost.isEmpty() && !givesUpOld && !isClone) {
             throw new CommandException(
                     ExitCode.USAGE,
                     data + " is the data directory of a host; name the permanently lost hosts with --lost to recover"
-                            + " all groups that need it, or give --group NAME");
+                            + " all groups that need it, or give --group NAME. For a rehearsal on a copy, give --clone");
+        }
+        if (isClone && (replica.group() != null || includesShared || !except.isEmpty())) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "--clone applies to all groups of a host; leave out --group, --except and --include-shared");
         }
         if (!isWholeHost && (includesShared || !lost.isEmpty() || !except.isEmpty())) {
             throw new CommandException(
@@ -144,12 +153,34 @@ public final class RecoverCommand implements Callable<Integer> {
         if (isWholeHost && acceptsDiverged) {
             throw new CommandException(ExitCode.USAGE, "--accept-diverged applies to one group; give --group NAME");
         }
-        if (isWholeHost) {
+        if (isWholeHost && isClone) {
+            cloneHost();
+        } else if (isWholeHost) {
             recoverHost();
         } else {
             recoverMember();
         }
         return ExitCode.OK.code();
+    }
+
+    private void cloneHost() {
+        HostDeclarations.Clone clone;
+        try {
+            clone = isConfirmed
+                    ? HostDeclarations.makeClone(new FileDisk(), new SecureRandom(), data)
+                    : HostDeclarations.planClone(new FileDisk(), new SecureRandom(), data);
+        } catch (IOException e) {
+            throw new CommandException(ExitCode.FAILED, Failures.messageOf(e), e);
+        }
+        if (json) {
+            environment.println(Json.line(HostCloneReport.json(clone)));
+        } else {
+            HostCloneReport.print(clone, isConfirmed, environment.out());
+        }
+        environment.out().flush();
+        if (!clone.failures().isEmpty()) {
+            throw new CommandException(clone.failures().size() + " group(s) cannot be cloned; see the report");
+        }
     }
 
     private void recoverHost() {
@@ -163,6 +194,12 @@ public final class RecoverCommand implements Callable<Integer> {
             environment.println(Json.line(HostRecoveryReport.json(host)));
         } else {
             HostRecoveryReport.printResult(host, isConfirmed, environment.out());
+            if (givesUpOld && lost.isEmpty()) {
+                environment.println(
+                        isConfirmed
+                                ? "the old hosts are given up; start this host with the new addresses in --peers"
+                                : "add --yes to give up the old hosts");
+            }
         }
         environment.out().flush();
         long left = host.failures().size() + (isConfirmed ? host.count(HostRecovery.Action.SHARED) : 0);
@@ -185,12 +222,19 @@ public final class RecoverCommand implements Callable<Integer> {
         checkSpelling(plan);
         if (!json) {
             HostRecoveryReport.printPlan(plan, environment.out());
+            if (givesUpOld || plan.count(HostRecovery.Action.RECOVER) > 0 || plan.isMetadataLost()) {
+                OldHostsQuestion.lines(givesUpOld).forEach(environment::println);
+            }
         }
         checkSpace(plan.bytesToCopy());
         if (!isConfirmed) {
             return plan;
         }
-        return HostRecovery.run(disk, random, data, request);
+        HostRecovery done = HostRecovery.run(disk, random, data, request);
+        if (givesUpOld) {
+            HostDeclarations.giveUpOld(disk, data, System.currentTimeMillis());
+        }
+        return done;
     }
 
     /** Fails a confirmed recovery whose copy cannot fit, before it changes anything. A plan only warns. */

@@ -15,6 +15,7 @@ const PERIOD_MS = 2_000;
 
 /** The titles of the troubles that only an operator's decision ends, by kind. */
 const DECISIONS = {
+  "recovery-conflict": () => "A copy of this fleet's data is in use beside its original",
   "fleet-is-copy": () => "This fleet is a copy of another",
   "second-rebuild": () => "The fleet was rebuilt twice",
   "host-fenced": (n) => `${counted(n, "host is", "hosts are")} fenced`,

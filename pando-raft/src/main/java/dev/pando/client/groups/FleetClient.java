@@ -102,6 +102,11 @@ public final class FleetClient {
         return new FleetRepairs(this);
     }
 
+    /** Returns the commands that decide between an old and a new side. */
+    public SideDecisions sides() {
+        return new SideDecisions(this);
+    }
+
     /**
      * Finds the hosts at the given addresses.
      *
@@ -286,10 +291,15 @@ public final class FleetClient {
 
     /** Implements {@link dev.pando.Groups#rebuildFleet}. */
     public CompletableFuture<List<HostInfo>> rebuild() {
-        return hosts.run(() -> find(List.of(), /* all= */ true).thenCompose(this::rebuildFrom));
+        return rebuild(/* givesUpOld= */ false);
     }
 
-    private CompletableFuture<List<HostInfo>> rebuildFrom(Census census) {
+    /** Implements {@link dev.pando.Groups#rebuildFleetAndGiveUpOld} too. */
+    public CompletableFuture<List<HostInfo>> rebuild(boolean givesUpOld) {
+        return hosts.run(() -> find(List.of(), /* all= */ true).thenCompose(census -> rebuildFrom(census, givesUpOld)));
+    }
+
+    private CompletableFuture<List<HostInfo>> rebuildFrom(Census census, boolean givesUpOld) {
         census.requireNoDenial();
         HostInfo anchor = Formation.anchor(census)
                 .filter(HostInfo::hasFleet)
@@ -310,9 +320,18 @@ public final class FleetClient {
                     if (reads.stream().anyMatch(Request.Directory::isCurrent)) {
                         throw new NotDoneException(MetadataGroup.HAS_QUORUM);
                     }
-                    return census.bootstrap(lost);
+                    return SideDecisions.declare(census, givesUpOld ? survivors : List.of());
                 })
-                .thenCompose(done -> enrol(addresses, /* excusesDead= */ true));
+                .thenCompose(done -> census.bootstrap(lost))
+                .thenCompose(done -> enrol(addresses, /* excusesDead= */ true))
+                .thenCompose(members -> {
+                    if (!givesUpOld) {
+                        return completedFuture(members);
+                    }
+                    // A host of version 0.4, or one that another caller asked first, has rebuilt without the
+                    // declaration.
+                    return SideDecisions.confirmRebuild(census, members.get(0)).thenApply(done -> members);
+                });
     }
 
     /** Sends a request to one host of the fleet after another, until one succeeds or the time is up. */

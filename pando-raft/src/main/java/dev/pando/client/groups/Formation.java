@@ -52,6 +52,7 @@ record Formation(Census census) {
     CompletableFuture<List<HostInfo>> advance(boolean excusesDead, boolean isOverdue) {
         census.requireCompatible();
         List<HostInfo> found = census.found();
+        requireOneSide(found);
         HostInfo anchor = anchor(census).filter(HostInfo::hasFleet).orElse(null);
         if (anchor == null) {
             return bootstrap(excusesDead).thenCompose(done -> pending("The hosts are forming a fleet."));
@@ -71,6 +72,15 @@ record Formation(Census census) {
         }
         return Async.forAll(waiting, host -> bringIn(host, anchor))
                 .thenCompose(done -> pending(whyWaiting(waiting.get(0), anchor)));
+    }
+
+    private static void requireOneSide(List<HostInfo> found) {
+        for (HostInfo host : found) {
+            if (host.hasFleet() && found.stream().anyMatch(host::opposes)) {
+                throw new NotDoneException(host.conflict().orElseThrow().explain(host.address())
+                        + " Until then, connect only to the hosts of one side. Nothing has changed.");
+            }
+        }
     }
 
     private static boolean mustWaitFor(HostInfo host, List<HostInfo> members, boolean isOverdue) {

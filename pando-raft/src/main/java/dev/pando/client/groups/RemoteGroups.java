@@ -228,6 +228,21 @@ public final class RemoteGroups implements Groups {
     }
 
     @Override
+    public void rebuildFleetAndGiveUpOld() {
+        awaitChange(client().rebuild(/* givesUpOld= */ true));
+    }
+
+    @Override
+    public List<String> giveUpOldHosts() {
+        return awaitChange(client().sides().giveUpOld());
+    }
+
+    @Override
+    public boolean dismissAlarm() {
+        return awaitChange(client().sides().dismissAlarm());
+    }
+
+    @Override
     public List<Fleet.Operation> operations() {
         Census census = await(client().census(List.of(), false));
         // The anchor is the host that represents the fleet. A page of no groups still has the operations.

@@ -13,6 +13,7 @@ import dev.pando.host.fleet.protocol.Ownership;
 import dev.pando.internal.FailureCause;
 import dev.pando.internal.Failures;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.storage.host.HostConflict;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -250,6 +251,11 @@ final class GroupLookup {
     private void finish(List<String> found) {
         isDone = true;
         timer.cancel();
+        RaftException conflict = hasCluster() ? null : conflict();
+        if (conflict != null) {
+            onResult.accept(failed(conflict));
+            return;
+        }
         Map<ClusterId, List<String>> clusters = clustersAt(found);
         Map<ClusterId, List<String>> rivals = new LinkedHashMap<>(clusters);
         if (!hasCluster()) {
@@ -272,6 +278,40 @@ final class GroupLookup {
         } else {
             onResult.accept(notFound());
         }
+    }
+
+    /** Returns the error for a client that has reached both sides of a {@link HostConflict}; otherwise null. */
+    private @Nullable RaftException conflict() {
+        for (Map.Entry<String, Located> one : responses.entrySet()) {
+            for (Map.Entry<String, Located> other : responses.entrySet()) {
+                if (opposes(one.getValue(), other.getKey(), other.getValue())) {
+                    HostConflict alarm = one.getValue().conflict().orElseThrow();
+                    return new GroupExistsException("Hosts " + one.getKey() + " and " + other.getKey()
+                            + " have separate copies of group '" + group + "'. " + alarm.explain(one.getKey())
+                            + " Until then, connect only to the hosts of one side.");
+                }
+            }
+        }
+        return null;
+    }
+
+    private static boolean opposes(Located one, String otherAddress, Located other) {
+        HostConflict alarm = one.conflict().orElse(null);
+        if (alarm == null) {
+            return false;
+        }
+        // The conflict of standalone hosts concerns only their recovered groups.
+        boolean isAffected = one.isInFleet()
+                || (one.cluster() != null
+                        && other.cluster() != null
+                        && !one.cluster().equals(other.cluster()));
+        ClusterId otherFleet = other.ownership().fleet().id();
+        // The client may know the other host under an alias.
+        boolean claimsOtherSide = otherFleet.equals(alarm.otherFleet())
+                && other.conflict()
+                        .filter(theirs -> theirs.isNewSide() != alarm.isNewSide())
+                        .isPresent();
+        return isAffected && (claimsOtherSide || alarm.isOtherSide(otherAddress, otherFleet));
     }
 
     private Ownership newestOwnership(List<String> addresses) {

@@ -14,6 +14,7 @@ import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.loop.ApplicationLoop;
 import dev.pando.internal.loop.Async;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.storage.host.HostConflict;
 import dev.pando.transport.Hello;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.Transport;
@@ -57,7 +58,8 @@ public final class HostRequests implements HostAccess {
             List<String> otherHosts,
             boolean isInFleet,
             @Nullable List<ClusterId> recorded,
-            Ownership ownership) {
+            Ownership ownership,
+            Optional<HostConflict> conflict) {
         /** Creates the response of a host that reports no ownership. */
         public Located(
                 @Nullable ClusterId cluster,
@@ -65,7 +67,7 @@ public final class HostRequests implements HostAccess {
                 List<String> otherHosts,
                 boolean isInFleet,
                 @Nullable List<ClusterId> recorded) {
-            this(cluster, hasReplica, otherHosts, isInFleet, recorded, Ownership.NONE);
+            this(cluster, hasReplica, otherHosts, isInFleet, recorded, Ownership.NONE, Optional.empty());
         }
 
         /** Creates the response of a standalone host. */
@@ -102,7 +104,8 @@ public final class HostRequests implements HostAccess {
                     replica.otherHosts(),
                     found.isInFleet(),
                     found.clusters().orElse(null),
-                    found.ownership().orElse(Ownership.NONE));
+                    found.ownership().orElse(Ownership.NONE),
+                    found.conflict());
         }));
     }
 

@@ -1,281 +1,352 @@
 package dev.pando.host.agent;
 
+import static dev.pando.storage.host.HostConflict.Cause.MOVED;
+import static dev.pando.storage.host.HostConflict.Cause.RECOVERED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.host.fleet.metadata.Command;
-import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.metadata.Origin;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
+import dev.pando.host.fleet.protocol.Provenance;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.host.fleet.survey.Census;
-import dev.pando.internal.Failures;
 import dev.pando.internal.loop.Async;
-import dev.pando.storage.host.FleetMembership;
+import dev.pando.storage.host.HostConflict;
 import dev.pando.storage.host.HostFence;
-import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Keeps a copy of a host's data directory from serving beside its <em>original</em>, by setting and lifting the
- * {@link HostFence}. Runs on the fleet's loop. The {@linkplain dev.pando.host.agent package description} defines the
- * terms.
- *
- * <p>A directory at a new address was either moved or copied, and only a running original tells which. There are three
- * cases, each with its kind of fence:
+ * Decides what a host of a fleet does when its data exists on two sides: after a move or a rebuild, the <em>old</em>
+ * side runs beside the <em>new</em> one. Runs on the fleet's loop.
  *
  * <ul>
- *   <li>{@code COPY}: this host has found its original running.
- *   <li>{@code DISPUTED}: another host has rebuilt this host's fleet from a directory at a new address. That was a real
- *       recovery or a rehearsal on a copy. This host stops until the original appears, or an operator decides.
- *   <li>{@code REBUILT_COPY}: this host is in such a rebuilt fleet, and the original has appeared in the old one.
+ *   <li>If an operator has given up the old side, its hosts stop serving their data.
+ *   <li>Otherwise, if the <em>original</em> of a moved or surviving host runs on the old side, both raise the alarm.
+ *   <li>Otherwise the old hosts have merely returned, and stop serving their data.
  * </ul>
  *
- * <p>Except for {@link #examine}, the futures only signal completion.
- *
- * <p>A <em>fenced</em> host keeps its groups' files, but does not run them. A <em>rebuild</em> replaces a fleet that
- * has lost its quorum by a new one, which <em>succeeds</em> it. Two rebuilds of one fleet are <em>siblings</em>. A
- * <em>relocation</em> records a directory that took part in a rebuild at a new address.
+ * <p>Two hosts with one id are <em>twins</em>. Their replicas are the same Raft members, so twins must never join the
+ * same peers. A twin that would do so is a <em>duplicate</em>, and is fenced. {@link HostGuard} stores the results.
  */
 final class CopyDetector {
-    private final FleetHost host;
+    /** The alarm about a move ends after this many election timeouts in which the twin has not responded. */
+    private static final int MAX_MISSED_POLLS = 3;
+
+    private final HostGuard guard;
     private final FleetHost.Resources resources;
+    private final HostCalls calls;
     private final Hosts hosts;
-    private final Async async;
     private final Supplier<HostInfo> self;
 
     /** The address at which an original may appear, if the host has ever moved; otherwise empty. */
     private String movedFrom;
 
-    CopyDetector(FleetHost host, FleetHost.Resources resources, Hosts hosts, Async async, Supplier<HostInfo> self) {
-        this.host = host;
-        this.resources = resources;
-        this.hosts = hosts;
-        this.async = async;
+    private int missedPolls;
+
+    CopyDetector(HostGuard guard, HostCalls calls, Supplier<HostInfo> self) {
+        this.guard = guard;
+        this.resources = guard.resources();
+        this.calls = calls;
+        this.hosts = calls.within(guard.async(), resources.electionNanos());
         this.self = self;
         this.movedFrom = resources.directory().fleet().addressBefore(resources.address());
     }
 
-    /** Called by any thread. */
-    Optional<HostFence> fence() {
-        return resources.directory().fences().ofHost();
-    }
-
-    private boolean isFencedAs(HostFence.Kind kind) {
-        return fence().filter(fence -> fence.kind() == kind).isPresent();
-    }
-
-    /** Returns whether the fence also stops the metadata group's replica, which another host may be running. */
-    boolean stopsMetadata() {
-        return fence().filter(HostFence::stopsMetadata).isPresent();
-    }
-
-    /** Compares another host with this one, and returns whether that host's metadata may be believed. */
+    /** Acts on a host that this host's peers or options name, and returns whether its metadata may be believed. */
     CompletableFuture<Boolean> examine(HostInfo other) {
-        if (stopsMetadata() || other.details().isCopy()) {
+        if (guard.stopsMetadata() || other.details().isCopy()) {
             return completedFuture(false);
         }
+        HostInfo own = self.get();
         if (other.details().origin().isCopy()) {
-            // The other host's whole fleet is a copy, which only its own hosts believe.
-            return completedFuture(
-                    other.fleet().equals(resources.directory().fleet().id()));
+            // A host of version 0.4 has marked the other host's whole fleet as a copy. Only its own hosts believe it.
+            return completedFuture(other.fleet().equals(own.fleet()));
+        }
+        if (isTwin(other)) {
+            CompletableFuture<Boolean> done =
+                    isReplacedBy(other, own) ? guard.fenceAsCopyOf(other.address()) : meetTwin(other);
+            return done.thenApply(unused -> false);
+        }
+        return other.isRebuildOf(own.fleet()) ? isSupersededBy(other, own) : completedFuture(true);
+    }
+
+    private boolean isTwin(HostInfo other) {
+        return resources.directory().id().equals(other.id()) && !other.address().equals(resources.address());
+    }
+
+    /** Returns whether this host's peers work with its twin instead, so that this host is a duplicate. */
+    private boolean isReplacedBy(HostInfo twin, HostInfo own) {
+        List<String> peers = new ArrayList<>(own.neighbours());
+        peers.removeAll(List.of(own.address(), twin.address()));
+        // A moved host may know its original only through a host that was left behind.
+        boolean hasSamePeers = !twin.address().equals(movedFrom)
+                || (!peers.isEmpty() && twin.neighbours().containsAll(peers));
+        boolean isOutOfUse = twin.fleet().equals(own.fleet()) && twin.isInService() && !own.isInService();
+        return isOutOfUse && hasSamePeers && !own.hasGivenUp(twin);
+    }
+
+    /** Acts on a twin, and lets it do the same, because the old side does not know the new side's addresses. */
+    private CompletableFuture<Boolean> meetTwin(HostInfo twin) {
+        return compareWithTwin(twin).thenCompose(done -> introduceTo(twin));
+    }
+
+    private CompletableFuture<Boolean> introduceTo(HostInfo other) {
+        if (guard.stopsMetadata() || other.details().isCopy() || !other.knowsDeclarations()) {
+            return completedFuture(true);
+        }
+        Hosts asClient = calls::callAsClient;
+        return Async.succeeds(asClient.within(guard.async(), 2 * resources.electionNanos())
+                .call(other.address(), new Request.Introduce(self.get())));
+    }
+
+    /** Handles {@link Request.Introduce}. */
+    CompletableFuture<Boolean> onIntroduced(HostInfo other) {
+        if (isTwin(other)) {
+            return compareWithTwin(other);
         }
         HostInfo own = self.get();
-        if (isCopyOf(own, other)) {
-            return setCopyFence(other.address()).thenApply(done -> false);
-        }
-        List<MemberId> originals = disputedOriginals(own, other);
-        if (originals.isEmpty()) {
-            return completedFuture(true);
-        }
-        return dispute(other, originals).thenApply(done -> false);
-    }
-
-    /** Of two hosts with one id, the copy is the one that has changed its address, or that the fleet no longer lists. */
-    private static boolean isCopyOf(HostInfo own, HostInfo other) {
-        if (!Objects.equals(own.id(), other.id()) || isInService(own)) {
-            return false;
-        }
-        boolean isReplaced = other.fleet().equals(own.fleet()) && isInService(other);
-        return isReplaced || own.details().hasMoved();
-    }
-
-    private static boolean isInService(HostInfo host) {
-        return host.isEnrolled() && host.hasQuorum();
-    }
-
-    /**
-     * If the other host has rebuilt this fleet without this host, returns the ids of the hosts that took part at a new
-     * address, and may thus have been copies. Otherwise returns none.
-     */
-    private static List<MemberId> disputedOriginals(HostInfo own, HostInfo other) {
-        Origin origin = other.details().origin();
-        boolean isRebuild =
-                other.succeeds(own.fleet()) && !other.lineage().merged().contains(own.fleet());
-        boolean tookPart = origin.survivors().contains(own.address());
-        if (!isRebuild || tookPart) {
-            return List.of();
-        }
-        return origin.relocationsSince(own.lineage()).stream()
-                .map(Origin.Relocation::host)
-                .toList();
-    }
-
-    /** Marks the rebuilt fleet as a copy if one of the originals runs. Otherwise fences this host. */
-    private CompletableFuture<Boolean> dispute(HostInfo rebuilt, List<MemberId> originals) {
-        ClusterId fleet = resources.directory().fleet().id();
-        return isAnyRunning(originals).thenCompose(isRunning -> {
-            if (isRunning) {
-                return Async.succeeds(markFleetAsCopy(rebuilt));
-            }
-            boolean isUndecided = fence().isEmpty()
-                    && fleet.equals(resources.directory().fleet().id());
-            if (isUndecided) {
-                return set(new HostFence(HostFence.Kind.DISPUTED, rebuilt.address(), originals));
-            }
-            return completedFuture(true);
-        });
-    }
-
-    private CompletableFuture<Boolean> markFleetAsCopy(HostInfo member) {
-        Command.MarkCopy mark = new Command.MarkCopy(member.fleet(), /* isCopy= */ true);
-        return hosts.call(member.address(), new Request.Commit(mark));
-    }
-
-    /**
-     * Returns whether an original runs in this fleet, in contact with a quorum. A lone original proves nothing, because
-     * it may have returned long after a real recovery.
-     */
-    private CompletableFuture<Boolean> isAnyRunning(List<MemberId> originals) {
-        FleetMembership fleet = resources.directory().fleet();
-        return Census.take(hosts.within(async, resources.electionNanos()), fleet.contacts(), other -> false)
-                .thenApply(census -> census.found().stream()
-                        .anyMatch(other -> other.fleet().equals(fleet.id())
-                                && other.hasQuorum()
-                                && originals.contains(other.id())));
-    }
-
-    /**
-     * Checks whether this host's original still runs at the previous address. Even an enrolled host must check: a copy
-     * of the metadata group's only voter has a quorum of its own, and enrols itself.
-     */
-    CompletableFuture<Boolean> lookForOriginal() {
-        if (movedFrom.isEmpty() || fence().isPresent()) {
-            return completedFuture(true);
-        }
-        return hosts.within(async, resources.electionNanos())
-                .call(movedFrom, new Request.Describe())
-                .thenCompose(this::onHostAtPreviousAddress);
-    }
-
-    private CompletableFuture<Boolean> onHostAtPreviousAddress(HostInfo other) {
-        HostInfo own = self.get();
-        boolean isOriginal =
-                Objects.equals(own.id(), other.id()) && !other.address().equals(own.address());
-        if (!isOriginal) {
-            movedFrom = "";
-            return completedFuture(true);
-        }
-        // A starting host must load its metadata to tell how another fleet is related to its own.
-        boolean isLoading = own.details().metadataIndex() == 0 && !other.fleet().equals(own.fleet());
-        return async.after(isLoading ? resources.electionNanos() : 0).thenCompose(done -> yieldTo(other, self.get()));
-    }
-
-    /** Fences this host, or its whole fleet, if the original is in service or in another rebuild of the fleet. */
-    private CompletableFuture<Boolean> yieldTo(HostInfo original, HostInfo own) {
-        boolean isActive = isInService(original) || original.lineage().isSiblingOf(own.lineage());
-        if (!isActive || fence().isPresent()) {
-            return completedFuture(true);
-        }
-        if (own.succeeds(original.fleet())) {
-            // This fleet was rebuilt from a copy. An operator's confirmation of the rebuild clears the relocations.
-            boolean isConfirmed = own.details().origin().relocations().isEmpty();
-            if (isConfirmed) {
-                return completedFuture(true);
-            }
-            return markFleetAsCopy(own);
-        }
-        // Without its metadata, this host cannot rule out that its fleet succeeds the original's.
-        boolean hasMetadata = own.details().metadataIndex() > 0;
-        if (original.fleet().equals(own.fleet()) || hasMetadata) {
-            return setCopyFence(original.address());
+        boolean reportsConflict = other.conflict()
+                .filter(alarm -> alarm.otherFleet().equals(own.fleet()))
+                .isPresent();
+        if (reportsConflict && own.isRebuildOf(other.fleet()) && own.mayBeRehearsalOf(other.lineage())) {
+            raiseAboutRebuild(other, /* isNewSide= */ true);
         }
         return completedFuture(true);
     }
 
-    /** Fences a host whose fleet has rejected its replica of the metadata group, so that an operator decides. */
-    void fenceAsCopyOf(String original) {
-        if (fence().isEmpty()) {
-            setCopyFence(original);
+    private CompletableFuture<Boolean> compareWithTwin(HostInfo twin) {
+        HostInfo own = self.get();
+        if (isStopped(own) || isStopped(twin)) {
+            return completedFuture(true);
         }
+        if (own.details().hasMoved() && !own.hasGivenUp(twin)) {
+            // This host has not served at its new address yet, and its peers are still those of the original.
+            return guard.fenceAsCopyOf(twin.address());
+        }
+        if (twin.isRebuildOf(own.fleet())) {
+            return isSupersededBy(twin, own)
+                    .thenCompose(
+                            isSuperseded -> isSuperseded ? guard.fenceAsCopyOf(twin.address()) : completedFuture(true));
+        }
+        if (own.isRebuildOf(twin.fleet())) {
+            if (isOriginal(twin, own.originalsIn(twin.lineage()))) {
+                raiseAboutRebuild(twin, /* isNewSide= */ true);
+            }
+            return completedFuture(true);
+        }
+        // A starting host must load its metadata to tell how another fleet is related to its own.
+        boolean isLoading = own.details().metadataIndex() == 0 || twin.details().metadataIndex() == 0;
+        if (isLoading && !own.fleet().equals(twin.fleet())) {
+            return completedFuture(true);
+        }
+        if (twin.hasGivenUp(own)) {
+            return guard.fenceAsCopyOf(twin.address());
+        }
+        boolean willTwinStop = twin.details().hasMoved() || (own.hasGivenUp(twin) && twin.knowsDeclarations());
+        if (!willTwinStop) {
+            raiseAboutMove(twin, own);
+        }
+        return completedFuture(true);
     }
 
-    /** Ends a dispute if an original has appeared. */
+    private static boolean isStopped(HostInfo host) {
+        return host.details().fence().filter(HostFence::stopsMetadata).isPresent()
+                || host.details().origin().isCopy();
+    }
+
+    private void raiseAboutMove(HostInfo twin, HostInfo own) {
+        List<String> otherSide = Stream.concat(
+                        Stream.of(twin.address()), twin.neighbours().stream().filter(host -> !own.neighbours()
+                                .contains(host)))
+                .distinct()
+                .toList();
+        boolean isNewSide = twin.address().equals(movedFrom);
+        guard.raise(new HostConflict(MOVED, isNewSide, twin.address(), twin.fleet(), otherSide));
+    }
+
+    private void raiseAboutRebuild(HostInfo other, boolean isNewSide) {
+        guard.raise(new HostConflict(RECOVERED, isNewSide, other.address(), other.fleet(), List.of()));
+    }
+
+    /**
+     * Returns whether this host must give way to a rebuild of its fleet. If not, raises the alarm or, while the rebuild
+     * used a directory at a new address whose original may only be down, fences this host until that is settled.
+     */
+    private CompletableFuture<Boolean> isSupersededBy(HostInfo rebuilt, HostInfo own) {
+        if (!rebuilt.mayBeRehearsalOf(own.lineage())) {
+            return completedFuture(true);
+        }
+        if (guard.alarm()
+                .filter(alarm -> alarm.otherFleet().equals(rebuilt.fleet()))
+                .isPresent()) {
+            return completedFuture(false);
+        }
+        Origin origin = rebuilt.details().origin();
+        List<Origin.Relocation> originals = rebuilt.originalsIn(own.lineage());
+        List<Origin.Relocation> moved = origin.movedSince(own.lineage());
+        boolean tookPart = origin.survivors().contains(own.address());
+        List<String> candidates = new ArrayList<>(List.of(own.address()));
+        if (!tookPart) {
+            candidates.addAll(moved.isEmpty() ? addressesOf(originals) : contacts());
+        }
+        return isAnyInFleet(candidates, host -> isOriginal(host, originals)).thenCompose(isRunning -> {
+            if (!own.fleet().equals(fleet())) {
+                return completedFuture(false);
+            }
+            if (isRunning) {
+                raiseAboutRebuild(rebuilt, /* isNewSide= */ false);
+                return liftDispute().thenApply(done -> false);
+            }
+            if (tookPart || moved.isEmpty()) {
+                return completedFuture(true);
+            }
+            return dispute(rebuilt, moved).thenApply(done -> false);
+        });
+    }
+
+    /** A host that has yet to serve at a new address is no original, but a survivor or a further copy. */
+    private static boolean isOriginal(HostInfo host, List<Origin.Relocation> originals) {
+        boolean hasId = originals.stream().anyMatch(each -> each.host().equals(host.id()));
+        return hasId && !host.details().hasMoved() && !isStopped(host);
+    }
+
+    private static List<String> addressesOf(List<Origin.Relocation> originals) {
+        return originals.stream().map(Origin.Relocation::formerAddress).toList();
+    }
+
+    private CompletableFuture<Boolean> isAnyInFleet(List<String> addresses, Predicate<HostInfo> test) {
+        ClusterId fleet = fleet();
+        return Census.take(hosts, addresses, other -> false).thenApply(census -> census.found().stream()
+                .anyMatch(other -> other.fleet().equals(fleet) && test.test(other)));
+    }
+
+    private CompletableFuture<Boolean> dispute(HostInfo rebuilt, List<Origin.Relocation> moved) {
+        if (guard.fence().isPresent() || guard.hasAlarm(RECOVERED)) {
+            return completedFuture(true);
+        }
+        List<MemberId> originals = moved.stream().map(Origin.Relocation::host).toList();
+        return guard.set(new HostFence(HostFence.Kind.DISPUTED, rebuilt.address(), originals));
+    }
+
+    /** Ends a dispute if an original works in this fleet again, even if the rebuilt fleet is down. */
     CompletableFuture<Boolean> reviewDispute() {
-        if (!isFencedAs(HostFence.Kind.DISPUTED)) {
+        if (!guard.isFencedAs(HostFence.Kind.DISPUTED)) {
             return completedFuture(true);
         }
-        List<MemberId> originals = fence().orElseThrow().originals();
-        return isAnyRunning(originals).thenCompose(isRunning -> {
-            if (isRunning && isFencedAs(HostFence.Kind.DISPUTED)) {
-                return lift();
+        List<MemberId> originals = guard.fence().orElseThrow().originals();
+        return isAnyInFleet(contacts(), other -> other.hasQuorum() && originals.contains(other.id()))
+                .thenCompose(isRunning -> isRunning ? liftDispute() : completedFuture(true));
+    }
+
+    private CompletableFuture<Boolean> liftDispute() {
+        return guard.isFencedAs(HostFence.Kind.DISPUTED) ? guard.lift() : completedFuture(true);
+    }
+
+    /** Checks whether this host's original runs at the previous address. Called at the start, and on every tick. */
+    CompletableFuture<Boolean> lookForOriginal() {
+        if (movedFrom.isEmpty() || guard.stopsMetadata()) {
+            return completedFuture(true);
+        }
+        return hosts.call(movedFrom, new Request.Describe()).thenCompose(other -> {
+            if (isTwin(other)) {
+                return meetTwin(other);
+            }
+            movedFrom = "";
+            return completedFuture(true);
+        });
+    }
+
+    /**
+     * Contacts the other side while the alarm stands, to learn of an operator's decision. Called on every tick.
+     *
+     * @param meet makes this host follow a rebuilt fleet, if it may
+     */
+    CompletableFuture<?> reviewAlarm(Function<HostInfo, CompletableFuture<Boolean>> meet) {
+        HostConflict alarm = guard.alarm().orElse(null);
+        if (alarm == null) {
+            return completedFuture(true);
+        }
+        if (alarm.cause() == MOVED) {
+            return reviewMove(alarm);
+        }
+        if (alarm.isNewSide()) {
+            HostInfo own = self.get();
+            boolean isLoaded = own.details().metadataIndex() > 0;
+            if (isLoaded && !own.provenance().isUndeclaredRebuild()) {
+                guard.endAlarm();
+            }
+            return completedFuture(true);
+        }
+        return hosts.call(alarm.otherHost(), new Request.Describe()).thenCompose(other -> {
+            if (!other.isRebuildOf(fleet())) {
+                return completedFuture(true);
+            }
+            return introduceTo(other).thenCompose(done -> meet.apply(other));
+        });
+    }
+
+    private CompletableFuture<?> reviewMove(HostConflict alarm) {
+        return findTwin(alarm.otherHost()).thenCompose(twin -> {
+            if (twin.isPresent() && !isStopped(twin.get())) {
+                missedPolls = 0;
+                return meetTwin(twin.get());
+            }
+            missedPolls++;
+            if (missedPolls >= MAX_MISSED_POLLS && guard.hasAlarm(MOVED)) {
+                missedPolls = 0;
+                guard.endAlarm();
             }
             return completedFuture(true);
         });
     }
 
-    /** Called after the host has entered another fleet, which ends the doubts about its former one. */
-    void onFleetChanged() {
-        if (fence().isPresent() && !stopsMetadata()) {
-            lift();
-        }
-    }
-
-    /** Follows the metadata's record of whether the whole fleet is a copy. */
-    CompletableFuture<Boolean> followMetadata(MetadataGroup group) {
-        boolean isCopy = group.state().origin().isCopy();
-        if (isCopy && fence().isEmpty()) {
-            return set(new HostFence(HostFence.Kind.REBUILT_COPY, "", List.of()));
-        }
-        if (isCopy || !isFencedAs(HostFence.Kind.REBUILT_COPY)) {
-            return completedFuture(true);
-        }
-        // The local metadata may be outdated, so lifting the fence takes a linearizable read.
-        return group.read().thenCompose(state -> {
-            if (!state.origin().isCopy() && isFencedAs(HostFence.Kind.REBUILT_COPY)) {
-                return lift();
+    /**
+     * Records that an operator has given up the other copies of this host's directory. If this host is fenced as a copy
+     * of another, that host stops before this one resumes.
+     */
+    CompletableFuture<Boolean> giveUpOld() {
+        String other = guard.fence()
+                .filter(HostFence::isCopy)
+                .map(HostFence::otherHost)
+                .or(() -> guard.alarm().map(HostConflict::otherHost))
+                .orElse(movedFrom);
+        return findTwin(other).thenCompose(twin -> {
+            List<ClusterId> givenUp = self.get().isInService() ? List.of() : List.of(fleet());
+            guard.giveUp(
+                    givenUp,
+                    twin.map(HostInfo::provenance).orElse(Provenance.NONE).givenUpAtMs());
+            boolean wasFenced = guard.isFencedAs(HostFence.Kind.COPY);
+            if (wasFenced) {
+                guard.eraseFence();
             }
-            return completedFuture(true);
+            CompletableFuture<Boolean> told = twin.map(this::introduceTo).orElseGet(() -> completedFuture(true));
+            return wasFenced ? told.thenCompose(done -> guard.applyFence()) : told;
         });
     }
 
-    private CompletableFuture<Boolean> setCopyFence(String original) {
-        return set(new HostFence(HostFence.Kind.COPY, original, List.of()));
+    /** Returns the twin that responds at an address, which may be empty. */
+    private CompletableFuture<Optional<HostInfo>> findTwin(String address) {
+        if (address.isEmpty()) {
+            return completedFuture(Optional.empty());
+        }
+        return hosts.call(address, new Request.Describe())
+                .handle((other, failure) -> Optional.ofNullable(other).filter(this::isTwin));
     }
 
-    private CompletableFuture<Boolean> set(HostFence fence) {
-        resources.log().warn("{}", fence.explain(resources.address()));
-        try {
-            resources.directory().fences().fenceHost(fence);
-        } catch (IOException e) {
-            resources.log().warn("The host cannot record its fence: {}", Failures.messageOf(e));
-        }
-        return Async.succeeds(async.onLoop(host.applyHostFence()));
+    private ClusterId fleet() {
+        return resources.directory().fleet().id();
     }
 
-    CompletableFuture<Boolean> lift() {
-        resources.log().info("This host is no longer fenced.");
-        try {
-            resources.directory().fences().unfenceHost();
-        } catch (IOException e) {
-            resources.log().warn("The host will be fenced again at its next start: {}", Failures.messageOf(e));
-        }
-        return Async.succeeds(async.onLoop(host.applyHostFence()));
+    private List<String> contacts() {
+        return resources.directory().fleet().contacts();
     }
 }

@@ -23,6 +23,7 @@ import dev.pando.runtime.bootstrap.PeerDiscovery;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.FleetMembership;
+import dev.pando.storage.host.HostConflict;
 import dev.pando.storage.host.HostFence;
 import dev.pando.transport.HostPacket.Operate;
 import dev.pando.transport.HostPacket.Operation;
@@ -64,7 +65,7 @@ final class Enrolment {
     private final Hosts hosts;
     private final Async async;
     private final Screening screening;
-    private final CopyDetector copies;
+    private final HostGuard guard;
     private final RemoteQuorum remoteQuorum;
     private final FleetBootstrap bootstrap;
 
@@ -96,11 +97,11 @@ final class Enrolment {
             Hosts hosts,
             Async async,
             Screening screening,
-            CopyDetector copies,
+            HostGuard guard,
             Supplier<CompletableFuture<?>> saveMetadata) {
         this.saveMetadata = saveMetadata;
         this.screening = screening;
-        this.copies = copies;
+        this.guard = guard;
         this.host = host;
         this.resources = resources;
         this.hosts = hosts;
@@ -156,6 +157,7 @@ final class Enrolment {
         forgottenSteps = 0;
         hasRetriedReplica = false;
         remoteQuorum.forget();
+        guard.onInService();
     }
 
     List<String> seeds() {
@@ -175,7 +177,7 @@ final class Enrolment {
 
     /** Returns the addresses at which other hosts may know of this host's fleet, or of its successor. */
     List<String> otherHosts() {
-        Stream<String> disputing = copies.fence().map(HostFence::otherHost).stream();
+        Stream<String> disputing = guard.fence().map(HostFence::otherHost).stream();
         Stream<String> current = remoteQuorum.addresses();
         return Stream.of(seeds.stream(), contacts().stream(), Stream.of(formerAddress()), disputing, current)
                 .flatMap(addresses -> addresses)
@@ -187,7 +189,7 @@ final class Enrolment {
     /** Takes one step towards a replica that is in contact with its fleet. */
     CompletableFuture<?> advance() {
         ReplicaView replica = host.view(GroupNames.METADATA);
-        if (bootstrap.isRunning() || copies.stopsMetadata()) {
+        if (bootstrap.isRunning() || guard.stopsMetadata()) {
             return completedFuture(true);
         }
         if (replica != null && isOfOtherFleet(replica)) {
@@ -276,7 +278,7 @@ final class Enrolment {
     /** Enters another host's fleet, if this host has none or one that was succeeded. Returns whether both now share it. */
     private boolean follow(HostInfo other) {
         boolean hasLiveFleet = other.hasFleet() && !other.lineage().isDissolved();
-        if (bootstrap.isRunning() || other.details().isCopy() || !hasLiveFleet) {
+        if (bootstrap.isRunning() || other.details().isCopy() || !hasLiveFleet || isCloneOf(other)) {
             return false;
         }
         List<String> via = Stream.concat(Stream.of(other.address()), other.neighbours().stream())
@@ -286,7 +288,7 @@ final class Enrolment {
         if (!hasFleet() || other.succeeds(fleet())) {
             stopDiscovery();
             save(other.fleet(), via);
-            copies.onFleetChanged();
+            guard.onFleetChanged();
             obstacle = null;
             resources.log().info("This host enters fleet {} through {}.", other.fleet(), other.address());
         }
@@ -294,6 +296,11 @@ final class Enrolment {
             launch(List.of(other.address()));
         }
         return other.fleet().equals(fleet());
+    }
+
+    private boolean isCloneOf(HostInfo other) {
+        ClusterId original = guard.declaration().clonedFrom();
+        return other.hasFleet() && !hasFleet() && (other.fleet().equals(original) || other.succeeds(original));
     }
 
     /**
@@ -306,11 +313,16 @@ final class Enrolment {
         if (isLaunching || bootstrap.isRunning() || !isLaunchDue(replica, via)) {
             return;
         }
-        if (replica != null && !formerAddress().isEmpty()) {
+        if (guard.hasAlarm(HostConflict.Cause.MOVED) && replica != null && !via.isEmpty()) {
+            return; // the peers may work with this host's twin, whose member must not be replaced
+        }
+        if (replica != null && !formerAddress().isEmpty() && !guard.givesUpFleet()) {
             // This may be a copy of another host's directory, which must not take the place of the original.
             obstacle = replica.problem();
-            if (replica.state() == HostedGroup.State.FAILED && !via.isEmpty()) {
-                copies.fenceAsCopyOf(formerAddress());
+            if (replica.state() == HostedGroup.State.FAILED
+                    && !via.isEmpty()
+                    && guard.fence().isEmpty()) {
+                guard.fenceAsCopyOf(formerAddress());
             }
             return;
         }
@@ -365,6 +377,10 @@ final class Enrolment {
             return completedFuture(true);
         }
         for (HostInfo other : census.found()) {
+            if (isCloneOf(other)) {
+                throw new NoLeaderException("This host is a clone, and does not enter the original fleet of host "
+                        + other.address() + ". Restart it without that fleet's addresses.");
+            }
             boolean hasEntered = follow(other);
             if (hasEntered) {
                 return completedFuture(true);

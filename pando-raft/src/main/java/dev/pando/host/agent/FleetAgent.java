@@ -65,6 +65,7 @@ public final class FleetAgent implements Hosts {
     final FleetHost.Resources resources;
     final Async async;
     final Enrolment enrolment;
+    final HostGuard guard;
     final CopyDetector copies;
     final EmptyHosts emptyHosts;
     final StandaloneRecoveries standaloneRecoveries;
@@ -86,6 +87,7 @@ public final class FleetAgent implements Hosts {
     private final SingleFlight reviewFence = new SingleFlight(this::reviewFence);
     final SingleFlight enrol;
     private final SingleFlight lookForOriginal;
+    private final SingleFlight reviewAlarm = new SingleFlight(this::reviewAlarm);
     private final SingleFlight refresh = new SingleFlight(this::refresh);
     private final SingleFlight reconcile = new SingleFlight(this::reconcile);
     private final SingleFlight askLeaders = new SingleFlight(() -> activations.releaseIfLeaderRuns(this));
@@ -112,15 +114,16 @@ public final class FleetAgent implements Hosts {
         this.async = new Async(loop);
         this.requests = new HostRequests(resources.mux().channels(Multiplexer.ADMIN), loop);
         this.calls = new HostCalls(host, resources, requests, async);
-        this.standaloneRecoveries = new StandaloneRecoveries(host, resources, calls, async);
-        this.copies = new CopyDetector(host, resources, this, async, this::self);
+        this.guard = new HostGuard(host, resources, async);
+        this.standaloneRecoveries = new StandaloneRecoveries(guard, calls, this::self);
+        this.copies = new CopyDetector(guard, calls, this::self);
         this.lookForOriginal = new SingleFlight(copies::lookForOriginal);
         this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
         this.screening = new Screening(host, resources, this, async, copies, this::state);
 
         this.standaloneScreening = new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
         this.former = new FormerMetadata(resources.directory().formerMetadata());
-        this.enrolment = new Enrolment(host, resources, this, async, screening, copies, this::saveMetadata);
+        this.enrolment = new Enrolment(host, resources, this, async, screening, guard, this::saveMetadata);
         this.lostPeers = new LostPeerDialler(calls, emptyHosts.intervalNanos(), enrolment::hasFleet);
         this.startChecks = new StartChecks(this, requests, screening, lookForOriginal);
         this.enrol = new SingleFlight(() -> enrolment.advance().thenRun(this::wake));
@@ -282,7 +285,8 @@ public final class FleetAgent implements Hosts {
                 .thenRun(() -> former.save(state()));
     }
 
-    @Nullable Attachment attachment() {
+    @Nullable
+    Attachment attachment() {
         return attachment;
     }
 
@@ -326,8 +330,8 @@ public final class FleetAgent implements Hosts {
 
     /** Returns why the host is not enrolled; empty if it is, or is standalone. */
     String whyNotEnrolled() {
-        if (copies.fence().isPresent()) {
-            return copies.fence().orElseThrow().explain(resources.address());
+        if (guard.fence().isPresent()) {
+            return guard.fence().orElseThrow().explain(resources.address());
         }
         Attachment attached = attachment;
         if (attached == null || !state().lineage().id().equals(enrolment.fleet())) {
@@ -379,8 +383,9 @@ public final class FleetAgent implements Hosts {
             askLeaders.run();
         } else {
             enrolment.onInService();
-            lookForOriginal.run();
         }
+        lookForOriginal.run();
+        reviewAlarm.run();
         screening.stopRolledBackLeaders();
         react();
         if (controller != null) {
@@ -394,7 +399,7 @@ public final class FleetAgent implements Hosts {
      */
     private void claimEmptyHosts() {
         async.loop().schedule(emptyHosts.intervalNanos(), this::claimEmptyHosts);
-        if (!enrolment.hasFleet() || hasMoved() || copies.fence().isPresent()) {
+        if (!enrolment.hasFleet() || hasMoved() || guard.fence().isPresent()) {
             return;
         }
         Collection<String> watched = group().flatMap(MetadataGroup::controller)
@@ -406,7 +411,11 @@ public final class FleetAgent implements Hosts {
 
     private CompletableFuture<?> reviewFence() {
         return copies.reviewDispute()
-                .thenCompose(done -> group().map(copies::followMetadata).orElseGet(() -> completedFuture(true)));
+                .thenCompose(done -> group().map(guard::followCopyMark).orElseGet(() -> completedFuture(true)));
+    }
+
+    private CompletableFuture<?> reviewAlarm() {
+        return copies.reviewAlarm(enrolment::meet);
     }
 
     private CompletableFuture<?> refresh() {
@@ -480,7 +489,7 @@ public final class FleetAgent implements Hosts {
     }
 
     private boolean mayReconcile(Attachment attached) {
-        boolean isHostReady = hasResumed && copies.fence().isEmpty() && !groupChanges.hasStandaloneStarts();
+        boolean isHostReady = hasResumed && guard.fence().isEmpty() && !groupChanges.hasStandaloneStarts();
         return isHostReady
                 && attached.group.controller().isPresent()
                 && !lineage().isDissolved();

@@ -96,7 +96,13 @@ final class FleetServer {
         } else if (request instanceof Request.Export export) {
             return completedFuture(export(export));
         } else if (request instanceof Request.Supersede announcement) {
-            return agent.standaloneRecoveries.supersede(announcement.successors());
+            return agent.standaloneRecoveries.onAnnounced(announcement);
+        } else if (request instanceof Request.Introduce introduction) {
+            return onIntroduced(introduction.host());
+        } else if (request instanceof Request.GiveUpOld declaration) {
+            return giveUpOld(declaration.host()).whenComplete((done, failure) -> agent.wake());
+        } else if (request instanceof Request.DismissAlarm) {
+            return completedFuture(agent.guard.endAlarm());
         } else if (request instanceof Request.Screen) {
             return completedFuture(agent.standaloneScreening.evidence());
         } else if (request instanceof Request.ListTrash) {
@@ -111,6 +117,23 @@ final class FleetServer {
             return cede(cede);
         }
         return commit(((Request.Commit) request).command(), view);
+    }
+
+    private CompletableFuture<Boolean> onIntroduced(HostInfo other) {
+        if (agent.enrolment.hasFleet()) {
+            return other.hasFleet() ? agent.copies.onIntroduced(other) : completedFuture(false);
+        }
+        return completedFuture(agent.standaloneRecoveries.onIntroduced(other));
+    }
+
+    private CompletableFuture<Boolean> giveUpOld(MemberId expected) {
+        if (!expected.equals(resources.directory().id())) {
+            throw new NotDoneException("Another host now runs at " + resources.address() + ". Retry.");
+        }
+        if (agent.enrolment.hasFleet()) {
+            return agent.copies.giveUpOld();
+        }
+        return completedFuture(agent.standaloneRecoveries.giveUpOld());
     }
 
     /** Wakes a quiescent group with a read barrier, whose result does not matter. */
@@ -144,6 +167,9 @@ final class FleetServer {
     }
 
     private CompletableFuture<Boolean> commit(Command command, CallerView view) {
+        if (command instanceof Command.MarkCopy mark && mark.isCopy()) {
+            return completedFuture(false); // from a host of version 0.4, on a suspicion that now raises the alarm
+        }
         MetadataGroup group = agent.metadata();
         // Without a quorum, the read fails first, and the caller knows that nothing has changed.
         return group.read().thenCompose(state -> {
@@ -207,7 +233,7 @@ final class FleetServer {
 
     /** Lifts the host's fence for an operator. Returns false if it has none, or is not the expected host. */
     private CompletableFuture<Boolean> unfence(MemberId expected) {
-        HostFence fence = agent.copies.fence().orElse(null);
+        HostFence fence = agent.guard.fence().orElse(null);
         if (fence == null || !expected.equals(resources.directory().id())) {
             return completedFuture(false);
         }
@@ -217,7 +243,7 @@ final class FleetServer {
             return agent.metadata().submit(new Command.MarkCopy(fleet, /* isCopy= */ false));
         }
         agent.enrolment.save(fleet, agent.enrolment.contacts()); // the operator has confirmed the present address
-        return agent.copies.lift().thenApply(done -> true);
+        return agent.guard.lift().thenApply(done -> true);
     }
 
     /** Tells a client whether a group runs here, and which clusters own its name. Works without a quorum too. */
@@ -233,7 +259,8 @@ final class FleetServer {
                     visible,
                     agent.enrolment.hasFleet(),
                     confirmedOwners(name, replica, isCurrent),
-                    Optional.of(ownershipOf(name, replica)));
+                    Optional.of(ownershipOf(name, replica)),
+                    agent.guard.alarm());
         });
     }
 
@@ -249,7 +276,7 @@ final class FleetServer {
         Metadata state = agent.state();
         boolean isReliable = isCurrent
                 && state.whyIncomplete().isEmpty()
-                && agent.copies.fence().isEmpty();
+                && agent.guard.fence().isEmpty();
         if (!isReliable || isAwaitingDecision(replica)) {
             return Optional.empty();
         }
@@ -262,7 +289,7 @@ final class FleetServer {
 
     /** Returns which clusters have lost a name, and why the group is down. A fenced host reports only its fence. */
     private Ownership ownershipOf(String name, @Nullable ReplicaView replica) {
-        if (agent.copies.fence().isPresent()) {
+        if (agent.guard.fence().isPresent()) {
             return new Ownership(Metadata.EMPTY.lineage(), 0, List.of(), agent.whyNotEnrolled());
         }
         Metadata state = agent.state();
@@ -414,7 +441,7 @@ final class FleetServer {
         if (hasQuorum) {
             throw new NotDoneException(MetadataGroup.HAS_QUORUM);
         }
-        if (agent.copies.stopsMetadata()) {
+        if (agent.guard.stopsMetadata()) {
             throw new NotDoneException(agent.whyNotEnrolled());
         }
         return new Rebuilder(enrolment, agent).rebuild(request.replaced(), agent.state(), request.expected());

@@ -1,5 +1,6 @@
 package dev.pando.host.agent;
 
+import dev.pando.core.membership.MemberId;
 import dev.pando.host.fleet.metadata.GroupRecord;
 import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.Metadata;
@@ -8,8 +9,10 @@ import dev.pando.host.fleet.metadata.Origin;
 import dev.pando.host.fleet.protocol.CallerScope;
 import dev.pando.host.fleet.protocol.HostDetails;
 import dev.pando.host.fleet.protocol.HostInfo;
+import dev.pando.host.fleet.protocol.Provenance;
 import dev.pando.runtime.local.ReplicaView;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,7 +57,8 @@ final class HostDescriber {
                 condition(freeSlots),
                 replicas.size(),
                 freeSlots,
-                Optional.of(details(scope)));
+                Optional.of(details(scope)),
+                Optional.of(provenance()));
     }
 
     /** Returns the fleet's hosts. A host with replicas but no fleet names their members' hosts and its connections. */
@@ -73,28 +77,60 @@ final class HostDescriber {
 
     /** Returns the part that hosts send from version 0.4. {@link HostDetails} explains each value. */
     private HostDetails details(CallerScope scope) {
-        Metadata state = agent.state();
-        // Just after the host has entered another fleet, the loaded metadata is still that of the former one.
-        boolean isOwn = state.lineage().id().equals(agent.enrolment.fleet());
-        boolean isController =
-                agent.group().flatMap(MetadataGroup::controller).equals(Optional.of(resources.address()));
+        Origin origin = ownState().origin();
         return new HostDetails(
                 agent.supportsLedger(),
-                isOwn ? state.index() : 0,
-                isController,
-                isOwn ? state.origin() : Origin.NONE,
-                agent.copies.fence(),
+                ownState().index(),
+                isController(),
+                new Origin(origin.survivors(), origin.moved(), origin.isCopy()),
+                agent.guard.fence(),
                 agent.enrolment.formerAddress(),
                 agent.enrolment.isUnknown(),
-                state.isEstablished(),
+                agent.state().isEstablished(),
                 host.trashEntries().size(),
                 host.accessStatus(),
                 scope);
     }
 
+    /** Just after the host has entered another fleet, the loaded metadata is still that of the former one. */
+    private Metadata ownState() {
+        Metadata state = agent.state();
+        return state.lineage().id().equals(agent.enrolment.fleet()) ? state : Metadata.EMPTY;
+    }
+
+    private boolean isController() {
+        return agent.group().flatMap(MetadataGroup::controller).equals(Optional.of(resources.address()));
+    }
+
+    /** Returns the part that hosts send from version 0.5. */
+    private Provenance provenance() {
+        List<Origin.Relocation> survivors = ownState().origin().relocations();
+        return new Provenance(
+                agent.guard.declaration().givenUpAtMs(),
+                agent.guard.givesUpFleet(),
+                /* isUndeclaredRebuild= */ !survivors.isEmpty(),
+                running(survivors),
+                agent.guard.alarm());
+    }
+
+    /** Returns the survivors that run in this fleet. Only the controller knows that of hosts other than itself. */
+    private List<Origin.Relocation> running(List<Origin.Relocation> survivors) {
+        Set<MemberId> running = new HashSet<>(Set.of(resources.directory().id()));
+        if (!survivors.isEmpty() && isController()) {
+            agent.metadata().member().status().members().stream()
+                    .filter(member -> !member.state().equals("unreachable"))
+                    .map(member -> ownState().hosts().get(member.address()))
+                    .filter(record -> record != null && record.isEnrolled())
+                    .forEach(record -> running.add(record.id()));
+        }
+        return survivors.stream()
+                .filter(survivor -> running.contains(survivor.host()))
+                .toList();
+    }
+
     /** Returns a value of {@link dev.pando.Fleet.HostState#condition}. */
     private String condition(int freeSlots) {
-        if (agent.copies.fence().isPresent()) {
+        if (agent.guard.fence().isPresent()) {
             return HostConditions.FENCED;
         }
         if (host.isDiskStalled()) {

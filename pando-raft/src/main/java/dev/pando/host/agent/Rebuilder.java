@@ -103,19 +103,18 @@ record Rebuilder(Enrolment enrolment, Hosts hosts) {
         return enrolment.bootstrap(state.lineage().isDeclared(), allHosts, predecessors, List.of(inheritance));
     }
 
-    /** Records which survivors run at a new address. They may be copies, which {@link CopyDetector} checks later. */
+    /** Records the survivors, which may be copies unless an operator has given up the old fleet. */
     private static Origin originOf(ClusterId fleet, Metadata state, List<HostInfo> survivors) {
-        List<Origin.Relocation> relocations = new ArrayList<>(state.origin().relocations());
-        for (HostInfo host : survivors) {
-            if (host.details().hasMoved()) {
-                relocations.add(new Origin.Relocation(
-                        fleet, Objects.requireNonNull(host.id()), host.details().formerAddress()));
-            }
+        List<String> addresses = survivors.stream().map(HostInfo::address).toList();
+        if (survivors.stream().anyMatch(host -> host.provenance().givesUpFleet())) {
+            return new Origin(addresses, List.of(), /* isCopy= */ false);
         }
-        return new Origin(
-                survivors.stream().map(HostInfo::address).toList(),
-                relocations,
-                state.origin().isCopy());
+        List<Origin.Relocation> relocations = new ArrayList<>(state.origin().moved());
+        for (HostInfo host : survivors) {
+            String formerAddress = host.details().hasMoved() ? host.details().formerAddress() : host.address();
+            relocations.add(new Origin.Relocation(fleet, Objects.requireNonNull(host.id()), formerAddress));
+        }
+        return new Origin(addresses, relocations, state.origin().isCopy());
     }
 
     /**

@@ -46,6 +46,14 @@ public final class RecoveryCounts {
         List<TrashEntry> trash = agent.host.trashEntries();
         long trashBytes = trash.stream().mapToLong(TrashEntry::bytes).sum();
         return new HostStatus.RecoveryState(
-                isHostFenced, fenced.size(), pending, orphaned, (int) lost, (int) conflicts, trash.size(), trashBytes);
+                isHostFenced,
+                fenced.size(),
+                pending,
+                orphaned,
+                (int) lost,
+                (int) conflicts,
+                trash.size(),
+                trashBytes,
+                agent.guard.alarm().isPresent());
     }
 }

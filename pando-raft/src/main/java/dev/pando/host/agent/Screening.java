@@ -178,8 +178,7 @@ final class Screening {
             return index > own.index();
         }
         // A rebuild from a directory at a new address may be only a rehearsal on a copy.
-        boolean mayBeCopy =
-                !other.details().origin().relocationsSince(own.lineage()).isEmpty();
+        boolean mayBeCopy = !other.details().origin().movedSince(own.lineage()).isEmpty();
         return other.succeeds(ownFleet()) || (other.lineage().isSiblingOf(own.lineage()) && !mayBeCopy);
     }
 

@@ -1,83 +1,234 @@
 package dev.pando.host.agent;
 
+import static dev.pando.storage.host.HostConflict.Cause.RECOVERED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.ancestry.Ancestry;
+import dev.pando.storage.host.HostConflict;
 import dev.pando.storage.host.Standing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
- * Stops the old cluster of a recovered group on hosts that have no fleet, and so no metadata to ask. Runs on the
+ * Deals with the old cluster of a recovered group on hosts that have no fleet, and so no metadata to ask. Runs on the
  * {@link FleetAgent}'s event loop, which such hosts have too.
  *
  * <p>A recovery makes a new cluster, the <em>successor</em>, from one replica, and declares the other hosts lost. If
  * those return, they would serve the old cluster, the <em>predecessor</em>. The successor's host therefore keeps
  * {@linkplain #announce announcing} the recovery to them, and they {@linkplain #supersede fence} their replicas.
+ *
+ * <p>Unless an operator has given up the predecessor, the recovery may be a rehearsal on a copy. If the
+ * <em>original</em> of the recovered replica still runs, both sides then raise the alarm instead.
  */
 final class StandaloneRecoveries {
     private final FleetHost host;
     private final FleetHost.Resources resources;
+    private final HostGuard guard;
     private final HostCalls calls;
     private final Async async;
+    private final Supplier<HostInfo> self;
 
-    StandaloneRecoveries(FleetHost host, FleetHost.Resources resources, HostCalls calls, Async async) {
-        this.host = host;
-        this.resources = resources;
+    /** A cluster that was recovered on this host. */
+    private record Recovered(Request.Successor successor, Ancestry ancestry, boolean isGivenUp) {}
+
+    StandaloneRecoveries(HostGuard guard, HostCalls calls, Supplier<HostInfo> self) {
+        this.host = guard.host();
+        this.resources = guard.resources();
+        this.guard = guard;
         this.calls = calls;
-        this.async = async;
+        this.async = guard.async();
+        this.self = self;
     }
 
     /** Repeats every election timeout, until the host enters a fleet or has no recovered replica. */
     void announce() {
-        Map<String, List<Request.Successor>> byHost = hasFleet() ? Map.of() : successorsByLostHost();
-        if (byHost.isEmpty()) {
+        List<Recovered> recovered = hasFleet() ? List.of() : recovered();
+        if (recovered.isEmpty()) {
             return;
         }
-        Async.forAll(
-                        byHost.entrySet(),
-                        lost -> calls.callAsClient(lost.getKey(), new Request.Supersede(lost.getValue())))
+        Map<String, List<Recovered>> byHost = new TreeMap<>();
+        for (Recovered each : recovered) {
+            for (String address : hostsToContact(each)) {
+                byHost.computeIfAbsent(address, unused -> new ArrayList<>()).add(each);
+            }
+        }
+        Async.forAll(byHost.entrySet(), old -> Async.succeeds(contact(old.getKey(), old.getValue())))
                 .whenComplete((done, failure) -> async.loop().schedule(resources.electionNanos(), this::announce));
     }
 
-    /**
-     * Returns the clusters that were recovered on this host at its present address. A replica that was recovered at a
-     * new address may be a copy, which must not stop its original's cluster.
-     */
-    List<Request.Successor> successors() {
-        List<Request.Successor> successors = new ArrayList<>();
+    private List<Recovered> recovered() {
+        Set<ClusterId> givenUp = Set.copyOf(guard.declaration().givenUp());
+        List<Recovered> recovered = new ArrayList<>();
         for (ReplicaView replica : host.views()) {
             Ancestry ancestry = host.ancestryOf(replica.group());
-            if (ancestry.formerAddress().equals(resources.address())) {
-                successors.add(new Request.Successor(replica.group(), replica.cluster(), ancestry.predecessors()));
+            List<ClusterId> predecessors = ancestry.predecessors();
+            if (!ancestry.formerAddress().isEmpty() && !predecessors.isEmpty()) {
+                ClusterId latest = predecessors.get(predecessors.size() - 1);
+                boolean isGivenUp = givenUp.contains(latest)
+                        || !ancestry.descent().originals().containsKey(latest);
+                recovered.add(new Recovered(
+                        new Request.Successor(replica.group(), replica.cluster(), predecessors), ancestry, isGivenUp));
             }
         }
-        return successors;
+        return recovered;
     }
 
-    private Map<String, List<Request.Successor>> successorsByLostHost() {
-        Map<String, List<Request.Successor>> byHost = new TreeMap<>();
-        for (Request.Successor successor : successors()) {
-            for (String lost : host.ancestryOf(successor.group()).lostAddresses()) {
-                byHost.computeIfAbsent(lost, unused -> new ArrayList<>()).add(successor);
-            }
+    /** A recovery at a new address stops no predecessor unless that was given up: the original may only be down. */
+    private boolean stopsPredecessor(Recovered recovered) {
+        return recovered.isGivenUp() || recovered.ancestry().formerAddress().equals(resources.address());
+    }
+
+    private Set<String> hostsToContact(Recovered recovered) {
+        Set<String> addresses = new TreeSet<>(Set.of(recovered.ancestry().formerAddress()));
+        if (stopsPredecessor(recovered)) {
+            addresses.addAll(recovered.ancestry().lostAddresses());
         }
-        return byHost;
+        addresses.remove(resources.address());
+        return addresses;
     }
 
-    /** Handles another host's announcement. In a fleet, only the metadata group decides. */
+    private CompletableFuture<?> contact(String address, List<Recovered> recovered) {
+        List<Recovered> givenUp =
+                recovered.stream().filter(Recovered::isGivenUp).toList();
+        List<Recovered> undeclared =
+                recovered.stream().filter(each -> !each.isGivenUp()).toList();
+        List<Recovered> inPlace =
+                undeclared.stream().filter(this::stopsPredecessor).toList();
+        List<Recovered> moved =
+                undeclared.stream().filter(each -> !stopsPredecessor(each)).toList();
+        return send(address, givenUp, Optional.empty())
+                .thenCompose(done -> send(address, inPlace, Optional.of(resources.address())))
+                .thenCompose(isAccepted -> isAccepted ? completedFuture(true) : askForConflict(address, inPlace))
+                .thenCompose(done -> lookForOriginal(address, moved));
+    }
+
+    private CompletableFuture<Boolean> send(String address, List<Recovered> recovered, Optional<String> original) {
+        if (recovered.isEmpty()) {
+            return completedFuture(true);
+        }
+        return calls.callAsClient(address, new Request.Supersede(successorsOf(recovered), original));
+    }
+
+    /** Shares the alarm of a host that has found the original under this host's own address. */
+    private CompletableFuture<Boolean> askForConflict(String address, List<Recovered> recovered) {
+        return calls.probe(address).thenApply(other -> {
+            if (!other.hasFleet() && other.conflict().isPresent()) {
+                raiseOnNewSide(address, recovered);
+            }
+            return true;
+        });
+    }
+
+    private CompletableFuture<Boolean> lookForOriginal(String address, List<Recovered> recovered) {
+        if (recovered.isEmpty()) {
+            return completedFuture(true);
+        }
+        return runsPredecessor(address, successorsOf(recovered)).thenCompose(isRunning -> {
+            if (!isRunning) {
+                return completedFuture(true);
+            }
+            raiseOnNewSide(address, recovered);
+            return calls.callAsClient(address, new Request.Introduce(self.get()));
+        });
+    }
+
+    private CompletableFuture<Boolean> runsPredecessor(String address, List<Request.Successor> successors) {
+        return calls.callAsClient(address, new Request.Screen()).thenApply(evidence -> successors.stream()
+                .flatMap(successor -> successor.predecessors().stream())
+                .anyMatch(evidence.commitIndexes()::containsKey));
+    }
+
+    private void raiseOnNewSide(String address, List<Recovered> found) {
+        // An operator may have given up the predecessors while the request was in flight.
+        if (hasFleet() || recovered().stream().allMatch(Recovered::isGivenUp)) {
+            return;
+        }
+        Set<String> oldSide = new TreeSet<>(Set.of(address));
+        found.forEach(each -> oldSide.addAll(each.ancestry().lostAddresses()));
+        raise(/* isNewSide= */ true, address, List.copyOf(oldSide));
+    }
+
+    private void raise(boolean isNewSide, String otherHost, List<String> otherSide) {
+        guard.raise(new HostConflict(RECOVERED, isNewSide, otherHost, ClusterId.UNKNOWN, otherSide));
+    }
+
+    /** Handles {@link Request.Introduce}, which a successor's host sends when it has found its original here. */
+    boolean onIntroduced(HostInfo other) {
+        if (!other.hasFleet() && other.conflict().isPresent()) {
+            raise(/* isNewSide= */ false, other.address(), List.of(other.address()));
+        }
+        return true;
+    }
+
+    /** Records that an operator has given up the predecessors of all groups that were recovered on this host. */
+    boolean giveUpOld() {
+        List<ClusterId> predecessors = recovered().stream()
+                .flatMap(each -> each.successor().predecessors().stream())
+                .toList();
+        guard.giveUp(predecessors, /* overruledMs= */ 0);
+        return true;
+    }
+
+    /** Returns the clusters that were recovered on this host, and whose predecessors must stop. */
+    List<Request.Successor> successors() {
+        return successorsOf(recovered().stream().filter(this::stopsPredecessor).toList());
+    }
+
+    private static List<Request.Successor> successorsOf(List<Recovered> recovered) {
+        return recovered.stream().map(Recovered::successor).toList();
+    }
+
+    /** Handles another host's announcement. Returns false if this host does not accept it. */
+    CompletableFuture<Boolean> onAnnounced(Request.Supersede announcement) {
+        List<Request.Successor> news =
+                announcement.successors().stream().filter(this::hasPredecessor).toList();
+        String original = announcement.original().orElse(null);
+        if (original == null || news.isEmpty() || hasFleet()) {
+            return supersede(news);
+        }
+        if (guard.alarm().isPresent()) {
+            return completedFuture(false);
+        }
+        // A cloned machine keeps its name, so this host may reach the original under the sender's address.
+        return runsPredecessor(original, news).exceptionally(failure -> false).thenCompose(isRunning -> {
+            if (!isRunning) {
+                return supersede(news);
+            }
+            raise(/* isNewSide= */ false, original, List.of(original));
+            return completedFuture(false);
+        });
+    }
+
+    /** Fences this host's replicas of the predecessors. In a fleet, only the metadata group decides. */
     CompletableFuture<Boolean> supersede(List<Request.Successor> successors) {
         if (hasFleet()) {
             return completedFuture(false);
         }
-        return Async.succeeds(Async.forAll(successors, this::fencePredecessor));
+        List<Request.Successor> news =
+                successors.stream().filter(this::hasPredecessor).toList();
+        if (!news.isEmpty()) {
+            guard.endAlarm();
+        }
+        return Async.succeeds(Async.forAll(news, this::fencePredecessor));
+    }
+
+    private boolean hasPredecessor(Request.Successor successor) {
+        ReplicaView replica = host.view(successor.group());
+        return replica != null
+                && successor.predecessors().contains(replica.cluster())
+                && !host.standingOf(successor.group()).isFenced();
     }
 
     /**
@@ -85,11 +236,8 @@ final class StandaloneRecoveries {
      * a cluster that does not own its name.
      */
     private CompletableFuture<Boolean> fencePredecessor(Request.Successor successor) {
-        String name = successor.group();
-        ReplicaView replica = host.view(name);
-        if (replica == null
-                || !successor.predecessors().contains(replica.cluster())
-                || host.standingOf(name).isFenced()) {
+        ReplicaView replica = host.view(successor.group());
+        if (replica == null) {
             return completedFuture(false);
         }
         Standing orphan = new Standing(
@@ -98,7 +246,7 @@ final class StandaloneRecoveries {
                 successor.cluster(),
                 /* fleet= */ ClusterId.UNKNOWN,
                 /* index= */ 0);
-        return Async.succeeds(async.onLoop(host.setStanding(name, orphan)));
+        return Async.succeeds(async.onLoop(host.setStanding(successor.group(), orphan)));
     }
 
     private boolean hasFleet() {

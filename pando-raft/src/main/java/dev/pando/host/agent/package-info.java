@@ -2,7 +2,7 @@
  * A host's part in its fleet. Start with {@link dev.pando.host.agent.FleetAgent}, which runs the other classes on one
  * event loop, <em>the fleet's loop</em>. {@code Enrolment} gets the host into a fleet, {@code Reconciler} keeps its
  * replicas and the metadata in agreement, and {@code FleetServer} serves requests. {@code Screening} and
- * {@code CopyDetector} stop replicas whose data is outdated or copied. The design is in
+ * {@code CopyDetector} deal with replicas whose data is outdated or copied. The design is in
  * {@code docs/internals/fleet.md} and {@code docs/internals/disasters.md}.
  *
  * <h2>Hosts and fleets</h2>

@@ -83,6 +83,10 @@ record HostRules(Supplier<Metadata> metadata, Predicate<String> isKnownHost) {
             caller.requireAdminOf("untrash cluster " + untrash.cluster(), List.of(untrash.group()));
         } else if (request instanceof Request.Unfence unfence) {
             caller.require("unfence host " + unfence.host(), FLEET_ADMIN);
+        } else if (request instanceof Request.GiveUpOld) {
+            caller.require("give up old hosts", FLEET_ADMIN);
+        } else if (request instanceof Request.DismissAlarm) {
+            caller.require("dismiss alarm", FLEET_ADMIN);
         } else if (request instanceof Request.Bootstrap bootstrap) {
             boolean isNew = bootstrap.replaced().equals(ClusterId.UNKNOWN);
             caller.require(isNew ? "form fleet" : "rebuild fleet " + bootstrap.replaced(), FLEET_ADMIN);
@@ -95,6 +99,7 @@ record HostRules(Supplier<Metadata> metadata, Predicate<String> isKnownHost) {
                 || request instanceof Request.Cede
                 || request instanceof Request.Export
                 || request instanceof Request.Screen
+                || request instanceof Request.Introduce
                 || request instanceof Request.Supersede) {
             caller.requireMember(nameOf(request));
         } else {

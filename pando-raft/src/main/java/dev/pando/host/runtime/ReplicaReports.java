@@ -19,6 +19,7 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
+import dev.pando.storage.host.HostConflict;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.ReplicaPage;
 import java.util.ArrayList;
@@ -66,7 +67,9 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
                         0,
                         fence.ancestry().predecessors(),
                         fence.standing().explain(group)));
-        return new Request.Location(locate(group), false, Optional.empty(), ownership);
+        Optional<HostConflict> conflict =
+                ownership.isPresent() ? host.directory.recoveryRecords().conflict() : Optional.empty();
+        return new Request.Location(locate(group), false, Optional.empty(), ownership, conflict);
     }
 
     /**

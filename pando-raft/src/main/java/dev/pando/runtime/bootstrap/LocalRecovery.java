@@ -455,7 +455,8 @@ public final class LocalRecovery implements Recovery {
                 after.term(),
                 log.lastTimeMs(),
                 Proposal.configuration(alone.encode()));
-        return new Ready.Persist(after, 0, List.of(entry), log.commitIndex());
+        // A leader contacts the members whose removal is not committed, which a clone must not do.
+        return new Ready.Persist(after, 0, List.of(entry), isClone ? entry.index() : log.commitIndex());
     }
 
     @Override

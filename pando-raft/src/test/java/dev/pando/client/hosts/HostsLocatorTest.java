@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -305,7 +306,14 @@ final class HostsLocatorTest {
 
     private static Located runningAt(long index, ClusterId cluster, ClusterId... superseded) {
         Lineage fleet = Lineage.of(new ClusterId(9, 9), false, List.of());
-        return new Located(cluster, true, List.of(), true, null, new Ownership(fleet, index, List.of(superseded), ""));
+        return new Located(
+                cluster,
+                true,
+                List.of(),
+                true,
+                null,
+                new Ownership(fleet, index, List.of(superseded), ""),
+                Optional.empty());
     }
 
     @Test

@@ -32,6 +32,8 @@ import java.util.function.Supplier;
  * catalog/NUMBER.forgotten       keeps the number of a forgotten record from being reused
  * catalog/NUMBER.standing        whether the replica is fenced; see {@link Fences}
  * catalog/host.fence             why all replicas are fenced
+ * catalog/host.declaration       what an operator has declared; see {@link RecoveryRecords}
+ * catalog/host.conflict          the alarm that the host's data is in use on two sides
  * catalog/former.metadata        see {@link FormerMetadataFile}
  * replicas/NUMBER-GROUP/         the replica's {@link DataDirectory}
  * journal/                       the journal that the replicas share
@@ -50,6 +52,7 @@ public final class HostDirectory implements AutoCloseable {
     private final Catalog catalog;
     private final Trash trash;
     private final Fences fences;
+    private final RecoveryRecords recoveryRecords;
     private final Disk replicaDisk;
 
     /** Guarded by its own monitor. */
@@ -86,6 +89,7 @@ public final class HostDirectory implements AutoCloseable {
         this.catalog = Catalog.open(disk, records, replicas, notices);
         this.trash = new Trash(this, disk, catalog, notices);
         this.fences = new Fences(this, disk, records, catalog.records());
+        this.recoveryRecords = new RecoveryRecords(this, disk, records, notices);
         this.replicaDisk = new ReplicaDisk(disk, ReplicaDisk.MAX_DESCRIPTORS);
         this.placement = new DirectoryCheck(disk, directory, lock);
         placement.run(watched, List.of()); // records the file keys
@@ -200,6 +204,15 @@ public final class HostDirectory implements AutoCloseable {
 
     public Fences fences() {
         return fences;
+    }
+
+    public RecoveryRecords recoveryRecords() {
+        return recoveryRecords;
+    }
+
+    /** Durably makes this the directory of another host, which has no fleet. The caller must then close this object. */
+    public void replaceIdentity(MemberId newId) throws StorageException {
+        runChange(() -> HostIdentityFile.write(disk, directory, newId));
     }
 
     public FormerMetadataFile formerMetadata() {

@@ -12,16 +12,23 @@ import java.util.List;
  * @param originals for {@link Kind#DISPUTED}, the ids of the hosts whose directories may have been copied
  */
 public record HostFence(Kind kind, String otherHost, List<MemberId> originals) {
+    /** The fence of a directory that is being turned into a clone. */
+    public static final HostFence UNFINISHED_CLONE = new HostFence(Kind.UNREADABLE, "clone", List.of());
+
     /** The names of the constants are stored. */
     public enum Kind {
         /** Another host was found running with this host's id. */
         COPY,
         /** This host's fleet was rebuilt from a data directory at a new address, which may be a copy. */
         DISPUTED,
-        /** This host's fleet was rebuilt from a copy, and the copied host was found running in the original fleet. */
+        /** A host of version 0.4 has marked this host's fleet as rebuilt from a copy whose original was running. */
         REBUILT_COPY,
         /** The record is corrupt, or was written on a full disk. */
         UNREADABLE
+    }
+
+    public boolean isCopy() {
+        return kind == Kind.COPY;
     }
 
     /** Returns whether the replica of the metadata group stops too, because another host may run the same member. */
@@ -31,18 +38,21 @@ public record HostFence(Kind kind, String otherHost, List<MemberId> originals) {
 
     /** Returns why the host at an address runs no replicas, and what to do. */
     public String explain(String address) {
+        if (equals(UNFINISHED_CLONE)) {
+            return "Host " + address + " is fenced, because `pando recover --clone` was interrupted."
+                    + " Stop the host, and run that command again.";
+        }
         String unfence = "pando groups unfence " + address + " --via " + address;
         String reason =
                 switch (kind) {
                     case COPY ->
                         "its data directory is a copy of the one that host " + otherHost + " runs on."
-                                + " Restart it with an empty directory. If the other host is permanently gone, run: "
-                                + unfence;
+                                + " Stop this host, and set its directory aside. If the other host is permanently"
+                                + " gone, run: " + unfence;
                     case DISPUTED ->
                         "host " + otherHost + " has rebuilt its fleet from a data directory at a new address."
                                 + " If that was a rehearsal on a copy, start the original hosts, and this host resumes."
-                                + " If it was a real recovery, run: pando groups merge " + address + " --via "
-                                + otherHost;
+                                + " If it was a real recovery, run: pando groups give-up-old --via " + otherHost;
                     case REBUILT_COPY ->
                         "its fleet was rebuilt from a copy, and the original fleet is running."
                                 + " Its data is kept. If the original fleet is permanently gone, run: " + unfence;

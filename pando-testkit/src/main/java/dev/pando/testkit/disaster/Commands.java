@@ -131,6 +131,25 @@ record Commands(Site site, Oracle oracle, List<String> via) {
                         .unfence(host));
     }
 
+    /** Declares that the hosts of this command's addresses continue. */
+    CompletableFuture<Boolean> giveUpOld() {
+        return runDestructive(
+                Confirmations.Kind.GIVE_UP_OLD, Commands::coversNoCluster, "give-up-old", client -> client.sides()
+                        .giveUpOld());
+    }
+
+    CompletableFuture<Boolean> rebuildFleetAndGiveUpOld() {
+        return runDestructive(
+                Confirmations.Kind.GIVE_UP_OLD,
+                Commands::coversNoCluster,
+                "rebuild-fleet --give-up-old",
+                client -> client.rebuild(/* givesUpOld= */ true));
+    }
+
+    CompletableFuture<Boolean> dismissAlarm() {
+        return run("dismiss-alarm", client -> client.sides().dismissAlarm());
+    }
+
     private static boolean coversNoCluster(ClusterFacts unused) {
         return false;
     }

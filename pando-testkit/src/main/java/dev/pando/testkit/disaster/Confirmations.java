@@ -26,7 +26,9 @@ final class Confirmations {
         /** Two fleets may become one. */
         MERGE,
         /** A copy of a host's directory may run. */
-        UNFENCE
+        UNFENCE,
+        /** The old hosts may stop, or leave a working fleet for its rebuild. */
+        GIVE_UP_OLD
     }
 
     /** One command. It covers no cluster that appears after it has ended. */

@@ -4,6 +4,7 @@ import dev.pando.RaftException;
 import dev.pando.Recovery;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.argument.GroupNames;
+import dev.pando.runtime.bootstrap.HostDeclarations;
 import dev.pando.runtime.bootstrap.HostRecovery;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.storage.host.HostDirectory;
@@ -16,6 +17,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What the simulated operator does to the disks of hosts: copying, wiping, replacing and recovering them. A method that
@@ -83,6 +85,7 @@ final class Disks {
         host.directory = image.facts().copy();
         if (host != image.source()) {
             host.directory.original = image.source();
+            oracle.hasCopiedDirectory = true;
         }
         // The replicas in the image have forgotten everything since the snapshot, so later writes may be lost.
         image.acknowledged().forEach(ClusterFacts::rewindTo);
@@ -122,6 +125,30 @@ final class Disks {
                 host.isDeclaredLost = true;
             }
         }
+    }
+
+    /** Runs {@code pando recover --give-up-old} without {@code --lost}. */
+    void giveUpOld(OperatedHost host) {
+        offline(host, "runs recover --give-up-old", () -> {
+            if (HostDirectory.isHost(host.machine.disk(), OperatedHost.DATA)) {
+                Confirmations.Confirmation unused =
+                        oracle.confirmations.begin(Confirmations.Kind.GIVE_UP_OLD, cluster -> false);
+                HostDeclarations.giveUpOld(
+                        host.machine.disk(), OperatedHost.DATA, TimeUnit.NANOSECONDS.toMillis(site.now()));
+            }
+        });
+    }
+
+    /** Runs {@code pando recover --clone}. */
+    void makeClone(OperatedHost host) {
+        offline(host, "runs recover --clone", () -> {
+            if (HostDirectory.isHost(host.machine.disk(), OperatedHost.DATA)) {
+                HostDeclarations.Clone unused =
+                        HostDeclarations.makeClone(host.machine.disk(), clusterIds, OperatedHost.DATA);
+            }
+        });
+        host.directory = new DirectoryFacts();
+        host.forgetOtherHosts();
     }
 
     /** Runs {@code pando recover --group}. */

@@ -80,6 +80,11 @@ final class OperatedHost {
         hostOptions = hostOptions.join(via.address());
     }
 
+    /** Makes this host advertise another's address from its next start, as a cloned machine that keeps its name does. */
+    void advertiseAs(OperatedHost original) {
+        options = options.advertise(original.address());
+    }
+
     /** Removes the peers and the hosts to join from the options. */
     void forgetOtherHosts() {
         options = OPTIONS;
@@ -171,6 +176,11 @@ final class OperatedHost {
 
     Optional<Fleet> fleet() {
         return runtime == null ? Optional.empty() : runtime.fleet();
+    }
+
+    /** Returns whether the host's status shows the alarm that its data is in use on two sides. */
+    boolean hasAlarm() {
+        return runtime != null && runtime.status().recovery().hasConflict();
     }
 
     /** Returns whether this host leads the fleet's metadata group, and has a quorum there. */

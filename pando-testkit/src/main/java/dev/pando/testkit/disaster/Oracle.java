@@ -39,6 +39,9 @@ final class Oracle {
     final Confirmations confirmations;
     final Contacts contacts;
 
+    /** Whether the operator has ever given a host the disk of another. */
+    boolean hasCopiedDirectory;
+
     private final Site site;
     private final Map<ClusterId, ClusterFacts> clusters = new LinkedHashMap<>();
     private final Map<ClusterId, FleetFacts> fleets = new HashMap<>();
@@ -201,7 +204,9 @@ final class Oracle {
             return;
         }
         boolean originalWorkedRecently = site.now() - entered.originalWorkedNanos < GRACE_NANOS / 2;
-        if (entered.predecessor == left && originalWorkedRecently) {
+        if (entered.predecessor == left
+                && originalWorkedRecently
+                && !confirmations.has(Confirmations.Kind.GIVE_UP_OLD)) {
             site.violated(new Violation(
                     "FleetsStayApart",
                     host + " has left the working " + left + " for " + entered + ", which was rebuilt from a copy of "
@@ -274,6 +279,14 @@ final class Oracle {
                 && isWithinReach(owner, fleet, taker.recoveredNanos)) {
             taker.displaced.put(owner, "its recovery has displaced a group that had a quorum throughout");
         }
+    }
+
+    /**
+     * Returns whether a host may serve beside another side. That takes a copied directory, and the alarm, which tells
+     * the operator that both sides serve.
+     */
+    boolean isInOpenConflict(OperatedHost host) {
+        return hasCopiedDirectory && host.hasAlarm();
     }
 
     /** Returns whether the operator has given the name to another cluster. */

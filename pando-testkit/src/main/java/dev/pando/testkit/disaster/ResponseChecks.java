@@ -126,7 +126,7 @@ final class ResponseChecks {
         for (OperatedHost other : site.hosts(OperatedHost::isUp)) {
             long since = oracle.reachesReplicaSince(host, other, successor);
             boolean knowsAddress = oracle.watch(host).listsSince(other) <= Math.max(since, host.startNanos() + SECOND);
-            if (knowsAddress && hadTime(call, host, since)) {
+            if (knowsAddress && hadTime(call, host, since) && !oracle.isInOpenConflict(host)) {
                 return Optional.of("the host could reach " + other + ", which runs the successor");
             }
         }
@@ -142,7 +142,9 @@ final class ResponseChecks {
         OperatedHost original = host.directory.original;
         if (original == null
                 || original.directory.hostId != host.directory.hostId
-                || oracle.confirmations.has(Confirmations.Kind.UNFENCE)) {
+                || oracle.confirmations.has(Confirmations.Kind.UNFENCE)
+                || oracle.confirmations.has(Confirmations.Kind.GIVE_UP_OLD)
+                || oracle.isInOpenConflict(host)) {
             return Optional.empty();
         }
         long since = oracle.reachesReplicaSince(host, original, server);

@@ -195,7 +195,7 @@ final class WayOut {
         String group = remedy.group();
         OperatedHost host = site.hostAt(remedy.host()).orElse(entry);
         switch (remedy.action()) {
-            case START_HOST, FREE_SPACE, REPLACE_STATE, DISMISS_ALARM ->
+            case START_HOST, FREE_SPACE, REPLACE_STATE ->
                 throw new IllegalArgumentException(remedy + " is not possible.");
             case STOP_HOST -> host.stop();
             case RESTART_HOST, BACKUP -> restart(host, host::stop);
@@ -220,6 +220,8 @@ final class WayOut {
             case DELETE -> site.await(commands.delete(group, remedy.cluster()));
             case ADOPT -> site.await(commands.adopt(group, remedy.cluster().orElseThrow()));
             case MERGE -> site.await(commands.merge(remedy.host()));
+            case GIVE_UP_OLD -> site.await(commands.giveUpOld());
+            case DISMISS_ALARM -> site.await(commands.dismissAlarm());
             case UNFENCE -> site.await(commands.unfence(remedy.host()));
         }
     }

@@ -133,39 +133,6 @@ final class FleetRecoveryTest {
     }
 
     @Test
-    void rehearsalOnACopyStopsOnceTheOriginalsRun() {
-        OperatedHost copy = fleet.copyOf(a);
-        fleet.write(a, 2);
-        stop(a, b, c);
-        recoverAndWrite(copy, 3, b, c);
-
-        start(b, c);
-        fleet.passSeconds(8);
-        assertThat(fleet.read(b)).as("while the evidence does not decide").isEqualTo("an error");
-        start(a);
-
-        fleet.passUntil(() -> copy.member(GROUP).isEmpty());
-        assertThat(fleet.read(b)).isEqualTo("{1, 2}");
-    }
-
-    @Test
-    void recoveryAtANewAddressSurvivesALoneOriginalAndIsConfirmedByAMerge() {
-        OperatedHost moved = fleet.copyOf(a);
-        stop(a, b, c);
-        recoverAndWrite(moved, 2, b, c);
-        start(a);
-        fleet.passSeconds(15);
-        assertThat(fleet.read(moved)).isEqualTo("{1, 2}");
-        stop(a);
-        start(b, c);
-        fleet.passSeconds(8);
-
-        fleet.assertSucceeds(fleet.via(moved).merge(b.address()));
-
-        assertThat(fleet.read(b)).isEqualTo("{1, 2}");
-    }
-
-    @Test
     void twoRebuildsStopTheirCommonNameUntilTheyAreMergedAndOneClusterIsAdopted() {
         stop(b, c);
         recoverAndWrite(a, 2, b, c);

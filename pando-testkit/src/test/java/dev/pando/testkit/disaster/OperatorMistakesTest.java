@@ -4,6 +4,7 @@ import static dev.pando.testkit.disaster.ScriptedFleet.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Fleet;
+import dev.pando.Trouble;
 import dev.pando.core.membership.ClusterId;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class OperatorMistakesTest {
     @Test
-    void copyOfTheOnlyMetadataVoterStopsOnceItReachesItsOriginal() {
+    void copyOfTheOnlyMetadataVoterRaisesTheAlarmOnceItReachesItsOriginal() {
         ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 1, /* replicas= */ 1);
         OperatedHost copy = fleet.copyOf(fleet.host(0));
         fleet.site.cutOff(List.of(copy));
@@ -32,12 +33,13 @@ final class OperatorMistakesTest {
         fleet.site.reconnect(List.of(copy));
         fleet.passSeconds(5);
 
-        assertThat(fleet.host(0).member(GROUP)).isPresent();
-        assertThat(copy.member(GROUP)).isEmpty();
+        assertThat(List.of(fleet.read(fleet.host(0)), fleet.read(copy))).containsExactly("{1}", "{1, 2}");
+        assertThat(fleet.troubles(fleet.host(0))).containsExactly(Trouble.Kind.RECOVERY_CONFLICT);
+        assertThat(fleet.troubles(copy)).containsExactly(Trouble.Kind.RECOVERY_CONFLICT);
     }
 
     @Test
-    void rebuiltCopyDoesNotServeBesideAnOriginalThatWasRebuiltToo() {
+    void rebuiltCopyRaisesTheAlarmBesideAnOriginalThatWasRebuiltToo() {
         ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 1);
         OperatedHost original = fleet.holder();
         fleet.site.hosts(host -> host != original).forEach(OperatedHost::stop);
@@ -53,7 +55,11 @@ final class OperatorMistakesTest {
         original.start();
         fleet.passSeconds(3);
 
-        fleet.startAndAssertNotServing(copy);
+        copy.start();
+        fleet.passSeconds(5);
+
+        assertThat(fleet.troubles(copy)).contains(Trouble.Kind.RECOVERY_CONFLICT);
+        assertThat(fleet.failureOfRead(original, copy)).contains(original.address(), copy.address());
         assertThat(original.member(GROUP)).isPresent();
     }
 
@@ -132,6 +138,9 @@ final class OperatorMistakesTest {
         fleet.host(0).start();
         fleet.passSeconds(3);
 
-        fleet.startAndAssertNotServing(copy);
+        copy.start();
+        fleet.passSeconds(3);
+
+        assertThat(fleet.troubles(copy)).containsExactly(Trouble.Kind.RECOVERY_CONFLICT);
     }
 }

@@ -101,7 +101,11 @@ final class ScriptedFleet {
 
     /** Returns the operator's commands, sent through the host. */
     Commands via(OperatedHost host) {
-        return new Commands(site, oracle, List.of(host.address()));
+        return viaAll(host);
+    }
+
+    Commands viaAll(OperatedHost... hosts) {
+        return new Commands(site, oracle, Site.addresses(List.of(hosts)));
     }
 
     /** Lets time pass until the command ends, and asserts that it has succeeded. */
@@ -140,6 +144,16 @@ final class ScriptedFleet {
         return call(host, client -> client.read(WriteSet.TYPE, WriteSet.QUERY, Consistency.LINEARIZABLE))
                 .map(response -> response.writes().toString())
                 .orElse("an error");
+    }
+
+    /** Returns the message with which the read of a new client of several hosts fails; empty if it succeeds. */
+    String failureOfRead(OperatedHost... hosts) {
+        ClientProcess process = new ClientProcess(site, Site.addresses(List.of(hosts)));
+        String message = site.await(process.group(GROUP)
+                .read(WriteSet.TYPE, WriteSet.QUERY, Consistency.LINEARIZABLE)
+                .handle((response, failure) -> failure == null ? "" : failure.getMessage()));
+        process.exit();
+        return message;
     }
 
     private Optional<WriteSet.Response> call(

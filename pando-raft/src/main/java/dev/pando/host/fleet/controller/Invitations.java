@@ -45,6 +45,12 @@ final class Invitations {
             // The other fleet has replaced this one, so it is the controller's own host that must change fleets.
             return enrol(self.address(), host);
         }
+        if (self.isRebuildOf(host.fleet()) && host.opposes(self)) {
+            // The old fleet has the alarm, and may be unable to reach this one.
+            return mandate.hosts()
+                    .call(self.address(), new Request.Introduce(host))
+                    .thenCompose(done -> enrol(address, self));
+        }
         if (isMergeRequested(address, host)) {
             return mergeOnRequest(address, host, self);
         }

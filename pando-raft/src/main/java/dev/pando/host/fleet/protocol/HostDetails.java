@@ -14,7 +14,8 @@ import java.util.Optional;
  * @param supportsLedger false if the host's protocol level is capped below 4
  * @param metadataIndex the index of the last command that the host has applied to its metadata; 0 if it has none
  * @param isController whether the host leads the fleet's metadata group
- * @param origin how the host's fleet was rebuilt, if it was
+ * @param origin how the host's fleet was rebuilt, if it was. A host of version 0.4 disputes each relocation, so later
+ *     versions send only {@link Origin#moved}
  * @param fence why the host keeps all its replicas stopped, if it does
  * @param formerAddress the host's address when it was last in contact with its fleet, if that differs; otherwise empty
  * @param isUnknown whether the fleet's metadata group has a quorum, but does not know this host's replica

@@ -5,7 +5,9 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.Lineage;
 import dev.pando.host.fleet.metadata.Metadata;
+import dev.pando.host.fleet.metadata.Origin;
 import dev.pando.host.fleet.metadata.Trailing;
+import dev.pando.storage.host.HostConflict;
 import dev.pando.transport.HostPacket;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param replicas how many replicas of the application's groups it has
  * @param freeSlots how many more replicas it can take
  * @param extension empty if the host is older than version 0.4
+ * @param secondExtension empty if the host is older than version 0.5
  */
 public record HostInfo(
         String address,
@@ -43,7 +46,8 @@ public record HostInfo(
         String condition,
         int replicas,
         int freeSlots,
-        @Trailing Optional<HostDetails> extension) {
+        @Trailing Optional<HostDetails> extension,
+        @Trailing Optional<Provenance> secondExtension) {
 
     /**
      * The value of {@link #problem} while a host's enrolment is proceeding normally. The wire format has no other sign
@@ -75,11 +79,58 @@ public record HostInfo(
                 HostConditions.OK,
                 page.replicas().size(),
                 ASSUMED_FREE_SLOTS,
+                Optional.empty(),
                 Optional.empty());
     }
 
     public HostDetails details() {
         return extension.orElse(HostDetails.NONE);
+    }
+
+    public Provenance provenance() {
+        return secondExtension.orElse(Provenance.NONE);
+    }
+
+    /** Returns whether the host supports an operator's declarations, and the alarm about a conflict. */
+    public boolean knowsDeclarations() {
+        return secondExtension.isPresent();
+    }
+
+    public Optional<HostConflict> conflict() {
+        return provenance().conflict();
+    }
+
+    /** Returns whether this host has an alarm, and the other host is on the other side of that conflict. */
+    public boolean opposes(HostInfo other) {
+        return conflict()
+                .filter(alarm -> alarm.isOtherSide(other.address, other.fleet()))
+                .isPresent();
+    }
+
+    /** Returns whether an operator has given up another host with this host's id, in favour of this one. */
+    public boolean hasGivenUp(HostInfo twin) {
+        return provenance().givenUpAtMs() > twin.provenance().givenUpAtMs();
+    }
+
+    public boolean isInService() {
+        return isEnrolled && hasQuorum;
+    }
+
+    public boolean isRebuildOf(ClusterId other) {
+        return succeeds(other) && !lineage.merged().contains(other);
+    }
+
+    /** Returns whether this host's fleet, which was rebuilt from an old one, has not given up that fleet. */
+    public boolean mayBeRehearsalOf(Lineage old) {
+        return provenance().isUndeclaredRebuild()
+                || !details().origin().movedSince(old).isEmpty();
+    }
+
+    /** Returns the survivors of this fleet's rebuilds whose originals conflict with it if they run in an old fleet. */
+    public List<Origin.Relocation> originalsIn(Lineage old) {
+        return Stream.concat(details().origin().movedSince(old).stream(), provenance().runningSurvivors().stream())
+                .filter(survivor -> !old.predecessors().contains(survivor.fleet()))
+                .toList();
     }
 
     public ClusterId fleet() {

@@ -12,6 +12,7 @@ import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.metadata.Progress;
 import dev.pando.host.fleet.metadata.RecordCodec;
 import dev.pando.host.fleet.metadata.Trailing;
+import dev.pando.storage.host.HostConflict;
 import dev.pando.storage.host.TrashEntry;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Operate;
@@ -85,8 +86,22 @@ public sealed interface Request<T> {
     /** Lifts the fence of the host with this id. The response tells whether it had one. */
     record Unfence(MemberId host) implements Request<Boolean> {}
 
-    /** Makes a standalone host fence its replicas of clusters that another host has recovered. */
-    record Supersede(List<Successor> successors) implements Request<Boolean> {}
+    /** Makes the host with this id record that an operator has given up the other copies of its data. */
+    record GiveUpOld(MemberId host) implements Request<Boolean> {}
+
+    /** Ends the host's alarm about a {@link HostConflict}. The response tells whether it had one. */
+    record DismissAlarm() implements Request<Boolean> {}
+
+    /** Describes a host that has a copy of the receiver's data, and whose address the receiver may not know. */
+    record Introduce(HostInfo host) implements Request<Boolean> {}
+
+    /**
+     * Makes a standalone host fence its replicas of clusters that another host has recovered.
+     *
+     * @param original the recovered replicas' former address, unless the old clusters are given up. The host raises the
+     *     alarm instead if an old cluster runs there
+     */
+    record Supersede(List<Successor> successors, @Trailing Optional<String> original) implements Request<Boolean> {}
 
     /** Requests what a standalone host must know before it resumes its replicas. */
     record Screen() implements Query<Evidence> {}
@@ -146,14 +161,16 @@ public sealed interface Request<T> {
      * @param replica what the host knows of its own replica
      * @param clusters the name's clusters, if the metadata group has confirmed them
      * @param ownership which clusters have lost the name; empty from an older host
+     * @param conflict the host's alarm, if it has one. It needs {@code ownership} to be present
      */
     record Location(
             HostPacket.Located replica,
             boolean isInFleet,
             Optional<List<ClusterId>> clusters,
-            @Trailing Optional<Ownership> ownership) {
+            @Trailing Optional<Ownership> ownership,
+            @Trailing Optional<HostConflict> conflict) {
         public Location(HostPacket.Located replica, boolean isInFleet, Optional<List<ClusterId>> clusters) {
-            this(replica, isInFleet, clusters, Optional.empty());
+            this(replica, isInFleet, clusters, Optional.empty(), Optional.empty());
         }
     }
 

@@ -8,6 +8,7 @@ import dev.pando.Trouble.Remedy;
 import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.Origin;
 import dev.pando.host.fleet.protocol.HostInfo;
+import dev.pando.storage.host.HostConflict;
 import dev.pando.storage.host.HostFence;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -123,6 +124,11 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
             Kind kind = fence.kind() == HostFence.Kind.REBUILT_COPY ? Kind.FLEET_IS_COPY : Kind.HOST_FENCED;
             return Optional.of(trouble(kind, address, fence.explain(address), fenceRemedies(address, fence)));
         }
+        HostConflict alarm = host.conflict().orElse(null);
+        if (alarm != null) {
+            return Optional.of(trouble(
+                    Kind.RECOVERY_CONFLICT, address, alarm.describe(address), conflictRemedies(address, alarm)));
+        }
         if (survey.duplicatesEnrolledHost(host)) {
             String description = "Host " + address + " runs on a copy of another host's data directory.";
             return Optional.of(trouble(Kind.HOST_FENCED, address, description, List.of(stopCopyRemedy(address))));
@@ -154,6 +160,19 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
         return Optional.empty();
     }
 
+    private static List<Remedy> conflictRemedies(String address, HostConflict alarm) {
+        String newHost = alarm.newHost(address);
+        Remedy givingUp = Remedies.through(newHost, Action.GIVE_UP_OLD, "if the side of " + newHost + " continues", "");
+        if (alarm.cause() == HostConflict.Cause.MOVED) {
+            String oldHost = alarm.oldHost(address);
+            return List.of(
+                    givingUp,
+                    Remedies.through(oldHost, Action.GIVE_UP_OLD, "if the side of " + oldHost + " continues", ""));
+        }
+        String isStopped = "if you have permanently stopped the other side";
+        return List.of(Remedies.through(address, Action.DISMISS_ALARM, isStopped, ""), givingUp);
+    }
+
     private List<Remedy> fenceRemedies(String address, HostFence fence) {
         String other = fence.otherHost();
         return switch (fence.kind()) {
@@ -179,13 +198,13 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
         List<Remedy> remedies = new ArrayList<>();
         Origin origin =
                 survey.hostAt(rebuilder).map(host -> host.details().origin()).orElse(Origin.NONE);
-        for (Origin.Relocation relocation : origin.relocations()) {
+        for (Origin.Relocation relocation : origin.moved()) {
             String original = relocation.formerAddress();
             if (survey.hostAt(original).isEmpty()) {
                 remedies.add(Remedies.onHost(Action.START_HOST, "if the rebuild was a rehearsal", original));
             }
         }
-        remedies.add(Remedies.through(rebuilder, Action.MERGE, "if the rebuild was a real recovery", address));
+        remedies.add(Remedies.through(rebuilder, Action.GIVE_UP_OLD, "if the rebuild was a real recovery", ""));
         remedies.add(unfenceRemedy("if the rebuilt fleet is permanently gone", address));
         return remedies;
     }

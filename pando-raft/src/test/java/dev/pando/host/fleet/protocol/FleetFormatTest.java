@@ -130,7 +130,8 @@ final class FleetFormatTest {
         RecordCodec<Request.Location> codec = new RecordCodec<>(Request.Location.class);
         HostPacket.Located replica = new HostPacket.Located(ClusterId.UNKNOWN, true, List.of());
         Request.Location released = new Request.Location(replica, true, Optional.empty());
-        Request.Location extended = new Request.Location(replica, true, Optional.empty(), Optional.of(Ownership.NONE));
+        Request.Location extended =
+                new Request.Location(replica, true, Optional.empty(), Optional.of(Ownership.NONE), Optional.empty());
 
         assertThat(HexFormat.of().formatHex(codec.encode(released)))
                 .isEqualTo("00".repeat(16) + "0100000000" + "0100000000");

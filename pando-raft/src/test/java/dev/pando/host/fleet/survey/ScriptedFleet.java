@@ -16,6 +16,7 @@ import dev.pando.host.fleet.protocol.CallerScope;
 import dev.pando.host.fleet.protocol.HostDetails;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
+import dev.pando.host.fleet.protocol.Provenance;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.storage.host.HostFence;
 import dev.pando.storage.host.TrashEntry;
@@ -183,7 +184,8 @@ final class ScriptedFleet implements Hosts {
                 /* condition= */ "ok",
                 /* replicas= */ 1,
                 /* freeSlots= */ 9,
-                Optional.of(details));
+                Optional.of(details),
+                Optional.of(Provenance.NONE));
     }
 
     private static List<RosterEntry> roster(String voters) {
