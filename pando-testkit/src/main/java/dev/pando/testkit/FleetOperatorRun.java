@@ -6,6 +6,7 @@ import dev.pando.testkit.fault.Faults;
 import dev.pando.testkit.fault.OperatorFaults;
 import dev.pando.testkit.trace.Trace;
 import dev.pando.testkit.world.SimulatedMachine;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,11 @@ final class FleetOperatorRun extends Run {
     @Override
     Stream<LocalMember> correctMembers() {
         return fleet.membersWithoutForkedLogs();
+    }
+
+    @Override
+    List<String> stopsWithoutCause() {
+        return fleet.stopsWithoutCause();
     }
 
     @Override

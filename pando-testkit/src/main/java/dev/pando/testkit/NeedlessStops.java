@@ -34,4 +34,12 @@ final class NeedlessStops {
             }
         }
     }
+
+    /** Checks that no host or replica has stopped without a cause. Each element describes one that has. */
+    static void checkNone(List<String> stopsWithoutCause, Consumer<Violation> onViolation) {
+        for (String stop : stopsWithoutCause) {
+            onViolation.accept(
+                    OperatorCheck.NO_NEEDLESS_STOP.violation("no declaration or proof gives a cause, but " + stop));
+        }
+    }
 }

@@ -81,7 +81,13 @@ abstract sealed class Run permits ClusterOperatorRun, ClusterRun, FaultyAppsRun,
         return false;
     }
 
+    /** Describes the stopped hosts and replicas that no declaration of the operator covers, and no proof. */
+    List<String> stopsWithoutCause() {
+        return List.of();
+    }
+
     private void checkForNeedlessStops() {
+        NeedlessStops.checkNone(stopsWithoutCause(), this::violated);
         correctMembers().forEach(member -> NeedlessStops.check(member.briefStatus(), this::hasCause, this::violated));
         world.time().schedule(STOP_CHECK_INTERVAL_NANOS, this::checkForNeedlessStops);
     }

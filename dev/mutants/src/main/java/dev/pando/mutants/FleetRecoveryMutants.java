@@ -82,6 +82,14 @@ final class FleetRecoveryMutants {
                     "A copy of a host cannot ask its original, and serves.",
                     RAFT.edit("host/agent/HostCalls", "cause.isIncompatible()", "false")),
             mutant(
+                    "disaster-returned-host-is-fenced",
+                    "A lost host that meets its rebuilt fleet is fenced, although no directory has moved.",
+                    RAFT.edit("host/agent/CopyDetector", "if (tookPart || moved.isEmpty()) {", "if (tookPart) {")),
+            mutant(
+                    "disaster-rehearsal-fences-the-original",
+                    "A running original is fenced when it meets a fleet that was rebuilt from its copy.",
+                    RAFT.edit("host/agent/CopyDetector", "if (isRunning) {", "if (false) {")),
+            mutant(
                     "disaster-listing-omits-a-remedy",
                     "The listing does not say how to take a lost host out of the fleet.",
                     RAFT.edit("host/fleet/survey/HostTroubles", "address), retireRemedy(address));", "address));")));

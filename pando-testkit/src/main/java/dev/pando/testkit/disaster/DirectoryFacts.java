@@ -22,7 +22,8 @@ final class DirectoryFacts {
     final Map<ClusterFacts, BitSet> stored = new LinkedHashMap<>();
 
     /** The fleet that the directory was last seen in; null before it has entered one. */
-    @Nullable FleetFacts fleet;
+    @Nullable
+    FleetFacts fleet;
 
     /** The highest index that the replica of the metadata group has applied. */
     long metadataIndex;
@@ -31,7 +32,12 @@ final class DirectoryFacts {
     long joinedIndex;
 
     /** The host beside which the operator has started this copy; null for an original. */
-    @Nullable OperatedHost original;
+    @Nullable
+    OperatedHost original;
+
+    /** What has become of this copy; null for an original. */
+    @Nullable
+    DiskCopy diskCopy;
 
     DirectoryFacts() {
         this(new Object());
@@ -71,6 +77,7 @@ final class DirectoryFacts {
         copy.metadataIndex = metadataIndex;
         copy.joinedIndex = joinedIndex;
         copy.original = original;
+        copy.diskCopy = diskCopy;
         return copy;
     }
 }

@@ -85,7 +85,9 @@ final class Disks {
         host.directory = image.facts().copy();
         if (host != image.source()) {
             host.directory.original = image.source();
-            oracle.hasCopiedDirectory = true;
+            DiskCopy copy = new DiskCopy(image);
+            host.directory.diskCopy = copy;
+            oracle.copies.add(copy);
         }
         // The replicas in the image have forgotten everything since the snapshot, so later writes may be lost.
         image.acknowledged().forEach(ClusterFacts::rewindTo);

@@ -36,6 +36,7 @@ public final class FleetSimulation implements OperatorFaults.Operator {
     private final Site site;
     private final Oracle oracle;
     private final LastCopyCheck lastCopies;
+    private final StopCauses stopCauses;
     private final Traffic traffic;
     private final Tools tools;
     private final List<Procedure> procedures = new ArrayList<>();
@@ -51,6 +52,7 @@ public final class FleetSimulation implements OperatorFaults.Operator {
         site = new Site(world, groups, reached, listener);
         oracle = new Oracle(site);
         lastCopies = new LastCopyCheck(site, oracle);
+        stopCauses = new StopCauses(site, oracle);
         traffic = new Traffic(site, new ResponseChecks(site, oracle));
         tools = new Tools(
                 site,
@@ -70,6 +72,11 @@ public final class FleetSimulation implements OperatorFaults.Operator {
                 .flatMap(host -> Stream.concat(
                         host.metadataMember().stream(),
                         site.groups.stream().flatMap(group -> host.member(group).stream())));
+    }
+
+    /** Describes the hosts and replicas that have stopped although no declaration or proof covers that. */
+    public List<String> stopsWithoutCause() {
+        return stopCauses.findNeedless();
     }
 
     public long completedOperations() {

@@ -10,6 +10,7 @@ import dev.pando.testkit.Violation;
 import dev.pando.testkit.situation.Situation;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -39,8 +40,8 @@ final class Oracle {
     final Confirmations confirmations;
     final Contacts contacts;
 
-    /** Whether the operator has ever given a host the disk of another. */
-    boolean hasCopiedDirectory;
+    /** The directories that the operator has ever copied to another machine. */
+    final List<DiskCopy> copies = new ArrayList<>();
 
     private final Site site;
     private final Map<ClusterId, ClusterFacts> clusters = new LinkedHashMap<>();
@@ -65,6 +66,10 @@ final class Oracle {
                 .toList();
     }
 
+    Collection<FleetFacts> fleets() {
+        return fleets.values();
+    }
+
     /** Returns the observations of the host's latest process. They start empty after each restart. */
     HostWatch watch(OperatedHost host) {
         HostWatch watch = watches.get(host);
@@ -81,6 +86,7 @@ final class Oracle {
         ClusterFacts successor = cluster(group, to);
         successor.predecessor = predecessor;
         successor.recoveredNanos = site.now();
+        successor.recoveredOn = survivor.directory.diskCopy;
         BitSet survivorWrites = survivor.directory.stored.getOrDefault(predecessor, new BitSet());
         successor.acknowledged.or(predecessor.guaranteed(survivorWrites));
         site.log(survivor, "has recovered " + predecessor + " as " + to);
@@ -128,6 +134,11 @@ final class Oracle {
         long appliedIndex = member.briefStatus().appliedIndex();
         directory.noteMetadata(appliedIndex, member.isLeader());
         fleet.index = Math.max(fleet.index, appliedIndex);
+        if (directory.diskCopy != null && member.term().leader().isPresent()) {
+            boolean isAlone =
+                    site.hosts(other -> other.directory.fleet == fleet).size() == 1;
+            directory.diskCopy.onControllerSeen(fleet, isAlone);
+        }
         for (FleetFacts rebuilt : fleets.values()) {
             boolean isRebuiltFromCopyOfHost = rebuilt.original == host && rebuilt.predecessor == fleet;
             if (isRebuiltFromCopyOfHost && member.readiness().isReady()) {
@@ -286,7 +297,7 @@ final class Oracle {
      * the operator that both sides serve.
      */
     boolean isInOpenConflict(OperatedHost host) {
-        return hasCopiedDirectory && host.hasAlarm();
+        return !copies.isEmpty() && host.hasAlarm();
     }
 
     /** Returns whether the operator has given the name to another cluster. */

@@ -28,7 +28,10 @@ public enum OperatorCheck {
     NO_KNOWN_WRONG_STATE("NoKnownWrongState"),
     /** A member halts or stops although its application gave no cause. */
     NO_FALSE_HALT("NoFalseHalt"),
-    /** With a correct application and only permitted actions, a member halts, an alarm is raised or a rollout stops. */
+    /**
+     * With a correct application and only permitted actions, a member halts, an alarm is raised or a rollout stops. Or a
+     * host or replica is fenced, although no declaration or proof covers that.
+     */
     NO_NEEDLESS_STOP("NoNeedlessStop"),
     /** A member is ready although it has replayed a wrong result, or a version activates during an alarm. */
     FAULTY_ROLLOUT_STOPS("FaultyRolloutStops"),

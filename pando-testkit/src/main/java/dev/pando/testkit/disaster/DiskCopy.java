@@ -1,0 +1,33 @@
+package dev.pando.testkit.disaster;
+
+/** What the {@link Oracle} knows about a data directory that the operator has copied to another machine. */
+final class DiskCopy {
+    /** The machine from which the directory was copied. It may have another directory by now. */
+    final OperatedHost source;
+
+    /** Whether the copy may have replaced its original, as after a move. Until then it is a duplicate or a rehearsal. */
+    boolean hasMovedIn;
+
+    private final Object hostId;
+
+    DiskCopy(Disks.Image image) {
+        this.source = image.source();
+        this.hostId = image.facts().hostId;
+    }
+
+    /**
+     * Records that the copy knows a fleet's controller. That is a rehearsal only if the fleet was rebuilt from the copy,
+     * and has no other host.
+     */
+    void onControllerSeen(FleetFacts fleet, boolean isAlone) {
+        boolean isRehearsal = fleet.original == source && isAlone;
+        if (!isRehearsal) {
+            hasMovedIn = true;
+        }
+    }
+
+    /** Returns whether a host has the same id as this copy. */
+    boolean isOf(OperatedHost host) {
+        return host.directory.hostId == hostId;
+    }
+}
