@@ -59,6 +59,14 @@ public final class Callers {
         this.random = site.world.newRandom("callers");
         this.lastingMachine = site.newClientMachine();
         this.briefMachine = site.newClientMachine();
+        site.stopClients = this::stopClients;
+    }
+
+    private void stopClients() {
+        lastingMachine.kill();
+        briefMachine.kill();
+        lasting = null;
+        brief = null;
     }
 
     public long completed() {

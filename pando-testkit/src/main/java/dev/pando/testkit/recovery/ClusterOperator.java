@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 public final class ClusterOperator implements OperatorFaults.Operator {
     private final Site site;
     final Commands commands;
+    final Volumes volumes;
 
     /** An earlier copy of each machine's data directory. */
     private final Map<Node, Node.Image> images = new LinkedHashMap<>();
@@ -43,12 +44,15 @@ public final class ClusterOperator implements OperatorFaults.Operator {
         WIPE,
         ROLL_BACK,
         START_COPY,
+        MOVE_BY_COPY,
+        RESTORE_VOLUMES,
         REUSE_ADDRESS,
         BRING_BACK
     }
 
     public ClusterOperator(Site site) {
         this.site = site;
+        this.volumes = new Volumes(site, this);
         this.commands = new Commands(site);
         this.disasters = new Disasters(site, this, images);
     }
@@ -147,6 +151,12 @@ public final class ClusterOperator implements OperatorFaults.Operator {
             case WIPE -> commands.rejoin(anyNode);
             case ROLL_BACK -> rollBack(anyNode);
             case START_COPY -> startCopy(node, lastsNanos);
+            case MOVE_BY_COPY -> volumes.moveByCopy(node, /* overrides= */ random.nextBoolean());
+            case RESTORE_VOLUMES -> {
+                boolean compacts = random.nextBoolean();
+                boolean followsManual = random.nextBoolean();
+                volumes.restoreAll(node, compacts, followsManual);
+            }
             case REUSE_ADDRESS -> reuseAddress(node, anyNode);
             case BRING_BACK -> site.nodes(other -> other.isAway).forEach(this::bringBack);
         }

@@ -63,6 +63,9 @@ final class Generation {
     /** Whether the operator has replaced some member's directory by an earlier copy. */
     boolean hasRolledBack;
 
+    /** The index up to which all copies of the cluster's data agree, although its volumes were restored. */
+    private long sharedIndex = Long.MAX_VALUE;
+
     /**
      * The plan of a recovery that the operator has confirmed.
      *
@@ -119,11 +122,25 @@ final class Generation {
         writes.put(id, index);
     }
 
+    BitSet acknowledgedIds() {
+        BitSet ids = new BitSet();
+        writes.keySet().forEach(ids::set);
+        return ids;
+    }
+
+    /** Records that all members were restored from snapshots, which need to hold only these writes. */
+    void wentBackTo(BitSet keptIds) {
+        writes.keySet().removeIf(id -> !keptIds.get(id));
+        long lastKeptIndex = writes.values().stream().reduce(0L, Math::max);
+        sharedIndex = Math.min(sharedIndex, lastKeptIndex);
+        hasRolledBack = true;
+    }
+
     /** Takes over the writes that a recovery or restore has promised to keep. */
     void inherit(Generation source, long upToIndex) {
         if (!source.isCompromised) {
             writes.putAll(source.writes);
-            writes.values().removeIf(index -> index > upToIndex);
+            writes.values().removeIf(index -> index > Math.min(upToIndex, source.sharedIndex));
         }
     }
 

@@ -64,6 +64,9 @@ public final class Node implements SimulatedMachine.Owner {
     /** The cluster that the member was in when it stopped because of a recovery; null if that has not happened. */
     @Nullable Generation displacedIn;
 
+    /** The cluster in which the member stopped as a duplicate or with another history; null if it has not. */
+    @Nullable Generation quarantinedIn;
+
     /** When the member first showed a conflict, by the other cluster of that conflict. */
     final Map<Generation, Long> shownRivals = new LinkedHashMap<>();
 
@@ -233,6 +236,7 @@ public final class Node implements SimulatedMachine.Owner {
         failure = null;
         displacedIn = null;
         storedCommitIndex = 0;
+        quarantinedIn = null;
         isCopy = false;
         peers = null;
         borrowedAddress = null;
@@ -349,6 +353,7 @@ public final class Node implements SimulatedMachine.Owner {
         if (cause != null) {
             failure = cause;
             site.note(this, "has stopped: " + cause.getMessage());
+            site.quarantines.stopped(this, cause);
             site.oracle.stopped(this, cause);
         }
     }

@@ -46,6 +46,7 @@ public final class Site implements FaultTargets, FaultListener {
     public final SituationCounter reached;
 
     final RecoveryOracle oracle = new RecoveryOracle(this);
+    final QuarantineChecks quarantines = new QuarantineChecks(this);
     public final long electionTimeoutNanos;
 
     /** Whether members start with {@code pando run --peers}. */
@@ -63,6 +64,9 @@ public final class Site implements FaultTargets, FaultListener {
     private long calmFromNanos;
 
     final Firewalls firewalls;
+
+    /** Ends the clients' processes. The workload opens new clients for its next calls. */
+    Runnable stopClients = () -> {};
 
     Application application =
             (node, options) -> options.machine(IdSet.DATA, IdSet::new).machine(IdSet.SPARE, IdSet::new);
@@ -223,6 +227,7 @@ public final class Site implements FaultTargets, FaultListener {
                 disturbFor(0);
             }
             oracle.observe(node);
+            quarantines.observe(node);
         }
         oracle.meetings.check();
     }

@@ -278,6 +278,14 @@ public enum Situation {
     BACKUP_RESTORED,
     /** A member got an earlier copy of its directory. */
     DISK_ROLLED_BACK,
+    /** All members of a cluster were restored from volume snapshots. */
+    VOLUMES_RESTORED,
+    /** A member stopped because its cluster had a second history. */
+    SECOND_HISTORY_FOUND,
+    /** A member stopped because another process ran on a copy of its directory. */
+    DUPLICATE_REFUSED,
+    /** The operator let a refused directory start again. */
+    DUPLICATE_OVERRIDDEN,
     /** A client found several clusters and no record, so the operator had to choose. */
     CLUSTER_CHOSEN,
     /** A machine that a recovery had declared lost ran again with its data. */
@@ -355,6 +363,10 @@ public enum Situation {
             CONFLICT_DISMISSED,
             BACKUP_RESTORED,
             DISK_ROLLED_BACK,
+            VOLUMES_RESTORED,
+            SECOND_HISTORY_FOUND,
+            DUPLICATE_REFUSED,
+            DUPLICATE_OVERRIDDEN,
             CLUSTER_CHOSEN,
             COMMAND_SKIPPED,
             MACHINE_RETIRED);

@@ -3,6 +3,7 @@ package dev.pando.testkit.disaster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Trouble;
+import dev.pando.core.membership.ClusterId;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,26 @@ final class RolledBackMajorityTest {
         start(List.of(fleet.host(2)));
         assertThat(fleet.troubles(fleet.host(0))).containsExactly(Trouble.Kind.REPLICA_FAILED);
         assertThat(fleet.host(2).runtime().groups().toString()).contains("second history");
+    }
+
+    @Test
+    void stoppedReplicasHistoryCanBeRecoveredAndAdopted() {
+        rollBackTheMajority();
+        start(majority);
+        fleet.write(fleet.host(0), 3);
+        start(List.of(fleet.host(2)));
+        fleet.host(2).stop();
+
+        fleet.disks.recover(fleet.host(2), ScriptedFleet.GROUP);
+        start(List.of(fleet.host(2)));
+        ClusterId recovered = fleet.list(fleet.host(0)).troubles().stream()
+                .filter(trouble -> trouble.kind() == Trouble.Kind.ORPHAN)
+                .flatMap(trouble -> trouble.cluster().stream())
+                .findFirst()
+                .orElseThrow();
+        fleet.assertSucceeds(fleet.via(fleet.host(0)).adopt(ScriptedFleet.GROUP, recovered));
+
+        assertThat(fleet.read(fleet.host(2))).isEqualTo("{1, 2}");
     }
 
     @Test
