@@ -181,6 +181,7 @@ final class RecoveryOracle {
         long sinceNanos = node.startedNanos - site.electionTimeoutNanos;
         boolean predecessorWorks = site.membersOf(plan.predecessor()).stream()
                 .filter(old -> plan.names(old.address()) && old.hasServedSince(sinceNanos))
+                .filter(old -> !old.address().equals(node.borrowedAddress)) // a member does not dial its own name
                 .anyMatch(old -> site.hasMajority(old, sinceNanos));
         if (predecessorWorks && site.isConnectedSince(sinceNanos)) {
             fail(
