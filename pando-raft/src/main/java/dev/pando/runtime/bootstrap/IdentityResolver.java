@@ -122,9 +122,9 @@ final class IdentityResolver {
         Admission before = displaced.admission();
         // The member that it was to replace is not in the recovered cluster.
         Admission kept = new Admission(before.via(), before.isReplica(), /* replaced= */ null, before.isWitness());
-        MemberId id = new MemberId(environment.random(), environment.random());
+        MemberId newId = new MemberId(environment.random(), environment.random());
         Identity successor =
-                new Identity(id, environment.cluster(), Identity.State.JOINING, advertised, admission(via, kept));
+                new Identity(newId, environment.cluster(), Identity.State.JOINING, advertised, admission(via, kept));
         directory.save(successor);
         log.info("Member {} had no data when its cluster was replaced, and joins as a new member.", displaced.member());
         return successor;
