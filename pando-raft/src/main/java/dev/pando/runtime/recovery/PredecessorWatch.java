@@ -10,7 +10,10 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.storage.ancestry.Ancestry;
 import dev.pando.transport.Packet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -85,6 +88,12 @@ public final class PredecessorWatch {
     }
 
     private final class Round implements PredecessorSurvey.Observer {
+        /** The predecessors in which this round has found the original, or a member that knows of the conflict. */
+        private final Set<ClusterId> informed = new HashSet<>();
+
+        /** By address, the cluster of each rival's member that does not know of the conflict. */
+        private final Map<String, ClusterId> uninformed = new LinkedHashMap<>();
+
         @Override
         public void onFound(PredecessorSurvey survey, String address, Packet.StatusReply status) {
             roundsWithoutFinding = 0;
@@ -93,12 +102,16 @@ public final class PredecessorWatch {
             if (original != null
                     && (original.equals(status.self()) || Statuses.reportsConflict(status, node.cluster()))) {
                 alarm.raise(predecessor, original, address);
+                informed.add(predecessor);
                 dialer.announce(address);
-                return;
+            } else if (alarm.isRival(predecessor)) {
+                uninformed.put(address, predecessor);
+            } else {
+                announce(address, predecessor);
             }
-            if (alarm.isRival(predecessor)) {
-                return; // that member does not know of the conflict yet, and would stop if the original is down
-            }
+        }
+
+        private void announce(String address, ClusterId predecessor) {
             dialer.announce(address);
             if (throttle.isDue()) {
                 node.log()
@@ -112,6 +125,10 @@ public final class PredecessorWatch {
 
         @Override
         public void onSurveyed() {
+            // An uninformed member would stop while the original is down. If a peer can inform it, leave it to that
+            // peer.
+            uninformed.values().removeIf(informed::contains);
+            uninformed.forEach(this::announce);
             int timeouts = roundsWithoutFinding < FAST_ROUNDS ? 1 : SLOW_ELECTION_TIMEOUTS;
             node.loop().schedule(timeouts * node.config().electionTimeoutNanos(), PredecessorWatch.this::poll);
         }

@@ -123,6 +123,17 @@ final class RecoveryConflictTest extends RecoveryScenario {
     }
 
     @Test
+    void membersThatReturnAfterTheOriginalHasGoneDoNotServeWithoutAnAlarm() {
+        List<Node> newSite = failOver(Declaration.NONE);
+        start(a);
+        a.stop();
+
+        start(b, c);
+
+        assertDisplaced("replaced by " + newSite.get(0).generation, b, c);
+    }
+
+    @Test
     void newClientAndEmptyMemberThatReachBothSidesFail() {
         Node recovered = conflict().get(0);
 
