@@ -195,7 +195,9 @@ final class CopyDetector {
         List<Origin.Relocation> moved = origin.movedSince(own.lineage());
         boolean tookPart = origin.survivors().contains(own.address());
         List<String> candidates = new ArrayList<>(List.of(own.address()));
-        if (!tookPart) {
+        if (tookPart) {
+            candidates.addAll(addressesOf(moved)); // a rehearsal counts any host that it reaches as a survivor
+        } else {
             candidates.addAll(moved.isEmpty() ? addressesOf(originals) : contacts());
         }
         return isAnyInFleet(candidates, host -> isOriginal(host, originals)).thenCompose(isRunning -> {

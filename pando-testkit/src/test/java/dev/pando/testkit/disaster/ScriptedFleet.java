@@ -93,6 +93,11 @@ final class ScriptedFleet {
         site.world.network().cutBoth(one.machine.host(), other.machine.host());
     }
 
+    void connect(OperatedHost one, OperatedHost other) {
+        site.world.network().heal(one.machine.host(), other.machine.host());
+        site.world.network().heal(other.machine.host(), one.machine.host());
+    }
+
     /** Throws unless the remedies end in a healthy fleet. */
     void followRemedies(OperatedHost entry) {
         Tools tools = new Tools(site, via(entry), disks, new Backups(), List.of());
