@@ -78,6 +78,11 @@ final class Disks {
 
     /** Replaces a host's disk by a snapshot of its own, or of another host. */
     void install(Image image, OperatedHost host) {
+        FleetFacts present = host.directory.fleet;
+        if (present != null && present != image.facts().fleet) {
+            // For a moment, the host seems to run both in its present fleet and in the former one, as a copy would.
+            oracle.hasUndoneFleetChange = true;
+        }
         offline(host, "gets a copy of the disk of " + image.source(), () -> {
             erase(host);
             host.machine.disk().load(image.files());

@@ -43,6 +43,9 @@ final class Oracle {
     /** The directories that the operator has ever copied to another machine. */
     final List<DiskCopy> copies = new ArrayList<>();
 
+    /** Whether the operator has ever given a host a disk from another fleet than its present one. */
+    boolean hasUndoneFleetChange;
+
     private final Site site;
     private final Map<ClusterId, ClusterFacts> clusters = new LinkedHashMap<>();
     private final Map<ClusterId, FleetFacts> fleets = new HashMap<>();
@@ -297,7 +300,7 @@ final class Oracle {
      * the operator that both sides serve.
      */
     boolean isInOpenConflict(OperatedHost host) {
-        return !copies.isEmpty() && host.hasAlarm();
+        return (!copies.isEmpty() || hasUndoneFleetChange) && host.hasAlarm();
     }
 
     /** Returns whether the operator has given the name to another cluster. */
