@@ -13,6 +13,7 @@ import dev.pando.storage.host.HostFence;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -134,9 +135,7 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
             return Optional.of(trouble(Kind.HOST_FENCED, address, description, List.of(stopCopyRemedy(address))));
         }
         if (diagnosis.isSibling(host)) {
-            String description =
-                    "Host " + address + " belongs to fleet " + host.fleet() + ", another rebuild of this fleet.";
-            return Optional.of(trouble(Kind.SECOND_REBUILD, address, description, List.of(mergeRemedy("", address))));
+            return Optional.of(secondRebuild(address, host));
         }
         boolean isExcludedFromSurvey = !survey.responds(address);
         boolean isInOtherFleet = host.hasFleet() && !diagnosis.isRelated(host);
@@ -171,6 +170,36 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
         }
         String isStopped = "if you have permanently stopped the other side";
         return List.of(Remedies.through(address, Action.DISMISS_ALARM, isStopped, ""), givingUp);
+    }
+
+    private Trouble secondRebuild(String address, HostInfo host) {
+        String description =
+                "Host " + address + " belongs to fleet " + host.fleet() + ", another rebuild of this fleet.";
+        return trouble(Kind.SECOND_REBUILD, address, description, siblingRemedies(address, host));
+    }
+
+    /** A merge needs a quorum in both fleets, and cannot bring two hosts with one id into one fleet. */
+    private List<Remedy> siblingRemedies(String address, HostInfo host) {
+        for (HostInfo member : diagnosis.members()) {
+            if (Objects.equals(member.id(), host.id())) {
+                String condition = "to keep " + member.address() + ", which runs on a copy of the same data directory";
+                return List.of(Remedies.onHost(Action.STOP_HOST, condition, address));
+            }
+        }
+        Remedy merge = mergeRemedy("", address);
+        List<Remedy> remedies = new ArrayList<>(List.of(merge));
+        if (lacksQuorum()) {
+            remedies.add(rebuildBeforeMerge(merge.via()));
+        }
+        if (!host.hasQuorum()) {
+            remedies.add(rebuildBeforeMerge(address));
+        }
+        return remedies;
+    }
+
+    private static Remedy rebuildBeforeMerge(String via) {
+        String condition = "before the merge, if the fleet of " + via + " has permanently lost its quorum";
+        return Remedies.through(via, Action.REBUILD_FLEET, condition, "");
     }
 
     private List<Remedy> fenceRemedies(String address, HostFence fence) {
