@@ -178,7 +178,7 @@ final class Enrolment {
     /** Returns the addresses at which other hosts may know of this host's fleet, or of its successor. */
     List<String> otherHosts() {
         Stream<String> disputing = guard.fence().map(HostFence::otherHost).stream();
-        Stream<String> current = remoteQuorum.addresses();
+        Stream<String> current = Stream.concat(remoteQuorum.addresses(), screening.successor().stream());
         return Stream.of(seeds.stream(), contacts().stream(), Stream.of(formerAddress()), disputing, current)
                 .flatMap(addresses -> addresses)
                 .filter(address -> !address.isEmpty() && !address.equals(resources.address()))
@@ -251,7 +251,7 @@ final class Enrolment {
         // A read replica never campaigns, so it remembers a leader that it has lost.
         boolean isIsolated = member != null
                 && (member.term().leader().isEmpty() || member.readiness().state() == Readiness.State.NO_QUORUM);
-        return isIsolated && reachesLeader && formerAddress().isEmpty();
+        return isIsolated && reachesLeader;
     }
 
     /**
@@ -259,6 +259,7 @@ final class Enrolment {
      * {@linkplain #follow follows} it if it can be trusted. Returns whether both hosts now share a fleet.
      */
     CompletableFuture<Boolean> meet(HostInfo other) {
+        remoteQuorum.note(other.address(), other); // an inviting host may be one that this host has never heard of
         ClusterId before = fleet();
         CompletableFuture<Boolean> prepared = screening.meet(other).thenCompose(mayFollow -> {
             boolean leavesFleet = mayFollow && hasFleet() && other.succeeds(fleet());

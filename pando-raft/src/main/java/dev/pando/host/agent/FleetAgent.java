@@ -285,8 +285,7 @@ public final class FleetAgent implements Hosts {
                 .thenRun(() -> former.save(state()));
     }
 
-    @Nullable
-    Attachment attachment() {
+    @Nullable Attachment attachment() {
         return attachment;
     }
 
@@ -376,8 +375,8 @@ public final class FleetAgent implements Hosts {
         async.loop().schedule(resources.electionNanos(), this::tick);
         attach();
         boolean hasQuorum = group().flatMap(MetadataGroup::controller).isPresent();
-        boolean isInService =
-                hasQuorum && !lineage().isDissolved() && whyNotEnrolled().isEmpty();
+        boolean isSucceeded = lineage().isDissolved() || screening.successor().isPresent();
+        boolean isInService = hasQuorum && !isSucceeded && whyNotEnrolled().isEmpty();
         if (!isInService) {
             enrol.run();
             askLeaders.run();

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stops replicas that would serve outdated data, as soon as any host's metadata shows that. Runs on the fleet's loop.
@@ -56,6 +57,9 @@ final class Screening {
 
     /** The clusters whose ownership a linearizable read has confirmed since this host last learned other metadata. */
     private final Set<ClusterId> confirmed = ConcurrentHashMap.newKeySet();
+
+    /** The latest host whose metadata has shown a successor of this host's fleet; or null. */
+    private @Nullable HostInfo hostOfSuccessor;
 
     /** The index of the host's own metadata when {@link #onChange} last acted on it. */
     private long screenedOwnIndex;
@@ -133,8 +137,21 @@ final class Screening {
             if (!state.lineage().id().equals(other.fleet())) {
                 return completedFuture(false); // the host has changed its fleet since it described itself
             }
+            if (other.succeeds(ownFleet())) {
+                hostOfSuccessor = other;
+            }
             return learn(state);
         });
+    }
+
+    /**
+     * Returns the address of a host whose fleet has succeeded this host's. Its metadata keeps replicas stopped here, so
+     * this host must follow it even if its own fleet has a quorum and does not list that address.
+     */
+    Optional<String> successor() {
+        return Optional.ofNullable(hostOfSuccessor)
+                .filter(other -> other.succeeds(ownFleet()))
+                .map(HostInfo::address);
     }
 
     /** Checks the running leaders against the metadata of other hosts. */

@@ -4,7 +4,9 @@ import static dev.pando.testkit.disaster.ScriptedFleet.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Fleet;
+import dev.pando.GroupListing;
 import dev.pando.Trouble;
+import dev.pando.core.membership.ClusterId;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -69,6 +71,117 @@ final class FleetMembershipTest {
 
         assertThat(fleet.troubles(late)).contains(Trouble.Kind.NO_METADATA_QUORUM);
         fleet.followRemedies(late);
+    }
+
+    @Test
+    void returningMajorityFollowsARebuildThatItFindsOnlyThroughAWipedHost() {
+        List<OperatedHost> lost = fleet.site.hosts();
+        fleet.addHosts(1);
+        OperatedHost survivor = fleet.host(3);
+        lost.forEach(OperatedHost::stop);
+        fleet.assertSucceeds(fleet.via(survivor).rebuildFleet());
+        OperatedHost added = fleet.site.addHost();
+        added.setJoin(survivor);
+        added.start();
+        fleet.passSeconds(3);
+        fleet.assertSucceeds(fleet.via(survivor).delete(GROUP, Optional.empty()));
+        // The survivor now knows the rebuilt fleet's id and the added host, but not that the fleet was rebuilt.
+        fleet.disks.wipe(survivor);
+        survivor.forgetOtherHosts();
+        survivor.setJoin(added);
+        survivor.start();
+        fleet.passSeconds(3);
+
+        lost.forEach(OperatedHost::start);
+        fleet.passSeconds(10);
+
+        assertThat(lost).allMatch(host -> isInFleetOf(host, added));
+        fleet.followRemedies(lost.get(0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void listingLeadsToAMergeOfTwoRebuildsAlthoughOneHasNoQuorum(boolean listsThroughThatOne) {
+        OperatedHost one = fleet.host(0);
+        OperatedHost other = fleet.host(1);
+        OperatedHost follower = fleet.host(2);
+        fleet.site.cutOff(List.of(one));
+        follower.stop();
+        fleet.passSeconds(3);
+        for (OperatedHost survivor : List.of(one, other)) {
+            ClusterId before = survivor.fleet().flatMap(Fleet::id).orElseThrow();
+            fleet.site.await(fleet.via(survivor).rebuildFleetOutOfReach(survivor));
+            fleet.passUntil(() -> !survivor.fleet().flatMap(Fleet::id).equals(Optional.of(before)));
+        }
+        follower.start();
+        fleet.passSeconds(5);
+        other.stop(); // the only voter of its fleet
+        fleet.site.reconnect(List.of(one));
+        fleet.passSeconds(3);
+
+        fleet.followRemedies(listsThroughThatOne ? follower : one);
+
+        assertThat(isInFleetOf(follower, one)).isTrue();
+    }
+
+    @Test
+    void hostOfAGivenUpSideJoinsTheSideThatContinues() {
+        OperatedHost original = fleet.holder();
+        List<OperatedHost> lost = fleet.site.hosts(host -> host != original);
+        OperatedHost returning = lost.get(0);
+        lost.forEach(OperatedHost::stop);
+        fleet.assertSucceeds(fleet.via(original).rebuildFleet());
+        // The copy has the only voter of the metadata group, so it does not learn that a host returns to the original.
+        OperatedHost copy = fleet.copyOf(original);
+        fleet.site.cutOff(List.of(copy));
+        copy.start();
+        returning.start();
+        fleet.passSeconds(8);
+        fleet.site.reconnect(List.of(copy));
+        fleet.passUntil(copy::hasAlarm);
+
+        fleet.assertSucceeds(fleet.via(copy).giveUpOld());
+        fleet.passSeconds(25);
+
+        assertThat(controllerOf(returning)).contains(copy.address());
+        assertThat(fleet.read(returning)).isEqualTo("{1}");
+    }
+
+    @Test
+    void hostAtANewAddressRejoinsMetadataThatWentBackToBeforeItJoined() {
+        List<Disks.Image> images =
+                fleet.site.hosts().stream().map(fleet.disks::snapshot).toList();
+        fleet.addHosts(1);
+        OperatedHost added = fleet.host(3);
+        added.stop();
+        OperatedHost moved = fleet.copyOf(added);
+        images.forEach(image -> fleet.disks.install(image, image.source()));
+        images.forEach(image -> image.source().start());
+        fleet.passSeconds(5);
+
+        moved.start();
+        fleet.passSeconds(25);
+
+        assertThat(fleet.troubles(moved)).isEmpty();
+    }
+
+    @Test
+    void listingOffersNoMergeOfTwoHostsThatRunOnCopiesOfOneDisk() {
+        fleet.site.hosts().forEach(OperatedHost::stop);
+        OperatedHost one = fleet.copyOf(fleet.host(0));
+        OperatedHost other = fleet.copyOf(fleet.host(0));
+        for (OperatedHost copy : List.of(one, other)) {
+            copy.start();
+            fleet.assertSucceeds(fleet.via(copy).rebuildFleetAndGiveUpOld());
+        }
+
+        GroupListing listing = fleet.site.await(fleet.viaAll(one, other).list()).orElseThrow();
+
+        assertThat(listing.troubles())
+                .filteredOn(trouble -> trouble.kind() == Trouble.Kind.SECOND_REBUILD)
+                .flatMap(Trouble::remedies)
+                .map(Trouble.Remedy::action)
+                .containsExactly(Trouble.Action.STOP_HOST);
     }
 
     private void delay(OperatedHost from, OperatedHost to, long nanos) {

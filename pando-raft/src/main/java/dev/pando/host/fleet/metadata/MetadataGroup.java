@@ -101,7 +101,16 @@ public final class MetadataGroup {
         return member.term()
                 .leader()
                 .filter(leader -> member.readiness().state() != Readiness.State.NO_QUORUM)
-                .map(Peer::address);
+                .map(this::presentAddressOf);
+    }
+
+    /** A leader that has moved is elected before its new address is committed, and its term keeps the former one. */
+    private String presentAddressOf(Peer leader) {
+        return member.roster().voters().stream()
+                .filter(voter -> voter.id().equals(leader.id()))
+                .findFirst()
+                .orElse(leader)
+                .address();
     }
 
     /** Brings {@link #state} up to what this replica has applied. */
