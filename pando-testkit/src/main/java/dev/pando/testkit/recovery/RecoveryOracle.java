@@ -178,7 +178,8 @@ final class RecoveryOracle {
 
     /** Checks that a recovered member does not begin to serve while it can reach a working predecessor. */
     private void checkPredecessorIsDown(Node node, Generation.Confirmed plan) {
-        long sinceNanos = node.startedNanos - site.electionTimeoutNanos;
+        // The check may have passed in an earlier start, which ended before the oracle saw the member serve.
+        long sinceNanos = plan.atNanos() - site.electionTimeoutNanos;
         boolean predecessorWorks = site.membersOf(plan.predecessor()).stream()
                 .filter(old -> plan.names(old.address()) && old.hasServedSince(sinceNanos))
                 .filter(old -> !old.address().equals(node.borrowedAddress)) // a member does not dial its own name
