@@ -190,12 +190,14 @@ final class RecoveryTest {
         second.leave();
         assertThatThrownBy(() -> options("2").recovery())
                 .isInstanceOf(InvalidDataException.class)
-                .hasMessageContaining("was removed from its cluster, or left it");
+                .hasMessageContainingAll(
+                        "was removed from its cluster, or left it", "If none is left", "`pando export`");
         assertThatThrownBy(() -> options("3").joinTimeout(Duration.ofMillis(50)).join(":0", List.of(ports.address())))
                 .isInstanceOf(JoinException.class);
         assertThatThrownBy(() -> options("3").recovery())
                 .isInstanceOf(InvalidDataException.class)
-                .hasMessageContaining("has not joined a cluster yet");
+                .hasMessageContaining("has not joined a cluster yet")
+                .hasMessageNotContaining("export");
         assertThatThrownBy(() -> Raft.options().recovery()).isInstanceOf(IllegalStateException.class);
         first.close();
     }

@@ -187,8 +187,11 @@ public final class LocalRecovery implements Recovery {
                         case LACKING -> " lacks entries that it had acknowledged.";
                         default -> " has not joined a cluster yet, so it has no data to recover.";
                     };
+            boolean hasData = identity.state() == Identity.State.REMOVED || identity.state() == Identity.State.LACKING;
+            String lastResort =
+                    hasData ? " If none is left, write a backup of this one with `pando export`, and restore it." : "";
             throw new InvalidDataException("Member " + identity.member() + " in " + directory.path() + why
-                    + " Run the recovery on another member's data directory instead.");
+                    + " Run the recovery on another member's data directory instead." + lastResort);
         }
         directory.checkInPlace();
         try (DataDirectory overlay = TrialStart.openOverlay(disk, directory.path(), options, logStore)) {
