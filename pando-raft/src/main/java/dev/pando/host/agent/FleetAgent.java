@@ -115,7 +115,7 @@ public final class FleetAgent implements Hosts {
         this.requests = new HostRequests(resources.mux().channels(Multiplexer.ADMIN), loop);
         this.calls = new HostCalls(host, resources, requests, async);
         this.guard = new HostGuard(host, resources, async);
-        this.standaloneRecoveries = new StandaloneRecoveries(guard, calls, this::self);
+        this.standaloneRecoveries = new StandaloneRecoveries(guard, calls, this::self, this::state);
         this.copies = new CopyDetector(guard, calls, this::self);
         this.lookForOriginal = new SingleFlight(copies::lookForOriginal);
         this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
@@ -182,8 +182,8 @@ public final class FleetAgent implements Hosts {
     public void onResumed() {
         hasResumed = true;
         startChecks.onResumed();
+        async.loop().execute(standaloneRecoveries::announce);
         if (!enrolment.hasFleet()) {
-            async.loop().execute(standaloneRecoveries::announce);
             async.loop().execute(lostPeers::run);
         }
         wake();

@@ -131,7 +131,7 @@ final class FleetServer {
             throw new NotDoneException("Another host now runs at " + resources.address() + ". Retry.");
         }
         if (agent.enrolment.hasFleet()) {
-            return agent.copies.giveUpOld();
+            return agent.copies.giveUpOld().thenApply(done -> agent.standaloneRecoveries.giveUpOld());
         }
         return completedFuture(agent.standaloneRecoveries.giveUpOld());
     }

@@ -164,13 +164,14 @@ record HostGuard(FleetHost host, FleetHost.Resources resources, Async async) {
         endAlarm();
     }
 
-    /** Called while the host is enrolled and in contact with a quorum. */
+    /** Called while the host is in service. A fleet that works again is no longer given up by a later rebuild. */
     void onInService() {
-        if (declaration().givenUp().isEmpty()) {
+        if (!givesUpFleet()) {
             return;
         }
         try {
-            records().declare(declaration().completed());
+            records()
+                    .declare(declaration().without(resources.directory().fleet().id()));
         } catch (IOException e) {
             resources.log().warn("The host cannot update its declaration: {}", Failures.messageOf(e));
         }

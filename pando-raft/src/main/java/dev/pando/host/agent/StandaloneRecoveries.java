@@ -4,6 +4,7 @@ import static dev.pando.storage.host.HostConflict.Cause.RECOVERED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.internal.loop.Async;
@@ -31,6 +32,9 @@ import java.util.function.Supplier;
  *
  * <p>Unless an operator has given up the predecessor, the recovery may be a rehearsal on a copy. If the
  * <em>original</em> of the recovered replica still runs, both sides then raise the alarm instead.
+ *
+ * <p>Adding voters to a successor forms a fleet, which knows nothing of the lost hosts. The announcements about a
+ * given-up predecessor therefore continue in a fleet.
  */
 final class StandaloneRecoveries {
     private final FleetHost host;
@@ -39,33 +43,46 @@ final class StandaloneRecoveries {
     private final HostCalls calls;
     private final Async async;
     private final Supplier<HostInfo> self;
+    private final Supplier<Metadata> metadata;
+
+    private boolean isAnnouncing;
 
     /** A cluster that was recovered on this host. */
     private record Recovered(Request.Successor successor, Ancestry ancestry, boolean isGivenUp) {}
 
-    StandaloneRecoveries(HostGuard guard, HostCalls calls, Supplier<HostInfo> self) {
+    StandaloneRecoveries(HostGuard guard, HostCalls calls, Supplier<HostInfo> self, Supplier<Metadata> metadata) {
         this.host = guard.host();
         this.resources = guard.resources();
         this.guard = guard;
         this.calls = calls;
         this.async = guard.async();
         this.self = self;
+        this.metadata = metadata;
     }
 
-    /** Repeats every election timeout, until the host enters a fleet or has no recovered replica. */
+    /** Starts the announcements, unless they are running. They repeat while there is a host to contact. */
     void announce() {
-        List<Recovered> recovered = hasFleet() ? List.of() : recovered();
-        if (recovered.isEmpty()) {
-            return;
+        if (!isAnnouncing) {
+            announceAndRepeat();
         }
+    }
+
+    private void announceAndRepeat() {
         Map<String, List<Recovered>> byHost = new TreeMap<>();
-        for (Recovered each : recovered) {
-            for (String address : hostsToContact(each)) {
-                byHost.computeIfAbsent(address, unused -> new ArrayList<>()).add(each);
+        for (Recovered each : recovered()) {
+            if (each.isGivenUp() || !hasFleet()) {
+                for (String address : hostsToContact(each)) {
+                    byHost.computeIfAbsent(address, unused -> new ArrayList<>()).add(each);
+                }
             }
         }
+        isAnnouncing = !byHost.isEmpty();
+        if (!isAnnouncing) {
+            return;
+        }
         Async.forAll(byHost.entrySet(), old -> Async.succeeds(contact(old.getKey(), old.getValue())))
-                .whenComplete((done, failure) -> async.loop().schedule(resources.electionNanos(), this::announce));
+                .whenComplete(
+                        (done, failure) -> async.loop().schedule(resources.electionNanos(), this::announceAndRepeat));
     }
 
     private List<Recovered> recovered() {
@@ -91,12 +108,27 @@ final class StandaloneRecoveries {
     }
 
     private Set<String> hostsToContact(Recovered recovered) {
-        Set<String> addresses = new TreeSet<>(Set.of(recovered.ancestry().formerAddress()));
-        if (stopsPredecessor(recovered)) {
-            addresses.addAll(recovered.ancestry().lostAddresses());
+        Set<String> addresses = formerHostsOf(recovered);
+        if (!stopsPredecessor(recovered)) {
+            addresses.retainAll(Set.of(recovered.ancestry().formerAddress()));
         }
-        addresses.remove(resources.address());
         return addresses;
+    }
+
+    /** Returns the addresses at which the predecessor may run, except those that this host's fleet deals with. */
+    private Set<String> formerHostsOf(Recovered recovered) {
+        Set<String> addresses = new TreeSet<>(recovered.ancestry().lostAddresses());
+        addresses.add(recovered.ancestry().formerAddress());
+        addresses.remove(resources.address());
+        addresses.removeIf(this::isKnownToFleet);
+        return addresses;
+    }
+
+    /** Returns whether the fleet lists an address, as that of a host or of a lost one. Its controller contacts those. */
+    private boolean isKnownToFleet(String address) {
+        Metadata state = metadata.get();
+        return state.hosts().containsKey(address)
+                || state.ledger().filter(ledger -> ledger.listsAsLost(address)).isPresent();
     }
 
     private CompletableFuture<?> contact(String address, List<Recovered> recovered) {
@@ -172,12 +204,14 @@ final class StandaloneRecoveries {
         return true;
     }
 
-    /** Records that an operator has given up the predecessors of all groups that were recovered on this host. */
+    /** Records that an operator has given up the predecessors of the groups that were recovered on this host. */
     boolean giveUpOld() {
         List<ClusterId> predecessors = recovered().stream()
+                .filter(each -> !formerHostsOf(each).isEmpty())
                 .flatMap(each -> each.successor().predecessors().stream())
                 .toList();
         guard.giveUp(predecessors, /* overruledMs= */ 0);
+        announce();
         return true;
     }
 

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
  *
  * @param givenUpAtMs the wall-clock time at which the other copies were last given up, or 0. Of two hosts with one id,
  *     the one with the later time continues
- * @param givenUp the clusters that were given up: the host's fleet until that works again, or on a standalone host the
- *     predecessors of its recovered groups
+ * @param givenUp the clusters that were given up: the host's fleet until that works again, and the predecessors of
+ *     the groups that the host has recovered while it was standalone
  * @param clonedFrom for a clone, the fleet of the original host; otherwise {@link ClusterId#UNKNOWN}
  */
 public record Declaration(long givenUpAtMs, List<ClusterId> givenUp, ClusterId clonedFrom) {
@@ -29,8 +29,10 @@ public record Declaration(long givenUpAtMs, List<ClusterId> givenUp, ClusterId c
         return new Declaration(Math.max(nowMs, givenUpAtMs + 1), all, clonedFrom);
     }
 
-    /** Returns the declaration of a host whose fleet works. It does not cover a later rebuild of that fleet. */
-    public Declaration completed() {
-        return new Declaration(givenUpAtMs, List.of(), clonedFrom);
+    /** Returns this declaration, except that it does not give up a cluster. */
+    public Declaration without(ClusterId cluster) {
+        List<ClusterId> others =
+                givenUp.stream().filter(each -> !each.equals(cluster)).toList();
+        return new Declaration(givenUpAtMs, others, clonedFrom);
     }
 }
